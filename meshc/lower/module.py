@@ -27,6 +27,7 @@ from meshc.lower.dictionaries.references import (
     struct_class,
     suspends,
     target,
+    typed_operand,
 )
 from meshc.lower.expressions.functions import actor, function
 from meshc.lower.expressions.remote_entry_points import entry_of, entry_points, wire_name
@@ -56,6 +57,7 @@ from meshc.types.environment.refs import (
 )
 from meshc.types.specialize import specialize_module
 from meshc.types.terms.print import show_result, show_signature
+from meshc.types.terms.term import ERROR_TEXT
 from meshc.types.typed import TypedModule
 from meshc.types.untyped_values import has_untyped_values
 
@@ -139,6 +141,7 @@ def lower(
         body.append(supervisor(module, supervisor_))
     python.place = {"lineno": 1, "col_offset": 0}
     registrations, lets = impls(module), top_level_lets(module)
+    start = _python_imports(module) + _start(module) if typed.name == "Main" else []
     body += [*module.instance_definitions, *registrations, *lets]
     if effects.uses_processes:
         body += (
@@ -147,9 +150,7 @@ def lower(
             + _cluster_declarations(module)
             + _role_declarations(module)
         )
-    if typed.name == "Main":
-        body += _python_imports(module) + _start(module)
-    body = _without_unused(module, body)
+    body = _without_unused(module, body + start)
     for run in passes:
         run(module, [*_constants(module), *body])
     release_stale_variables(module, body)
@@ -441,5 +442,6 @@ def _start(module: ModuleContext) -> list[ast.stmt]:
         result = py.yield_from(py.call(called, [py.name("me")]))
     else:
         result = py.call(called, [])
+    result = typed_operand(f, typed.tree, [ERROR_TEXT], result, "typed_error") or result
     body.append(py.return_(result))
     return [py.function("__mesh_main__", py.arguments(params), body)]

@@ -35,7 +35,7 @@ _TABLES = (
     *("types", "refs", "nested", "generic_lets", "remote_starts", "clustered_routes"),
     *("dictionaries", "dispatch"),
     *("interpolated", "conversions", "endings", "linked_spawns", "instances", "bound_kinds"),
-    *("coercions", "foreign", "spawned_values", "formatted"),
+    *("coercions", "foreign", "spawned_values", "implicit"),
 )
 _SETS = ("open_sends", "timed_calls", "durable_names")
 _GROUPED = (tree.FunctionDef, tree.ActorDef, tree.ServiceDef, tree.Let)

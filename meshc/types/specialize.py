@@ -110,7 +110,7 @@ def _uniform_substitution(typed: TypedModule, candidates: set[TVar]) -> dict[TVa
     overloaded = {
         head_of(d.type)
         for d, instance in typed.resolved.items()
-        if d.trait in OPTIONAL_TRAITS and not (instance.is_structure and free_variables([d.type]))
+        if d.trait in OPTIONAL_TRAITS and (instance.trait or not free_variables([d.type]))
     }
     while candidates:
         # Iterate to a fixed point, because a callee's types depend on those of its callers.

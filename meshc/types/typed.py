@@ -203,7 +203,9 @@ class TypedModule:
             that serves callers without types.
         resolved: The contents of each dictionary for a known type, except where defaults serve.
         interpolated: The impl method that formats each interpolated expression, if it has one.
-        formatted: The dictionary for each other interpolated expression that has parts.
+        implicit: The dictionaries that the runtime applies to the operands of a library function,
+            a comparison, a loop or `?`, to an interpolated value, and to the error of `main`.
+        class_lookups: A use of each (trait, module, generic type) that any registered impl affects.
         conversions: The conversion function for each `?` that converts its error.
         endings: The variant (`Ok` or `Some`) for each exit point whose `()` is implicitly wrapped,
             or `Never` if the function is declared not to return.
@@ -251,8 +253,9 @@ class TypedModule:
     dictionaries: dict[syntax.Node, list[Dictionary]] = field(default_factory=dict)
     dispatch: dict[syntax.Node, Dictionary] = field(default_factory=dict)
     resolved: dict[Dictionary, Instance] = field(default_factory=dict)
-    formatted: dict[syntax.Node, Dictionary] = field(default_factory=dict)
+    implicit: dict[syntax.Node, list[Dictionary]] = field(default_factory=dict)
     interpolated: dict[syntax.Expr, PartialRef] = field(default_factory=dict)
+    class_lookups: dict[tuple[str, str | None, str], syntax.Span] = field(default_factory=dict)
     conversions: dict[syntax.Try, FunctionRef | LibraryRef | TraitRef] = field(default_factory=dict)
     endings: dict[syntax.Block | syntax.Return, Literal["Ok", "Some", "Never"]] = field(
         default_factory=dict
@@ -285,8 +288,8 @@ class TypedModule:
 
     def passed_methods(self, node: syntax.Node) -> Iterator[tuple[Instance, str, PartialRef]]:
         """Yield the methods in the dictionaries that a node uses, and in those that they need."""
-        own = self.dispatch.get(node), self.formatted.get(node)
-        stack = [*self.dictionaries.get(node, ()), *filter(None, own)]
+        stack = [*self.dictionaries.get(node, ()), *self.implicit.get(node, ())]
+        stack += filter(None, [self.dispatch.get(node)])
         if node in self.interpolated:
             stack += self.interpolated[node].passed
         seen: set[Instance] = set()
@@ -294,10 +297,8 @@ class TypedModule:
             instance = self.resolved.get(stack.pop())
             if instance is not None and instance not in seen:
                 seen.add(instance)
-                for name, method in instance.methods.items():
-                    if not instance.is_structure:
-                        yield instance, name, method
-                    stack += method.passed
+                yield from ((instance, *method) for method in instance.methods.items())
+                stack += instance.needs()
 
     def name_target(self, node: syntax.Node) -> Ref | None:
         """Return the target of a name, or None for any other expression.

@@ -28,7 +28,7 @@ from meshrt.values.collections.range import Range
 from meshrt.values.containers import COMPOSITE, CONTAINERS, container_of
 from meshrt.values.decimal import Decimal, decimal_of
 from meshrt.values.dictionaries import Dictionary, NamedFunction
-from meshrt.values.typed_text import Structure
+from meshrt.values.typed import Structure
 
 # The default CPU time limit for serializing a value, in seconds.
 _ENCODE_TIMEOUT: Final = 0.02

@@ -16,8 +16,6 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
-    from meshrt.values.dictionaries import Dictionary
-
 
 @mesh("IO.read_line", "() -> Result<String, String>", parks=True)
 def read_line() -> Variant:
@@ -86,31 +84,26 @@ def read_bytes() -> Variant:
 
 @mesh("IO.inspect", "(T) -> T where T: Debug", parks=True)
 @preemptible_in_callback
-def inspect_value(value: Any, *, dictionary: Dictionary | None = None) -> Any:
+def inspect_value(value: Any) -> Any:
     """Write the debug representation of a value to standard error, and return the value.
 
     This is useful in the middle of a pipeline. Control characters are escaped.
 
     Example: IO.inspect(["a"]).length() == 1
     """
-    write_error(escape_controls(_debug_text(value, dictionary)) + "\n")
+    write_error(escape_controls(inspect(value)) + "\n")
     return value
 
 
 @mesh("IO.inspect/2", "(T, String) -> T where T: Debug", parks=True)
 @preemptible_in_callback
-def inspect_labelled(value: Any, label: str, *, dictionary: Dictionary | None = None) -> Any:
+def inspect_labelled(value: Any, label: str) -> Any:
     """Write a value like `IO.inspect`, prefixed with a label.
 
     Example: IO.inspect(["a"], "letters").length() == 1
     """
-    write_error(escape_controls(f"{label}: {_debug_text(value, dictionary)}") + "\n")
+    write_error(escape_controls(f"{label}: {inspect(value)}") + "\n")
     return value
-
-
-def _debug_text(value: Any, dictionary: Dictionary | None) -> str:
-    text: str = (inspect if dictionary is None else dictionary["inspect"])(value)
-    return text
 
 
 @mesh("IO.eprintln", "(String) -> ()", parks=True)

@@ -52,7 +52,7 @@ def next_of(source: Any) -> Variant:
 
     Example: Iter.from([7, 8]).next() == Some(7)
     """
-    following = getattr(source.__class__, "mesh_next", None)
+    following = getattr(source, "mesh_next", None)
     if following is not None:
         option: Variant = following(source)
         return option

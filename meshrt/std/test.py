@@ -12,6 +12,7 @@ from time import monotonic
 from meshrt.crash.report import ON_TEST_FAILURE, UnhandledErr, check_end, message_of, position_of
 from meshrt.library.functions import mesh
 from meshrt.values import Panic, equal
+from meshrt.values.typed import untyped
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -159,7 +160,8 @@ def check_different(left: Any, right: Any) -> None:
     Example: Test.assert_ne("tea", "cake") == ()
     """
     if equal(left, right):
-        record_failed(f"assert_ne failed\n  both sides equal: {format_operand(left)}", caller())
+        text = format_operand(untyped(left))
+        record_failed(f"assert_ne failed\n  both sides equal: {text}", caller())
 
 
 @mesh("Test.assert_raises", "(() -> T) -> ()")
@@ -351,7 +353,9 @@ def caller() -> FrameType | None:
 def _both(left: object, right: object) -> str:
     from meshrt.testing.diff import difference, format_pair, redaction_note
 
-    lines = difference(left, right)
+    # A diff compares the parts by their classes, which is not enough for typed values.
+    lines = difference(left, right) if untyped(left) is left else []
+    left, right = untyped(left), untyped(right)
     if lines:
         return ": - left, + right" + "".join(f"\n  {line}" for line in lines)
     if not (isinstance(left, str) and isinstance(right, str)):

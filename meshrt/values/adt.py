@@ -61,6 +61,12 @@ __mesh_preemptible__ = True
 # shape: `Main.Rgb#x0Zq-a`.
 TYPES: dict[str, type[Struct] | dict[str, type[Variant]]] = {}
 
+CURSORS: dict[type, Callable[[Any], Iterator[Any]]] = {}
+"""Cursor constructors for the classes that do not use `iter`.
+
+Maps and sets register themselves here, so that iteration does not have to import them.
+"""
+
 
 def wire_name(name: str, shape: str) -> str:
     """Return the name that identifies a struct, variant or optional field between nodes.
@@ -329,7 +335,7 @@ def implement(mesh_type: str, trait: str, methods: dict[str, Callable[..., Any]]
             CUSTOM_EQUALITY.add(cls)
             OWN_EQUALITY.add(cls)
         elif trait == "Ord":
-            target.mesh_order = staticmethod(_order_by(methods))
+            target.mesh_order = staticmethod(order_by(methods, equal))
         elif trait == "Iterable":
             target.mesh_iter = staticmethod(methods["iter"])
             target.__iter__ = _items
@@ -366,12 +372,17 @@ def _as_method(operation: Callable[..., Any]) -> Callable[..., Any]:
 
 def _items(value: Any) -> Iterator[Any]:
     """Return a Python iterator for a value whose type implements Iterable or Iterator."""
-    iterator = value
-    cls = value.__class__
-    if cls.mesh_iter is not None:
-        iterator = cls.mesh_iter(value)
-    following = getattr(iterator.__class__, "mesh_next", None)
-    return iter(iterator) if following is None else _pull_items(iterator, following)
+    start = value.__class__.mesh_iter
+    return iterate_result(value if start is None else start(value))
+
+
+def iterate_result(iterator: Any) -> Iterator[Any]:
+    """Return a Python iterator for the result of `iter`. Its own Iterator impl takes priority."""
+    following = getattr(iterator, "mesh_next", None)
+    if following is None:
+        cursor: Iterator[Any] = CURSORS.get(iterator.__class__, iter)(iterator)
+        return cursor
+    return _pull_items(iterator, following)
 
 
 def _pull_items(iterator: Any, following: Callable[[Any], Any]) -> Iterator[Any]:
@@ -389,7 +400,10 @@ def _pairs_by(user_equal: Callable[[Any, Any], bool]) -> Callable[[Any, Any], An
     return mesh_pairs
 
 
-def _order_by(methods: dict[str, Callable[..., Any]]) -> Callable[[Any, Any], int]:
+def order_by(
+    methods: dict[str, Callable[..., Any]], is_equal: Callable[[Any, Any], bool]
+) -> Callable[[Any, Any], int]:
+    """Return the `mesh_order` for an impl of Ord. One without `compare` also needs `is_equal`."""
     if "compare" in methods:
         user_compare = methods["compare"]
         return lambda a, b: user_compare(a, b).mesh_tag - 1
@@ -398,6 +412,6 @@ def _order_by(methods: dict[str, Callable[..., Any]]) -> Callable[[Any, Any], in
     def mesh_order(a: Any, b: Any) -> int:
         if user_less(a, b):
             return -1
-        return 0 if equal(a, b) else 1
+        return 0 if is_equal(a, b) else 1
 
     return mesh_order

@@ -26,21 +26,25 @@ class Dictionary(dict[str, "Callable[..., Any]"]):
         name: The interface and the type. It identifies the dictionary on every node.
         methods: The functions, which already have their own dictionaries.
         arguments: The dictionaries for the type parameters in `name`.
+        parts: A function that returns the other dictionaries that `meshrt.values.typed` needs, by
+            the name of a variant or by "". It is a function because they can refer to this one.
         has_default: Whether a `ClassDictionary` calls the same code, if it does for `arguments`.
     """
 
-    __slots__ = ("arguments", "has_default", "name")
+    __slots__ = ("arguments", "has_default", "name", "parts")
 
     def __init__(
         self,
         name: str,
         methods: dict[str, Callable[..., Any]],
         *arguments: Any,
+        parts: Callable[[], dict[str, tuple[Dictionary | None, ...]]] = dict,
         has_default: bool = True,
     ) -> None:
         super().__init__(methods)
         self.name = name
         self.arguments = arguments
+        self.parts = parts
         self.has_default = has_default
 
 
@@ -124,19 +128,11 @@ UNKNOWN = ClassDictionary("", {})
 """The default dictionary of the built-in traits that have only static methods."""
 
 
-def method_or(
-    dictionary: Dictionary | None, name: str, otherwise: Callable[..., Any]
-) -> Callable[..., Any]:
-    """Return the method of a built-in trait, or `otherwise` if the runtime implements the trait."""
-    if dictionary is None:
-        return otherwise
-    if name in dictionary:
-        return dictionary[name]
-    # Only `compare` is optional.
-    from meshrt.values import EQUAL, GREATER, LESS, equal
-
-    less = dictionary["lt"]
-    return lambda a, b: LESS if less(a, b) else GREATER if less(b, a) or not equal(a, b) else EQUAL
+def is_default(argument: Any) -> bool:
+    """Return whether lookup by class has the same effect as a dictionary argument."""
+    if isinstance(argument, Dictionary):
+        return argument.has_default and all(map(is_default, argument.arguments))
+    return argument is None or argument.__class__ is ClassDictionary
 
 
 def identity(value: Any) -> Any:

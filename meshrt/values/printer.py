@@ -12,7 +12,7 @@ from itertools import chain, cycle
 from meshrt.values.atom import Atom
 from meshrt.values.containers import COMPOSITE, container_of
 from meshrt.values.structural import LEAVES
-from meshrt.values.to_string import CONTROLS, display, float_text
+from meshrt.values.to_string import CONTROLS, display, float_text, untyped_text
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -99,7 +99,7 @@ class Printer:
         for name in self.impls:
             impl: Callable[[Any], str] | None = getattr(value.__class__, name)
             if impl is not None:
-                return impl(value)
+                return untyped_text(impl, value)
         return None
 
     def format_leaf(self, value: Any, limit: int | None) -> str:

@@ -13,7 +13,6 @@ from __future__ import annotations
 from types import NoneType
 
 from meshrt.values.atom import Atom
-from meshrt.values.panic import MissingType
 from meshrt.values.python_objects import object_text
 
 TYPE_CHECKING = False
@@ -101,12 +100,43 @@ def display(value: Any) -> str:
     return write([value])
 
 
+NEEDS_TYPES: set[type] = set()
+"""The classes with an impl that can return a wrong result if it gets no dictionaries."""
+
+
 def error_text(value: Any) -> str:
-    """Like `display`, for the message of a panic, whose caller passes no dictionaries.
+    """Like `display`, for the message of a panic, whose value may lack its dictionary.
 
     A value whose impl needs one is shown with its fields, so that the original error is not lost.
     """
     return write([value], is_error=True)
+
+
+def untyped_text(impl: Callable[[Any], str], value: Any) -> str | None:
+    """Return the result of an impl that gets no dictionaries, or None if it cannot have one.
+
+    The impl of a generic type may need its type arguments, or may not fit them.
+    """
+    if not getattr(value, "mesh_parameters", 0):
+        return impl(value)
+    try:
+        return None if NEEDS_TYPES and _needs_types(value) else impl(value)
+    except Exception:
+        return None
+
+
+def _needs_types(value: Any) -> bool:
+    """Return whether a value or one of its parts has a class in `NEEDS_TYPES`."""
+    stack = [value]
+    while stack:
+        part = stack.pop()
+        if part.__class__ in NEEDS_TYPES:
+            return True
+        if part.__class__ is tuple:
+            stack += part
+        elif hasattr(part, "mesh_tokens"):
+            stack += getattr(part.__class__, "mesh_parts", part.__class__.mesh_tokens)(part)
+    return False
 
 
 def inspect(value: Any) -> str:
@@ -140,12 +170,9 @@ def write(tokens: list[Any], *, is_debug: bool = False, is_error: bool = False) 
         impl = getattr(cls, "mesh_inspect", None) if is_debug else None
         impl = impl or getattr(cls, "mesh_display", None)
         if impl is not None:
-            try:
-                out.append(impl(value))
-                continue
-            except MissingType:
-                if not is_error:
-                    raise
+            text = untyped_text(impl, value) if is_error else impl(value)
+            stack += value.mesh_lay_out(cls.mesh_debug_layout)[::-1] if text is None else (text,)
+            continue
         if not is_debug and "Display" not in getattr(cls, "mesh_derives", ("Display",)):
             out.append(write([value], is_debug=True, is_error=is_error))
             continue

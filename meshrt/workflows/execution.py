@@ -20,10 +20,11 @@ from meshrt.system.muting import MUTED
 from meshrt.terms.codec import without_unknown_fields
 from meshrt.terms.digest import content_digest
 from meshrt.terms.stored import UnreadableState, decode_term, serialize
-from meshrt.values import Err, display
+from meshrt.values import Err
 from meshrt.values.panic import CallPanic, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
 from meshrt.values.structs.workflows import Run, Signal
+from meshrt.values.to_string import error_text
 from meshrt.workflows import client, logs
 from meshrt.workflows.attempt import Attempt, Blocked, Operating
 from meshrt.workflows.client import Stopped
@@ -201,7 +202,7 @@ class Execution:
             while self._compensations:
                 result = yield from call(me, self._compensations.pop())
                 if result.__class__ is Err and not self.is_replaying:
-                    text = f"a compensation returned {display(result)}"
+                    text = f"a compensation returned {error_text(result)}"
                     address = Address(self._workflow.type, self.id)
                     line = f"in {logs.title(address)}, {text}"
                     logs.write_failure("error", "failed compensations", address, line)

@@ -26,7 +26,7 @@ STATE = {
     "meshrt.json.pointer._last": "a cache of the last parsed document",
     "meshrt.node.wire.messages.MESSAGES": "filled at import",
     "meshrt.values.adt.TYPES": "exchanged when an isolate is entered",
-    "meshrt.values.collections.iter.CURSORS": "keyed by class",
+    "meshrt.values.adt.CURSORS": "keyed by class",
     "meshrt.values.decimal._exact": "a constant that is created on first use",
     "meshrt.values.number._SHORT_NUMBERS": "a cache of parsed numbers",
     "meshrt.values.preemption_marks.CALLS_IN_PLACE": "exchanged when an isolate is entered",
@@ -37,6 +37,7 @@ STATE = {
     "meshrt.values.slots.CLASS_HOOKS": "callbacks for each new class",
     "meshrt.values.structural.CUSTOM_EQUALITY": "keyed by class",
     "meshrt.values.structural.OWN_EQUALITY": "keyed by class",
+    "meshrt.values.to_string.NEEDS_TYPES": "keyed by class",
     "meshrt.values.unknown_fields.EXTENDED_CLASSES": "keyed by class",
 }
 """The mutable globals of shared modules, each with the reason why machines can share it."""

@@ -104,8 +104,8 @@ def _summary(stored: details.Details, record: Record) -> Report:
         "node": record.node or None,
         "parent_workflow": parent.type.removeprefix(TYPE_PREFIX) if parent else None,
         "parent_id": parent.id if parent else None,
-        "arguments": _typed_text(stored.input and stored.input.data, record.parameters),
-        "result": _typed_text(record.result, record.result_type) if is_completed else None,
+        "arguments": _typed(stored.input and stored.input.data, record.parameters),
+        "result": _typed(record.result, record.result_type) if is_completed else None,
         "operation": pending and str(pending),
         "operation_type": (pending and pending.types) or None,
         "reached": pending and instant_text(record.reached),
@@ -122,7 +122,7 @@ def _tables(stored: details.Details, record: Record) -> Report:
     signals = []
     for unread in stored.signals:
         name, type_ = split_signal_name(unread.name)
-        signals.append({"name": name, "type": type_, "value": _typed_text(unread.data, type_)})
+        signals.append({"name": name, "type": type_, "value": _typed(unread.data, type_)})
     return {
         "journal_length": stored.length,
         "journal": [_entry_row(number, entry) for number, entry in stored.entries.items()],
@@ -149,13 +149,13 @@ def _entry_row(number: int, entry: Entry | None) -> Report:
         "started": instant_text(entry.started),
         "ms": entry.finished - entry.started,
         "attempts": entry.attempts,
-        "value": _typed_text(entry.data, type_) if has_value else None,
+        "value": _typed(entry.data, type_) if has_value else None,
         "error": hide_passwords(details.error_of(entry)) or None,
         "traceback": entry.traceback or None,
     }
 
 
-def _typed_text(data: bytes | None, type: str) -> str:
+def _typed(data: bytes | None, type: str) -> str:
     """Format a value. Only its type distinguishes a `DateTime` from an `Int`."""
     if data is None:
         return _DAMAGED

@@ -23,7 +23,9 @@ from meshc.lower.dictionaries.references import (
 from meshc.lower.foreign.descriptors import class_of
 from meshc.lower.foreign.names import parse_expression, resolve_dotted
 from meshc.lower.pyast.names import Locals
+from meshc.types.dictionaries.passing import parameters
 from meshc.types.environment.refs import Dictionary, DynamicMethodRef, TraitRef
+from meshc.types.environment.traits import ImplInfo
 from meshc.types.typed import Impl
 from meshrt.library.types import LIBRARY_TYPES
 
@@ -32,7 +34,7 @@ def impls(module: ModuleContext) -> Statements:
     """Return the statements that register a module's impls."""
     f = Lowerer(module, Locals(module.names, None), None, False)
     out: Statements = []
-    for impl in module.typed.impls:
+    for impl, info in zip(module.typed.impls, module.typed.interface.impls, strict=True):
         before = f.py.at(impl.definition.span)
         is_orphan = impl.target.module != module.typed.name
         # A module that the program does not import must not change how its values behave.
@@ -42,8 +44,17 @@ def impls(module: ModuleContext) -> Statements:
         dictionary = module.typed.dispatch.get(impl.definition)
         if dictionary is not None and _is_called(f, impl):
             out += _add(f, impl, dictionary, is_fallback=is_unused)
+        if module.effects.passes_optional and _needs_types(info) and not is_unused:
+            marked = f.py.name(f.runtime("meshrt.values.to_string", "NEEDS_TYPES"))
+            out += (f.py.expression(f.py.method(marked, "add", [cls])) for cls in classes(f, impl))
         f.py.back(before)
     return out
+
+
+def _needs_types(impl: ImplInfo) -> bool:
+    """Return whether lookup by class can call an impl with a wrong encoder, or for a wrong type."""
+    needed = (d.trait for method in impl.overloads() for d in parameters(method.type))
+    return not impl.python_class and (impl.is_partial or "ToJson" in needed)
 
 
 def _is_called(f: Lowerer, impl: Impl) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Container, Iterable, Sequence
 
 from meshc.effects.facts import holds_values
 from meshc.lower.core import Lowerer, ModuleContext
@@ -17,7 +17,7 @@ from meshc.lower.dictionaries.parameters import (
     is_default,
     parameter_for,
 )
-from meshc.lower.dictionaries.zero_values import by_result_value
+from meshc.lower.dictionaries.zero_values import by_result_type, by_result_value
 from meshc.lower.foreign.messages import scope_for_callee, sender_value
 from meshc.lower.json.decoders import static_value
 from meshc.lower.json.encoders import ENCODING, encoding_function
@@ -25,6 +25,8 @@ from meshc.lower.pyast.names import Locals, mangle
 from meshc.syntax import tree
 from meshc.types.constraints.impl_lookup import trait_name
 from meshc.types.constraints.json import JSON_TRAITS
+from meshc.types.constraints.stdlib_signatures import library_function, library_signature
+from meshc.types.dictionaries.passing import parameters
 from meshc.types.environment.builtin_traits import EVIDENCE
 from meshc.types.environment.declarations import LIBRARY_SUMS, ServiceInfo
 from meshc.types.environment.refs import (
@@ -45,12 +47,33 @@ from meshc.types.environment.refs import (
     VariantRef,
 )
 from meshc.types.terms.print import show_identity
-from meshc.types.terms.term import DEBUG_TEXT, SENT, Scheme, TCon, TFun, TVar, Type, free_variables
+from meshc.types.terms.term import (
+    DEBUG_TEXT,
+    EQUALITY,
+    SENT,
+    Scheme,
+    TCon,
+    TFun,
+    TVar,
+    Type,
+    free_variables,
+)
 from meshrt.library.functions import LibraryFunction
 from meshrt.library.types import LIBRARY_TYPES
 
-TYPED_TEXT = "meshrt.values.typed_text"
+TYPED = "meshrt.values.typed"
 NAMED_DICTIONARIES = "meshrt.process.core.named_dictionaries"
+
+# The purpose of a `meshrt.values.typed.Structure`, by trait. All others display a value.
+_OPERATIONS = {
+    **dict.fromkeys(("Eq", EQUALITY), "equal"),
+    "Ord": "order",
+    "Hash": "hash",
+    "Debug": "inspect",
+    DEBUG_TEXT: "debug",
+}
+
+_WRAPPERS = {"List": "typed_items", "Result": "typed_error"}
 
 _BUILT_IN_CONSTANTS = {
     "None": "NONE",
@@ -80,14 +103,14 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
         return static_value(f, ref, f.type_of(node))
     if isinstance(ref, LibraryRef) and ref.function.name in ENCODING:
         return encoding_function(f, node)
+    if isinstance(ref, LibraryRef) and is_overloaded(f, node):
+        return _overloaded_function(f, ref, f.module.typed.implicit[node], f.type_of(node))
     special = by_result_value(f, ref.function.name, node) if isinstance(ref, LibraryRef) else None
     if special is not None:
         return special
     if isinstance(ref, TraitRef):
         value = method_of(f, node, ref)
         return suspending(f, value) if suspends(f, ref) else value
-    if isinstance(ref, LibraryRef) and (overloaded := overloaded_function(f, node, ref)):
-        return overloaded
     value = target(f, ref)
     if isinstance(ref, LibraryRef) and not suspends(f, ref):
         value = sender_value(f, ref.function.name, f.type_of(node), value)
@@ -193,12 +216,13 @@ def _define_instance(
     else:
         instance = module.typed.resolved[dictionary]
         options = [] if _has_default(f, dictionary) else [("has_default", py.constant(False))]
+        maker = f.runtime(DICTIONARIES, "Dictionary")
+        if instance.parts:
+            options.append(("parts", _part_dictionaries(f, instance)))
         if instance.is_structure:
-            maker, methods = f.runtime(TYPED_TEXT, "Structure"), _part_dictionaries(f, instance)
-            options.append(("is_debug", py.constant(instance.trait == DEBUG_TEXT)))
-        else:
-            maker, methods = f.runtime(DICTIONARIES, "Dictionary"), _methods(f, dictionary)
-        value = py.call(maker, [py.constant(name), methods, *params], options)
+            maker = f.runtime(TYPED, "Structure")
+            options.append(("operation", py.constant(_OPERATIONS.get(dictionary.trait, "display"))))
+        value = py.call(maker, [py.constant(name), _methods(f, dictionary), *params], options)
     signature = py.arguments([])
     add_dictionaries(f, signature, taken)
     module.instance_definitions.append(
@@ -224,10 +248,10 @@ def _methods(f: Lowerer, dictionary: Dictionary) -> ast.expr:
     return methods
 
 
-def _part_dictionaries(f: Lowerer, structure: Instance) -> ast.expr:
-    """Return the argument `parts` of a `meshrt.values.typed_text.Structure`."""
-    py, variants = f.py, structure.methods
-    parts = (py.tuple_([dictionary_value(f, d) for d in v.passed]) for v in variants.values())
+def _part_dictionaries(f: Lowerer, instance: Instance) -> ast.expr:
+    """Return the argument `parts` of a `meshrt.values.dictionaries.Dictionary`."""
+    py, variants = f.py, instance.parts
+    parts = (py.tuple_([dictionary_value(f, d) for d in needed]) for needed in variants.values())
     table = ast.Dict([*map(py.constant, variants)], [*parts], **py.place)
     return py.lambda_(py.arguments([]), table)
 
@@ -248,10 +272,10 @@ def _parts(f: Lowerer, dictionary: Dictionary) -> list[Dictionary]:
     resolved, parts = f.module.typed.resolved, [dictionary]
     seen = {dictionary}
     for part in parts:
-        for method in resolved[part].methods.values() if part in resolved else ():
-            new = dict.fromkeys(d for d in f.module.emitted(method.passed) if d not in seen)
-            seen.update(new)
-            parts += new
+        needed = f.module.emitted(resolved[part].needs()) if part in resolved else ()
+        new = dict.fromkeys(other for other in needed if other not in seen)
+        seen.update(new)
+        parts += new
     return parts
 
 
@@ -298,48 +322,69 @@ def method_of(f: Lowerer, node: tree.Node, ref: TraitRef) -> ast.expr:
     return f.py.subscript(dictionary, f.py.constant(ref.method))
 
 
-def overloaded_function(f: Lowerer, node: tree.Node, ref: LibraryRef) -> ast.expr | None:
-    """Return the function for the method of a built-in trait, if a dictionary may replace it."""
-    dictionary = f.module.typed.dispatch.get(node)
-    if dictionary is None or not f.module.emitted([dictionary]) or is_default(f, dictionary):
-        return None
-    py, value, function = f.py, dictionary_value(f, dictionary), target(f, ref)
-    if ref.function.name.startswith("IO.inspect"):
-        bind = py.name(f.module.names.import_name("functools", "partial"))
-        return py.call(bind, [function], [("dictionary", value)])
-    name = "to_string" if dictionary.trait == "Display" else ref.function.name.rpartition(".")[2]
-    return py.call(f.runtime(DICTIONARIES, "method_or"), [value, py.constant(name), function])
+def _is_needed(f: Lowerer, dictionary: Dictionary) -> bool:
+    """Return whether a dictionary of a built-in trait may differ from lookup by class."""
+    if not f.module.effects.passes_optional or is_default(f, dictionary):
+        return False
+    return bool(_inputs(f, dictionary)) or not _has_default(f, dictionary)
 
 
-def overloaded_operation(
-    f: Lowerer,
-    trait: str,
-    type_: Type | None,
-    values: list[ast.expr],
-    built_in: Callable[[list[ast.expr]], ast.expr],
-    custom: Callable[[ast.expr, list[ast.expr]], ast.expr],
+def is_overloaded(f: Lowerer, node: tree.Node) -> bool:
+    """Return whether a library function needs its dictionaries at this use."""
+    return any(_is_needed(f, dictionary) for dictionary in f.module.typed.implicit.get(node, ()))
+
+
+def typed_operand(
+    f: Lowerer, node: tree.Node, traits: Container[str], value: ast.expr, wrapper: str = "typed"
 ) -> ast.expr | None:
-    """Lower an operation on `values` of a type parameter, if a dictionary may implement it.
+    """Attach the dictionary that `node` has for one of `traits` to a value, if it is needed.
 
-    `built_in` builds the runtime's operation, and `custom` the one that calls the dictionary.
+    `wrapper` is a function of `meshrt.values.typed`.
     """
-    name = isinstance(type_, TVar) and f.dictionary_scope.methods.get(Dictionary(trait, type_))
-    if not name:
-        return None
-    py = f.py
-    is_simple = all(isinstance(value, ast.Name | ast.Constant) for value in values)
-    params = [] if is_simple else [f.names.claim("operand") for _ in values]
-    operands = [*map(py.name, params)] or values
-    is_built_in = py.compare(py.name(name), "is", py.constant(None))
-    result = py.choose(is_built_in, built_in([*operands]), custom(py.name(name), [*operands]))
-    return result if is_simple else py.call(py.lambda_(py.arguments(params), result), values)
+    for dictionary in f.module.typed.implicit.get(node, ()):
+        if dictionary.trait in traits and _is_needed(f, dictionary):
+            return f.py.call(f.runtime(TYPED, wrapper), [value, dictionary_value(f, dictionary)])
+    return None
 
 
-def call_method(f: Lowerer, name: str) -> Callable[[ast.expr, list[ast.expr]], ast.expr]:
-    """Return the `custom` argument of `overloaded_operation` that calls one method."""
-    return lambda dictionary, values: f.py.call(
-        f.py.subscript(dictionary, f.py.constant(name)), values
-    )
+def overloaded_call(
+    f: Lowerer,
+    ref: LibraryRef,
+    passed: Sequence[Dictionary],
+    values: list[ast.expr],
+    type_: Type | None,
+) -> ast.expr:
+    """Call a library function on operands that carry its dictionaries. `type_` is the result."""
+    info = library_function(ref.function.name)
+    assert info is not None and isinstance(info.type, Scheme) and isinstance(info.type.type, TFun)
+    pairs = zip(parameters(info.type), passed, strict=True)
+    needed = {parameter.type: argument for parameter, argument in pairs if _is_needed(f, argument)}
+    operands = [*values]
+    for at, parameter in enumerate(info.type.type.params):
+        subject, wrapper = parameter, "typed"
+        if isinstance(parameter, TFun):
+            subject, wrapper = parameter.result, "typed_results"
+        elif isinstance(parameter, TCon) and parameter.args:
+            subject, wrapper = parameter.args[-1], _WRAPPERS[parameter.name]
+        if subject in needed:
+            arguments = [values[at], dictionary_value(f, needed[subject])]
+            operands[at] = f.py.call(f.runtime(TYPED, wrapper), arguments)
+    call = by_result_type(f, ref.function.name, operands, type_)
+    call = call or f.py.call(target(f, ref), operands)
+    is_typed = not needed.keys().isdisjoint(free_variables([info.type.type.result]))
+    return f.py.call(f.runtime(TYPED, "untyped"), [call]) if is_typed else call
+
+
+def _overloaded_function(
+    f: Lowerer, ref: LibraryRef, passed: Sequence[Dictionary], type_: Type | None
+) -> ast.expr:
+    """Apply `overloaded_call` to a function of type `type_` that is used as a value."""
+    signature = library_signature(ref.function.name)
+    assert signature is not None
+    names = [f.names.claim(f"arg{at + 1}") for at in range(len(signature.params))]
+    result = type_.result if isinstance(type_, TFun) else None
+    call = overloaded_call(f, ref, passed, [*map(f.py.name, names)], result)
+    return f.py.lambda_(f.py.arguments(names), call)
 
 
 def _with_dictionaries(
@@ -420,6 +465,8 @@ def target(f: Lowerer, ref: Ref | PartialRef) -> ast.expr:
     """Return the Python object for a global definition, without a `Suspending` wrapper."""
     module = f.module
     if isinstance(ref, PartialRef):
+        if isinstance(ref.function, LibraryRef) and any(_is_needed(f, d) for d in ref.passed):
+            return _overloaded_function(f, ref.function, ref.passed, None)
         passed = _passed_values(f, ref.passed)
         if passed and isinstance(ref.function, FunctionRef):
             return _partially_applied(f, ref.function, passed)

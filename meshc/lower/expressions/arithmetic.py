@@ -9,11 +9,10 @@ tests only the limits that the interval can exceed, and calls `wrap` on overflow
 from __future__ import annotations
 
 import ast
-from functools import partial
 
 from meshc.lower.checks.overflow import strip_overflow_check
 from meshc.lower.core import Lowerer, Statements, value_rule
-from meshc.lower.dictionaries.references import call_function, call_method, overloaded_operation
+from meshc.lower.dictionaries.references import call_function, typed_operand
 from meshc.lower.pyast.facts import Quotient
 from meshc.lower.pyast.queries import is_stable, is_unobservable
 from meshc.lower.pyast.rewriting import contains
@@ -60,9 +59,7 @@ def _generic_operator(
 ) -> ast.expr:
     """Return arithmetic on a type parameter, through its dictionary if it has one."""
     trait = TRAITS[node.op] if isinstance(node, tree.Binary) else "Neg"
-    type_ = f.type_of(node.left if isinstance(node, tree.Binary) else node.operand)
-    built_in, custom = partial(generic, f, name), call_method(f, trait.lower())
-    return overloaded_operation(f, trait, type_, operands, built_in, custom) or built_in(operands)
+    return generic(f, name, [typed_operand(f, node, [trait], part) or part for part in operands])
 
 
 def arithmetic(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:

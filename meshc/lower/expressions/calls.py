@@ -25,9 +25,10 @@ from meshc.lower.dictionaries.references import (
     apply,
     dictionaries_of,
     dictionary_value,
+    is_overloaded,
     library_name,
     method_of,
-    overloaded_function,
+    overloaded_call,
     service_of,
     suspends,
     target,
@@ -232,6 +233,9 @@ def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statem
     if ref is None:
         function, *values = _arguments(f, [callee, *args], keywords, out)
         return _call_value(f, function, values, out)
+    if isinstance(ref, LibraryRef) and is_overloaded(f, callee):
+        passed, values = f.module.typed.implicit[callee], _arguments(f, args, keywords, out)
+        return overloaded_call(f, ref, passed, values, f.type_of(node))
     if isinstance(ref, LibraryRef) and not keywords and f.module.is_enabled("inline-callbacks"):
         looped = inline_call(f, ref.function.name, args, f.type_of(node), out)
         if looped is not None:
@@ -261,8 +265,6 @@ def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statem
     if isinstance(ref, DynamicMethodRef):
         return _call_by_name(f, callee, ref, values, f.type_of(node), out)
     if isinstance(ref, LibraryRef):
-        if overloaded := overloaded_function(f, callee, ref):
-            return f.py.call(overloaded, values)
         prepare_receiver(f, ref.function.name, f.type_of(callee), values, out)
         if ref.function.name in ENCODING:
             return encoding_call(f, callee, values, out)

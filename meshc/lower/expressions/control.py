@@ -15,7 +15,7 @@ from meshc.lower.core import (
     into_rule,
     value_rule,
 )
-from meshc.lower.dictionaries.references import call_function, method_of, target
+from meshc.lower.dictionaries.references import call_function, method_of, target, typed_operand
 from meshc.lower.expressions.case_of_known import lower_known_case
 from meshc.lower.matching.decision_tree import Arm
 from meshc.lower.matching.sequential import destructure
@@ -37,7 +37,7 @@ from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements
 from meshc.syntax.walk import children, descendants
 from meshc.types.environment.refs import TraitRef
-from meshc.types.terms.term import NEVER, UNIT, TVar
+from meshc.types.terms.term import ERROR_TEXT, NEVER, UNIT, TVar
 
 # ---------------------------------------------------------------- if
 
@@ -268,9 +268,11 @@ def _iterable(f: Lowerer, node: tree.For, out: Statements) -> ast.expr:
         args = [stop] if zero else [start, stop]
         return f.py.call("range", args)
     value = f.value(source, out)
-    if f.type_name(source) == "Map":
+    if operand := typed_operand(f, node, ["Iterable"], value):
+        value = operand
+    elif f.type_name(source) == "Map":
         return f.py.operation(value, "keys" if len(node.names) == 1 else "pairs", [])
-    if isinstance(f.type_of(source), TVar):
+    if operand or isinstance(f.type_of(source), TVar):
         cursor_of = f.module.names.import_name("meshrt.values.collections.iter", "cursor_of")
         return f.py.call(cursor_of, [value])
     leaves = any(isinstance(n, tree.Break | tree.Return | tree.Try) for n in descendants(node))
@@ -366,6 +368,7 @@ def _return_early(
         early = py.call(f.runtime("meshrt.values", "Err"), [converted])
     if f.try_failure_handler is not None:
         before = py.at(tree.Span(node.span.end - 1, node.span.end))
+        early = typed_operand(f, node, [ERROR_TEXT], early, "typed_error") or early
         early = py.call(
             f.module.names.import_name(*f.try_failure_handler, f.try_failure_handler[1]), [early]
         )

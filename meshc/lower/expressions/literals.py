@@ -6,14 +6,11 @@ import ast
 
 from meshc.lower.constants import atom_constant, module_constant
 from meshc.lower.core import Lowerer, Statements, value_rule
-from meshc.lower.dictionaries.parameters import is_default
 from meshc.lower.dictionaries.references import (
     call_function,
-    call_method,
-    dictionary_value,
-    overloaded_operation,
     reference,
     struct_class,
+    typed_operand,
 )
 from meshc.lower.dictionaries.zero_values import map_get
 from meshc.lower.foreign.descriptors import class_of
@@ -76,13 +73,8 @@ def interpolation(f: Lowerer, node: tree.Interpolation, out: Statements) -> ast.
 
 def _overloaded_text(f: Lowerer, node: tree.Expr, value: ast.expr) -> ast.expr | None:
     """Return the string form of a value, if a dictionary may provide it."""
-    custom = call_method(f, "to_string")
-    structure = f.module.typed.formatted.get(node)
-    if structure is not None and not is_default(f, structure):
-        return custom(dictionary_value(f, structure), [value])
-    return overloaded_operation(
-        f, TEXT, f.type_of(node), [value], lambda values: text(f, values[0], None), custom
-    )
+    operand = typed_operand(f, node, [TEXT], value)
+    return operand and text(f, operand, None)
 
 
 def _is_foreign(f: Lowerer, node: tree.Expr) -> bool:

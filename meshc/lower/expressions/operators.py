@@ -20,7 +20,7 @@ from meshc.lower.core import (
     into_rule,
     value_rule,
 )
-from meshc.lower.dictionaries.references import call_function, call_method, overloaded_operation
+from meshc.lower.dictionaries.references import call_function, typed_operand
 from meshc.lower.expressions.arithmetic import (
     ARITHMETIC,
     MAX_CHAIN_LENGTH,
@@ -78,8 +78,11 @@ def binary(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
         return f.py.call(f.runtime("meshrt.values.collections.range", "Range"), [left, right])
     if op in _EQUALITY and is_typed and _is_singleton(f, node.right):
         return f.py.compare(left, "is" if op == "==" else "is not", right)
-    if is_generic(f, node.left):
-        return _generic_comparison(f, node, [left, right], out)
+    operands = [typed_operand(f, node, ("Eq", "Ord"), value) or value for value in (left, right)]
+    if operands[0] is not left or is_generic(f, node.left):
+        if op in _GENERIC_COMPARISON:
+            return generic(f, _GENERIC_COMPARISON[op], operands)
+        return _comparison(f, op, operands[0], operands[1], None, out)
     return _comparison(f, op, left, right, f.type_name(node.left), out)
 
 
@@ -171,26 +174,6 @@ def _is_singleton(f: Lowerer, node: tree.Expr) -> bool:
     if not isinstance(ref, VariantRef) or ref.arity:
         return False
     return ("Eq", (ref.module, ref.type_name)) not in f.module.effects.implemented
-
-
-def _generic_comparison(
-    f: Lowerer, node: tree.Binary, values: list[ast.expr], out: Statements
-) -> ast.expr:
-    """Lower a comparison of a type parameter, through its dictionary if it has one."""
-    op = node.op
-
-    def built_in(operands: list[ast.expr]) -> ast.expr:
-        if op in _GENERIC_COMPARISON:
-            return generic(f, _GENERIC_COMPARISON[op], operands)
-        return _comparison(f, op, operands[0], operands[1], None, out)
-
-    def custom(dictionary: ast.expr, operands: list[ast.expr]) -> ast.expr:
-        call = call_method(f, "eq" if op in _EQUALITY else "lt")
-        result = call(dictionary, operands[::-1] if op in (">", "<=") else operands)
-        return result if op in ("==", "<", ">") else f.py.not_(result)
-
-    trait, type_ = "Eq" if op in _EQUALITY else "Ord", f.type_of(node.left)
-    return overloaded_operation(f, trait, type_, values, built_in, custom) or built_in(values)
 
 
 def _comparison(

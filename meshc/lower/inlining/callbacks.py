@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from meshc.effects.facts import holds_values
 from meshc.lower.core import Assign, Lowerer, Statements
-from meshc.lower.dictionaries.references import method_of, overloaded_function, suspends, target
+from meshc.lower.dictionaries.references import is_overloaded, method_of, suspends, target
 from meshc.lower.matching.unpacking import declare_targets, is_irrefutable
 from meshc.lower.pyast.builder import Names
 from meshc.lower.pyast.rewriting import is_name
@@ -69,7 +69,7 @@ def inlinable_callback(
     ref = f.ref(function)
     patterns: list[tree.Pattern] = [tree.PWildcard(function.span)] * count
     if isinstance(ref, LibraryRef) and not (
-        f.dictionary_arguments(function) or overloaded_function(f, function, ref)
+        f.dictionary_arguments(function) or is_overloaded(f, function)
     ):
         names = [f.py.name(str(at)) for at in range(count)]
         if inline_stdlib_call(f, ref.function, names) is not None:

@@ -5,7 +5,7 @@ rule_table                  the `@rule` registry of typing rules, by node class
 errors                      labels and suggestions for type errors
 origins                     labels that show where the types of a mismatch come from
 traits, json                the types that have each built-in trait
-text                        structural formatting: the parts of a type, and their trait
+structures                  the parts of a type that get dictionaries, and their trait
 impl_lookup                 finds traits by name and impls by type
 impl_selection              selects among several impls for one type constructor
 signatures                  checks a generic method call against the method that runs

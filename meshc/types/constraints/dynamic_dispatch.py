@@ -31,6 +31,7 @@ from meshc.types.environment.name_priority import is_low_priority
 from meshc.types.environment.refs import Dictionary, DynamicMethodRef, TraitRef
 from meshc.types.environment.traits import TraitInfo, head_of
 from meshc.types.terms.print import show
+from meshc.types.terms.schemes import instantiate_mapped
 from meshc.types.terms.term import (
     BOOL,
     ERROR,
@@ -112,6 +113,25 @@ def _passed_functions(name: str, arity: int) -> dict[str, LibraryInfo]:
         if (info := _function(owner, name, arity)) is not None
         and not (info.function.suspends or "where" in info.function.signature or trait_method(name))
     }
+
+
+@cache
+def _takes_dictionaries(ref: DynamicMethodRef) -> bool:
+    """Return whether a library function for a method can call an impl, even on an `Iter`."""
+    infos = (_function(owner, ref.name, ref.arity) for owner, _ in ref.functions)
+    return ref.otherwise is not None or any(
+        isinstance(bound, Obligation)
+        and bound.dictionary(variable)
+        and variable is not _signature(info).params[0]
+        for info in filter(None, infos)
+        for variable, bound in getattr(info.type, "bounds", ())
+    )
+
+
+def selected_function(ref: DynamicMethodRef, type_: Type) -> LibraryInfo | None:
+    """Return the library function that the class of a receiver without an impl selects."""
+    function = dict(ref.functions).get(getattr(type_, "built_in", ""), ref.otherwise)
+    return library_function(function.name) if function else None
 
 
 def passed_function(ref: DynamicMethodRef, type_: Type) -> LibraryInfo | None:
@@ -210,12 +230,12 @@ class MethodBound(Obligation):
         return self.ref, self.by_class
 
     def dictionary(self, variable: Type) -> Dictionary | None:
-        if self.ref.traits:
-            return Dictionary(
-                "", variable, (), self.ref, TFun((variable, *self.arguments), self.result)
-            )
-        is_passed = not self.by_class and _passed_functions(self.ref.name, self.ref.arity)
-        return Dictionary(METHOD, variable, (), self.ref) if is_passed else None
+        ref = self.ref
+        if ref.traits or (_takes_dictionaries(ref) and not self.by_class):
+            signature = TFun((variable, *self.arguments), self.result)
+            return Dictionary("" if ref.traits else METHOD, variable, (), ref, signature)
+        is_passed = not self.by_class and _passed_functions(ref.name, ref.arity)
+        return Dictionary(METHOD, variable, (), ref) if is_passed else None
 
     def inputs(self) -> tuple[Type, ...]:
         return self.arguments
@@ -312,7 +332,7 @@ class MethodBound(Obligation):
         if offered[0] == "Not":
             return TFun((), BOOL) if type_ == BOOL else None
         bound = TraitBound(offered[0], at, self.origin)
-        bound.by_class = True
+        bound.by_class = self.by_class
         if has_other_output(cx, offered[0]):
             bound.associated["Output"] = result = cx.fresh()
             bound.settle(cx, type_, at)
@@ -325,7 +345,9 @@ class MethodBound(Obligation):
 
     def _without_receiver(self, cx: Context, method: Scheme | Type, type_: Type, at: Span) -> Type:
         """Instantiate `method` for the receiver `type_`, and drop the receiver parameter."""
-        signature = prune(cx.instance(method))
+        signature, mapping = instantiate_mapped(method, cx.level)
+        look_up_by_class(mapping if self.by_class else None)
+        signature = prune(signature)
         if not isinstance(signature, TFun) or not signature.params:
             return ERROR
         cx.unify(signature.params[0], type_, at)

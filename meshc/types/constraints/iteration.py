@@ -15,28 +15,27 @@ from meshc.types.constraints.coercions import expect_coercible
 from meshc.types.constraints.impl_lookup import associated_type, impl_with, instance
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.constraints.traits import require
+from meshc.types.environment.refs import Dictionary
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, INT, TCon, TTuple, TVar, Type, fits_anything
 
+ITERATION = ("Iterable", "Iterator")
 _OF_ONE_TYPE = frozenset({"List", "Set", "Queue", "Iter"})
 
 
-def item_type(cx: Context, type_: Type, span: Span) -> Type | None:
+def item_type(cx: Context, type_: Type, span: Span, *, by_class: bool = False) -> Type | None:
     """Return the item type of a known, pruned type, or None if the type is not iterable.
 
     The items of a map are key-value pairs. A type that cannot use its impl is reported at `span`.
     """
-    if not isinstance(type_, TCon):
-        return None
-    if fits_anything(type_):
+    if isinstance(type_, TCon) and fits_anything(type_):
         return ERROR
-    for trait in ("Iterable", "Iterator"):
-        impl = impl_with(cx, trait, type_, ())
-        if impl is not None:
-            require(cx, type_, trait, span, by_class=True)
-            mapping = instance(cx, impl, type_, impl.header)
-            return associated_type(cx, impl, mapping, "Item")
-    if type_.module is not None:
+    impls = [impl for trait in ITERATION if (impl := impl_with(cx, trait, type_, ()))]
+    for impl in impls:
+        require(cx, type_, impl.trait.key, span, by_class=by_class)
+    if impls:
+        return associated_type(cx, impls[0], instance(cx, impls[0], type_, impls[0].header), "Item")
+    if not isinstance(type_, TCon) or type_.module is not None:
         return None
     if type_.built_in in _OF_ONE_TYPE:
         return type_.args[0] if type_.args else cx.fresh()
@@ -60,12 +59,15 @@ class ItemBound(Obligation):
         self.item = item
         self.is_written = False
 
+    def dictionary(self, variable: TVar) -> Dictionary | None:
+        return None if self.by_class else Dictionary("Iterable", variable)
+
     def reason(self) -> str:
         return "it is iterated over here"
 
     def map_types(self, change: Callable[[Type], Type]) -> ItemBound:
         bound = ItemBound(change(self.item), None, self.origin)
-        bound.is_written = self.is_written
+        bound.is_written, bound.by_class = self.is_written, self.by_class
         return bound
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
@@ -76,7 +78,7 @@ class ItemBound(Obligation):
 
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
         at = self.span or span or Span(0, 0)
-        item = item_type(cx, type_, at)
+        item = item_type(cx, type_, at, by_class=self.by_class)
         if item is None:
             cx.error(
                 "E0001",
@@ -94,6 +96,7 @@ class ItemBound(Obligation):
         for bound in variable.bounds or ():
             if isinstance(bound, ItemBound):
                 bound.is_written |= self.is_written
+                bound.by_class |= self.by_class
                 at = self.span or span or Span(0, 0)
                 text = "the items must have type {found} here, but {expected} elsewhere"
                 cx.expect(bound.item, self.item, at, text, helps=[])

@@ -18,15 +18,14 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.bytes_like import DataBound
 from meshc.types.constraints.iteration import ItemBound
 from meshc.types.constraints.solver import Context, Obligation
-from meshc.types.constraints.text import FORMATTING
 from meshc.types.constraints.traits import TraitBound
-from meshc.types.environment.builtin_traits import EVIDENCE
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.name_priority import is_low_priority
 from meshc.types.terms.print import show
 from meshc.types.terms.subtypes import DECLARED_JSON, with_json
 from meshc.types.terms.term import (
     ERROR,
+    ERROR_TEXT,
     GENERIC,
     KEY,
     Bound,
@@ -61,8 +60,11 @@ _WITHOUT_FLAT_NAMES = frozenset(
 # Standard library functions that can also be called without their module name.
 _BARE_NAMES = {"monitor": "Process.monitor"}
 
-# Functions that hash values of their last type variable, although they return no map or set.
-_USES_KEYS = frozenset({"List.uniq", "List.uniq_by"})
+# The bounds on the last type variable of a function that its signature does not show.
+_WEAK_BOUNDS = {
+    **dict.fromkeys(("List.uniq", "List.uniq_by"), KEY),
+    **dict.fromkeys(("Result.unwrap", "Result.expect"), ERROR_TEXT),
+}
 
 _flat: dict[str, LibraryFunction] = {}
 _names: dict[str, list[str]] = {}
@@ -151,27 +153,23 @@ def trait_method(name: str, arity: int | None = None) -> tuple[str, LibraryInfo]
 
 @cache
 def _info(function: LibraryFunction) -> LibraryInfo:
-    type_ = _with_key_bounds(function.name, parse_signature(function.signature))
-    # Only formatting and the method of a trait can call a dictionary. The rest uses classes.
-    owner = function.name.partition(".")[0]
-    for _, bound in type_.bounds if isinstance(type_, Scheme) else ():
-        if isinstance(bound, TraitBound) and bound.trait not in (owner, *EVIDENCE, *FORMATTING):
-            bound.by_class = True
-    return LibraryInfo(function, type_)
+    return LibraryInfo(
+        function, _with_weak_bounds(function.name, parse_signature(function.signature))
+    )
 
 
-def _with_key_bounds(name: str, scheme: Scheme | Type) -> Scheme | Type:
-    """Add the bound `KEY` to the type whose values a function uses as keys."""
+def _with_weak_bounds(name: str, scheme: Scheme | Type) -> Scheme | Type:
+    """Add a bound to the type whose values a function uses as keys, or shows in a panic."""
     if not isinstance(scheme, Scheme) or not isinstance(scheme.type, TFun):
         return scheme
     result = scheme.type.result
-    if name in _USES_KEYS:
-        key: Type = scheme.variables[-1]
+    if name in _WEAK_BOUNDS:
+        trait, variables = _WEAK_BOUNDS[name], [scheme.variables[-1]]
     elif isinstance(result, TCon) and result.built_in in ("Map", "Set"):
-        key = result.args[0]
+        trait, variables = KEY, free_variables(result.args[:1])
     else:
         return scheme
-    bounds = [(variable, TraitBound(KEY, None)) for variable in free_variables([key])]
+    bounds = [(variable, TraitBound(trait, None)) for variable in variables]
     return Scheme(scheme.variables, scheme.type, (*scheme.bounds, *bounds))
 
 

@@ -15,6 +15,7 @@ from functools import partial
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.source import Source
+from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import fits, impls_for, match_arguments, relate, trait_name
 from meshc.types.constraints.impl_selection import select_impl
@@ -23,7 +24,13 @@ from meshc.types.constraints.json_mixes import report_encoded_mix
 from meshc.types.constraints.late_checks import check_later, is_pending
 from meshc.types.constraints.signature_uses import instantiate_signature
 from meshc.types.constraints.solver import Context, Deferred, Obligation
-from meshc.types.constraints.text import FORMATTING, TEXTS, formatted_parts, part_trait
+from meshc.types.constraints.structures import (
+    STRUCTURAL,
+    TEXTS,
+    key_of,
+    part_trait,
+    structure_parts,
+)
 from meshc.types.environment.builtin_traits import (
     BUILT_IN_CONVERSIONS,
     EVIDENCE,
@@ -40,6 +47,8 @@ from meshc.types.terms.term import (
     CONCRETE,
     DEBUG_TEXT,
     DESCRIPTOR,
+    EQUALITY,
+    ERROR_TEXT,
     KEY,
     SENT,
     SHARED_ENCODINGS,
@@ -73,7 +82,6 @@ ARITHMETIC = {"+": "Add", "-": "Sub", "*": "Mul", "/": "Div", "%": "Mod"}
 
 RETURNS_ZERO = frozenset({"Map.get", "Iter.sum", "List.sum"})
 _WITH_OUTPUT = frozenset({*ARITHMETIC.values(), "Neg"})
-_STRUCTURAL = frozenset({"Eq", "Ord", "Hash"})
 DERIVABLE = ("Eq", "Ord", "Display", "Debug", "Hash", "Json", "Row")
 _BASIC = frozenset({"Eq", "Ord", "Display", "Debug", "Hash"})
 BUILT_IN = frozenset().union(*(type_.traits for type_ in LIBRARY_TYPES.values())) - {
@@ -85,10 +93,15 @@ ZEROS: dict[str, int | float | bool] = {"Int": 0, "Float": 0.0, "Bool": False}
 SUMMED = frozenset({*ZEROS, "Decimal"})
 """The types that have a zero value. Decimal's is used only for sums, never for a missing key."""
 
-_WEAK = frozenset({ZERO, SUM, TEXT, DEBUG_TEXT, KEY, DESCRIPTOR, SENT, STATIC, STARTED})
+_WEAK = frozenset({ZERO, SUM, *TEXTS, EQUALITY, KEY, DESCRIPTOR, SENT, STATIC, STARTED})
 _PASSED = frozenset({*EVIDENCE, STARTED, "Row", "Default", "From", "TryFrom", "Into", "TryInto"})
-_CALLED_FOR = {TEXT: ("Display", "Debug"), DEBUG_TEXT: ("Debug", "Display"), KEY: ("Eq", "Hash")}
-_OF_PARTS = frozenset({*FORMATTING, *_STRUCTURAL, KEY})
+CALLED_FOR = {
+    **dict.fromkeys((TEXT, ERROR_TEXT), ("Display", "Debug")),
+    DEBUG_TEXT: ("Debug", "Display"),
+    KEY: ("Eq", "Hash"),
+    EQUALITY: ("Eq",),
+}
+_OF_PARTS = frozenset({*STRUCTURAL, KEY})
 """The traits whose built-in and derived implementations use those of the components."""
 
 # `Map.get` also needs a zero, but without one it panics instead of giving a wrong result.
@@ -289,7 +302,7 @@ def require(
     missing = _Search(cx, span, origin).run(_Goal(type_, trait, by_class))
     if missing is None:
         return True
-    lacking, key = prune(missing.type), _CALLED_FOR.get(missing.trait, [missing.trait])[0]
+    lacking, key = prune(missing.type), CALLED_FOR.get(missing.trait, [missing.trait])[0]
     if key == "ToJson" and isinstance(lacking, TCon) and is_mixed(lacking):
         report_encoded_mix(cx, lacking, span, origin)
         return False
@@ -334,6 +347,11 @@ def require(
         helps=helps,
     )
     return False
+
+
+def note_implicit(cx: Context, node: tree.Node, trait: str, type_: Type) -> None:
+    """Record that the syntax of `node` applies a dictionary to a value of this type."""
+    cx.typed.implicit.setdefault(node, []).append(Dictionary(trait, type_))
 
 
 def report_bypassed(cx: Context, impl: ImplInfo, span: Span, labels: list[Label]) -> None:
@@ -460,14 +478,17 @@ class _Search:
         elif trait == SENT:
             if not (isinstance(part, TCon) and is_address(part)):
                 self.stack.extend(_Goal(child, trait) for child in children(part))
+        elif trait == ERROR_TEXT:
+            # An impl that does not apply is not called, so this goal cannot fail.
+            self.stack.extend(_Goal(child, trait, goal.by_class) for child in children(part))
         elif trait in JSON_TRAITS:
             lacking = _find_missing_json(cx, part, trait, self.span, self.origin)
             if lacking is not None:
                 goal.type = lacking
                 return False
-        elif isinstance(part, TFun) and trait in _CALLED_FOR:
+        elif isinstance(part, TFun) and trait in CALLED_FOR:
             # A derived implementation accepts a function in a field.
-            return goal.holder is not None
+            return goal.holder is not None or trait == EQUALITY
         elif isinstance(part, TCon):
             return (
                 trait in (ZERO, SUM, STATIC, STARTED)
@@ -475,13 +496,13 @@ class _Search:
                 or self._reduce_named(goal, part)
             )
         elif isinstance(part, TTuple) and trait in _OF_PARTS:
-            keys = ("Display",) if trait == TEXT else _CALLED_FOR.get(trait, (trait,))
+            keys = ("Display",) if trait == TEXT else CALLED_FOR.get(trait, (trait,))
             impls = [impl for key in keys for impl in impls_for(cx, key, part)]
             if impls and (goal.by_class or trait == KEY):
                 goal.bypassed = impls[0]
                 return False
             self._add_parts(goal, part.items)
-        elif isinstance(part, TTuple) and trait not in RUNTIME_TRAITS and trait not in _WEAK:
+        elif isinstance(part, TTuple) and trait not in _WEAK:
             impls = impls_for(cx, trait, part)
             return bool(impls) and self._apply_impls(goal, tuple_of(part), impls)
         else:
@@ -491,7 +512,7 @@ class _Search:
     def _reduce_named(self, goal: _Goal, con: TCon) -> bool:
         cx, trait = self.cx, goal.trait
         is_passed = not goal.by_class and trait != KEY
-        for key in _CALLED_FOR.get(trait, (trait,)) if con.args else ():
+        for key in CALLED_FOR.get(trait, (trait,)) if con.args else ():
             for impl in cx.world.traits.impls(key, (con.module, con.name)):
                 is_wrong = impl.is_registered and not fits(impl.target, con)
                 if is_wrong and not (is_passed and impls_for(cx, key, con)):
@@ -507,15 +528,20 @@ class _Search:
                 return False
             impls = impls_for(cx, "Eq", con)
         else:
-            impls = impls_for(cx, trait, con)
+            impls = impls_for(cx, "Eq" if trait == EQUALITY else trait, con)
+        if con.args and self.span and (goal.by_class or not impls):
+            for key in CALLED_FOR.get(trait, (trait,)):
+                cx.typed.class_lookups.setdefault((key, con.module, con.name), self.span)
         if impls:
+            # A module that does not see this impl orders such a field without it.
+            goal.by_class |= trait == "Ord" and self._is_implied(goal, con)
             return self._apply_impls(goal, con, impls)
         if trait not in _WEAK and not _has(cx, con, trait) and not self._is_implied(goal, con):
             return False
         if trait == "Hash" and (equality := impls_for(cx, "Eq", con)):
             # All values of such a type have the same hash.
-            goal.by_class = True
-            return self._apply_impls(goal, con, equality)
+            goal.bypassed = None if equality[0].is_registered else equality[0]
+            return goal.bypassed is None
         if trait in _OF_PARTS and not is_address(con):
             self._add_fields(goal, con)
         return True
@@ -530,10 +556,9 @@ class _Search:
         return goal.trait == "Ord" and con.built_in in ("Bool", "Atom")
 
     def _part(self, goal: _Goal, part: Type, holder: str | None, reason: Label | None) -> _Goal:
-        """Return the goal for a component. Only formatting can pass it a dictionary."""
-        if goal.trait not in FORMATTING:
-            return _Goal(part, goal.trait, True, holder, reason)
-        by_class = goal.by_class or not formatted_parts(self.cx, goal.type)
+        """Return the goal for a component, which gets a dictionary if it is in a structure."""
+        by_class = goal.by_class or goal.trait == KEY or not structure_parts(self.cx, goal.type)
+        by_class |= part is key_of(goal.type, goal.trait)
         return _Goal(part, part_trait(self.cx, goal.type, goal.trait), by_class, holder, reason)
 
     def _add_parts(self, goal: _Goal, parts: tuple[Type, ...]) -> None:
@@ -567,9 +592,9 @@ class _Search:
         if goal.by_class and impl.trait.key not in RUNTIME_TRAITS and traits.has_rival(impl):
             goal.needs_type = True
             return False
-        if impl.trait.key == "Ord" and goal.by_class and impl.method("compare") is None:
+        if impl.trait.key == "Ord" and impl.method("compare") is None:
             # The runtime tells equal values from greater ones with `==`.
-            self.stack.append(_Goal(con, KEY))
+            self.stack.append(_Goal(con, EQUALITY, goal.by_class))
         if (impl.is_partial and not impl.is_registered) or len(impls) > 1:
             # Formatting any list must not select an impl for a list of numbers.
             is_needed = goal.trait not in _WEAK or con.module or con.name in BUILT_IN_SUMS
@@ -622,8 +647,8 @@ class _Search:
             cx.unify(instantiate_signature(cx, pattern, span)[0], used, span)
             return
         if is_late:
-            for weak, traits in _CALLED_FOR.items():
-                if impl.trait.key in traits:
+            for weak, traits in CALLED_FOR.items():
+                if impl.trait.key in traits and weak not in (ERROR_TEXT, EQUALITY):
                     self.stack += (_Goal(part, weak, by_class) for part in free_variables([con]))
             check = partial(
                 require_bounds_of, cx, impl, span=span, origin=self.origin, by_class=by_class
@@ -662,10 +687,10 @@ def look_up_by_class(mapping: dict[TVar, Type] | None) -> None:
 
 
 def text_impls(cx: Context, type_: Type, trait: str = TEXT) -> list[ImplInfo]:
-    """Return the impls that may format a known type for `TEXT` or `DEBUG_TEXT`."""
-    first, second = (impls_for(cx, key, type_) for key in _CALLED_FOR[trait])
+    """Return the impls that may format a known type for one of `TEXTS`."""
+    first, second = (impls_for(cx, key, type_) for key in CALLED_FOR[trait])
     is_derived = not isinstance(type_, TCon) or type_.module is None or _has(cx, type_, "Display")
-    return first or ([] if is_derived and trait == TEXT else second)
+    return first or ([] if is_derived and trait != DEBUG_TEXT else second)
 
 
 def _identity(type_: Type) -> tuple[Hashable, ...]:

@@ -12,48 +12,76 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
+from meshc.modules.naming import ENTRY
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.syntax.walk import descendants
+from meshc.types.constraints.dynamic_dispatch import selected_function
 from meshc.types.constraints.fields import field_type
-from meshc.types.constraints.impl_lookup import match_arguments
+from meshc.types.constraints.impl_lookup import impls_for, match_arguments
 from meshc.types.constraints.impl_selection import covers, matching_impls
+from meshc.types.constraints.iteration import ITERATION
 from meshc.types.constraints.json import JSON_TRAITS
 from meshc.types.constraints.late_checks import copy_of
 from meshc.types.constraints.simplification import simplify_bounds
 from meshc.types.constraints.solver import Context
-from meshc.types.constraints.stdlib_signatures import library_function
-from meshc.types.constraints.text import FORMATTING, TEXTS, formatted_parts, part_trait
-from meshc.types.constraints.traits import find_missing_trait, is_built_in_conversion, text_impls
-from meshc.types.declarations.local_bindings import local_definition
+from meshc.types.constraints.structures import (
+    STRUCTURAL,
+    TEXTS,
+    key_of,
+    part_trait,
+    structure_parts,
+)
+from meshc.types.constraints.traits import (
+    find_missing_trait,
+    is_built_in_conversion,
+    note_implicit,
+    require_bounds_of,
+    text_impls,
+)
+from meshc.types.declarations.local_bindings import is_receiving_function
 from meshc.types.dictionaries.built_in_defaults import built_in_methods
 from meshc.types.dictionaries.passing import parameters, parameters_of
-from meshc.types.environment.builtin_traits import EVIDENCE, OPTIONAL_TRAITS, WITHOUT_DEFAULT
+from meshc.types.environment.builtin_traits import (
+    EVIDENCE,
+    OPTIONAL_TRAITS,
+    RUNTIME_TRAITS,
+    WITHOUT_DEFAULT,
+)
 from meshc.types.environment.declarations import GlobalInfo, LibraryInfo
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import (
     Dictionary,
     DynamicMethodRef,
+    FunctionRef,
     Instance,
     LibraryRef,
     PartialRef,
     StaticRef,
 )
 from meshc.types.environment.traits import ImplInfo
+from meshc.types.terms.print import show
 from meshc.types.terms.schemes import instantiate_mapped
 from meshc.types.terms.term import (
     CONCRETE,
+    EQUALITY,
+    ERROR_TEXT,
     GENERIC,
+    INT,
+    METHOD,
     NEVER,
     STARTED,
+    UNIT,
     Scheme,
     TTuple,
     TVar,
     Type,
     TypeTooLarge,
+    all_subterms,
     built_in_name,
     children,
     free_variables,
+    monotype,
     prune,
     resolve,
     substitute,
@@ -79,21 +107,26 @@ def elaborate(cx: Context) -> None:
         if any(d.trait == STARTED for d in passed) and _passes_receiver(cx, node):
             passed = [Dictionary(STARTED, _UNKNOWN) if d.trait == STARTED else d for d in passed]
         if passed and isinstance(subject, LibraryInfo) and passed[0].trait not in EVIDENCE:
-            typed.dispatch[node] = passed[0]
+            typed.implicit[node] = passed
         elif passed:
             typed.dictionaries[node] = passed
     for impl in cx.world.current.impls:
         if impl.trait.module is not None:
             key = impl.trait.extension or impl.trait.key
             typed.dispatch[impl.definition] = Dictionary(key, impl.target, impl.args)
-    for node, passed in typed.dictionaries.items():
-        typed.dictionaries[node] = [dictionary.map_types(resolve) for dictionary in passed]
+    for main in (f for f in cx.world.current.overloads() if f.ref == FunctionRef(ENTRY, "main", 0)):
+        for result in children(prune(monotype(main.type))):
+            if built_in_name(result) == "Result":
+                note_implicit(cx, typed.tree, ERROR_TEXT, children(prune(result))[1])
+    for passed in typed.implicit.values():
+        passed[:] = [_limited(cx, dictionary) for dictionary in passed]
+    needs: list[tuple[tree.Node, Dictionary]] = []
+    for node, passed in (*typed.dictionaries.items(), *typed.implicit.items()):
+        passed[:] = (dictionary.map_types(resolve) for dictionary in passed)
+        needs += ((node, dictionary) for dictionary in passed)
     for node, dictionary in typed.dispatch.items():
         typed.dispatch[node] = dictionary.map_types(resolve)
-    needs = [(node, d) for node, passed in typed.dictionaries.items() for d in passed]
-    for node, dictionary in typed.formatted.items():
-        typed.formatted[node] = dictionary.map_types(resolve)
-    needs += (*typed.dispatch.items(), *typed.formatted.items())
+    needs += typed.dispatch.items()
     for node, method in typed.interpolated.items():
         method.passed = [dictionary.map_types(resolve) for dictionary in method.passed]
         needs += ((node, dictionary) for dictionary in method.passed)
@@ -104,69 +137,112 @@ def elaborate(cx: Context) -> None:
         for part in parts:
             if part.is_static or part.trait in WITHOUT_DEFAULT:
                 _require_known(cx, node, part, part is not dictionary or node in typed.interpolated)
-            elif part.trait in FORMATTING and part in typed.resolved:
-                methods = typed.resolved[part].methods.values()
-                parts += (d for method in methods for d in method.passed if d not in parts)
+            elif part.trait in OPTIONAL_TRAITS and part in typed.resolved:
+                parts += (d for d in typed.resolved[part].needs() if d not in parts)
 
 
 def _passes_receiver(cx: Context, callee: tree.Node) -> bool:
     """Return whether a call passes a closure that receives, which needs a process of its own."""
-    operands = (
-        n for operand in cx.operands.get(callee, ()) if operand for n in descendants(operand)
-    )
-    code = (local_definition(cx.scope.tree, node) for node in operands)
-    closures = (node for node in code if isinstance(node, tree.Closure | tree.FunctionDef))
-    return any(isinstance(part, tree.Receive) for node in closures for part in descendants(node))
+    operands = filter(None, cx.operands.get(callee, ()))
+    return any(is_receiving_function(cx.scope.tree, n) for o in operands for n in descendants(o))
 
 
 def _resolve(cx: Context, dictionary: Dictionary, span: Span) -> None:
     """Record the instance for a dictionary and for all that it needs, unless defaults serve."""
-    trait, type_ = dictionary.trait, dictionary.type
+    trait, type_, resolved = dictionary.trait, dictionary.type, cx.typed.resolved
     if isinstance(type_, TVar) or trait in EVIDENCE:
         return
     if trait == STARTED and built_in_name(type_) != "Pid":
         return
-    ref, impls = dictionary.method, _impls(cx, dictionary)
-    built_in = {} if impls else built_in_methods(dictionary)
-    if trait in FORMATTING and not impls:
-        _resolve_structure(cx, dictionary, span)
-    if not (impls or built_in or trait not in OPTIONAL_TRAITS):
+    impls = _impls(cx, dictionary, span)
+    if not impls and trait in STRUCTURAL:
+        _resolve_structure(cx, _limited(cx, dictionary), span)
+    if not impls and trait in OPTIONAL_TRAITS and trait != METHOD:
         return
     if _is_too_large(dictionary):
         raise TypeTooLarge
-    if dictionary in cx.typed.resolved:
+    if dictionary in resolved:
         return
-    if impls:
-        impl, name = impls[0], ref.name if isinstance(ref, DynamicMethodRef) else ref
-        methods = {
-            "to_string" if trait in TEXTS and other == "inspect" else other: PartialRef(
-                overload.ref, method_arguments(cx, overload, dictionary, span)
-            )
-            for other in ([name] if name else _names(impl))
-            if (overload := impl.method(other)) is not None
-        }
-    else:
-        methods = {name: PartialRef(f) for name, f in built_in.items()}
-    has_default = bool(impls) and _is_found_by_class(cx, impls[0])
-    cx.typed.resolved[dictionary] = Instance(
-        impls[0].trait.key if impls and trait else "", methods, has_default
+    instance = resolved[dictionary] = (
+        _impl_instance(cx, dictionary, impls, span) if impls else _library_instance(cx, dictionary)
     )
-    for method in methods.values():
-        for needed in method.passed:
-            _resolve(cx, needed, span)
+    for needed in instance.needs():
+        _resolve(cx, needed, span)
+    is_needed = any(d in resolved or isinstance(d.type, TVar) for d in instance.needs())
+    if trait == METHOD and instance.has_default and not is_needed:
+        del resolved[dictionary]
 
 
-def _impls(cx: Context, dictionary: Dictionary) -> list[ImplInfo]:
+def _impl_instance(cx: Context, use: Dictionary, impls: list[ImplInfo], span: Span) -> Instance:
+    """Return the instance for the first of `impls`. Iteration can use one impl of each trait."""
+    impls = impls if use.trait in ITERATION else impls[:1]
+    selected = use.method.name if isinstance(use.method, DynamicMethodRef) else use.method
+    has_default = all(_is_found_by_class(cx, impl) for impl in impls)
+    instance = Instance(impls[0].trait.key if use.trait else "", {}, has_default)
+    for impl in impls:
+        for name in [selected] if selected else _names(impl):
+            if (method := impl.method(name)) is None:
+                continue
+            instance.methods[name] = PartialRef(method.ref, method_arguments(cx, method, use, span))
+            if (impl.trait.key, name) == ("Iterable", "iter"):
+                result = Dictionary("Iterable", children(prune(monotype(method.type)))[-1])
+                instance.parts[""] = method_arguments(cx, method, use, span, [result])
+    if use.trait == "Ord" and "compare" not in instance.methods:
+        instance.parts[""] = [Dictionary(EQUALITY, use.type)]
+    # The message of a panic does not rely on the class of a value of a generic type.
+    instance.has_default &= use.trait != ERROR_TEXT or not children(use.type)
+    return instance
+
+
+def _library_instance(cx: Context, use: Dictionary) -> Instance:
+    """Return the instance for a type without an impl, which holds library functions."""
+    methods = {name: PartialRef(function) for name, function in built_in_methods(use).items()}
+    has_default, ref = use.trait == METHOD and not methods, use.method
+    if not methods and isinstance(ref, DynamicMethodRef) and use.signature is not None:
+        info = None if field_type(cx, use.type, ref.name) else selected_function(ref, use.type)
+        if info and parameters(info.type):
+            mapping = match_arguments([(monotype(info.type), use.signature)])
+            passed = [
+                d.map_types(partial(substitute, mapping=mapping)) for d in parameters(info.type)
+            ]
+            methods[ref.name] = PartialRef(LibraryRef(info.function), passed)
+    return Instance("", methods, has_default)
+
+
+def _impls(cx: Context, dictionary: Dictionary, span: Span) -> list[ImplInfo]:
     trait, type_, ref = dictionary.trait, dictionary.type, dictionary.method
     if isinstance(ref, DynamicMethodRef):
         candidates = () if field_type(cx, type_, ref.name) else ref.traits
         return [i for method in candidates for i in matching_impls(cx, method.trait, type_, ())]
     if trait in TEXTS:
-        return [impl for impl in text_impls(cx, type_, trait) if covers(impl, type_)]
+        impls = [impl for impl in text_impls(cx, type_, trait) if covers(impl, type_)]
+        return [impl for impl in impls if trait != ERROR_TEXT or _applies(cx, impl, type_, span)]
     # As in inference, a built-in conversion takes priority over a generic impl.
     if trait == "From" and dictionary.args and is_built_in_conversion(dictionary.args[0], type_):
         return []
-    return matching_impls(cx, trait, type_, dictionary.args)
+    keys = ITERATION if trait in ITERATION else ["Eq" if trait == EQUALITY else trait]
+    return [impl for key in keys for impl in matching_impls(cx, key, type_, dictionary.args)]
+
+
+def _applies(cx: Context, impl: ImplInfo, type_: Type, span: Span) -> bool:
+    """Return whether a type is completely known, and meets the bounds of an impl."""
+    if free_variables([type_]):
+        return False
+    with cx.trial():
+        errors = cx.errors
+        require_bounds_of(cx, impl, type_, span, None, by_class=False)
+        cx.settle_open()
+        return cx.errors == errors
+
+
+def _limited(cx: Context, dictionary: Dictionary) -> Dictionary:
+    """Replace a dictionary that is too large with the default, if its type mentions no impl."""
+    if dictionary.type.__class__ is TVar or not _is_too_large(dictionary):
+        return dictionary
+    parts = all_subterms([dictionary.type])
+    if any(impls_for(cx, key, part) for part in parts for key in RUNTIME_TRAITS):
+        raise TypeTooLarge
+    return Dictionary(dictionary.trait, UNIT)
 
 
 def _is_too_large(dictionary: Dictionary) -> bool:
@@ -179,39 +255,37 @@ def _is_too_large(dictionary: Dictionary) -> bool:
 
 
 def _resolve_structure(cx: Context, root: Dictionary, span: Span) -> None:
-    """Record the instances that format the parts of a type, unless their classes are enough."""
-    resolved, display = cx.typed.resolved, library_function("Display.to_string")
-    assert display is not None
-    function = LibraryRef(display.function)
-    stack = [root]
+    """Record the instances for the parts of a type, unless their classes are enough."""
+    resolved, stack, is_needed = cx.typed.resolved, [root], False
     instances: dict[Dictionary, Instance] = {}
-    is_needed = False
     while stack:
         dictionary = stack.pop()
         type_ = dictionary.type
-        if _is_too_large(dictionary) or dictionary in instances:
+        if dictionary in instances:
             continue
-        if isinstance(type_, TVar) or dictionary in resolved or _impls(cx, dictionary):
+        if isinstance(type_, TVar) or dictionary in resolved or _impls(cx, dictionary, span):
             if dictionary not in resolved:
                 _resolve(cx, dictionary, span)
             leaf = resolved.get(dictionary)
-            passed = [method.passed for method in leaf.methods.values()] if leaf else []
-            is_needed |= leaf is None or not leaf.has_default or any(passed)
-        elif variants := formatted_parts(cx, type_):
+            is_needed |= leaf is None or not leaf.has_default or bool(leaf.needs())
+        elif variants := structure_parts(cx, type_):
             trait = part_trait(cx, type_, dictionary.trait)
-            methods = {
-                name: PartialRef(function, [Dictionary(trait, part) for part in parts])
-                for name, parts in variants.items()
+            parts = {
+                name: [_limited(cx, Dictionary(trait, part)) for part in types]
+                for name, types in variants.items()
             }
-            instances[dictionary] = Instance(trait, methods, True, is_structure=True)
-            stack += (part for method in methods.values() for part in method.passed)
+            if key_of(type_, trait):
+                parts[""][0] = Dictionary(trait, UNIT)
+            instances[dictionary] = Instance("", {}, True, parts)
+            stack += instances[dictionary].needs()
     resolved.update(instances if is_needed else {})
 
 
 def _is_found_by_class(cx: Context, impl: ImplInfo) -> bool:
     """Return whether the class of a receiver selects each method of an impl."""
     if impl.trait.key in OPTIONAL_TRAITS:
-        return impl.is_registered
+        # Another orphan impl can be registered for other type arguments.
+        return impl.is_registered and not impl.is_partial
     return all(map(impl.has_self, _names(impl))) and not cx.world.traits.has_rival(impl)
 
 
@@ -221,13 +295,13 @@ def _names(impl: ImplInfo) -> list[str]:
 
 
 def method_arguments(
-    cx: Context, method: Overload, use: Dictionary, span: Span
+    cx: Context, method: Overload, use: Dictionary, span: Span, needed: Sequence[Dictionary] = ()
 ) -> list[Dictionary]:
-    """Return the dictionary arguments of an inferred method, for the types in `use`."""
-    needed = parameters(method.type)
-    if not needed:
-        return []
-    assert isinstance(method.type, Scheme) and method.of is not None
+    """Instantiate a method's dictionary parameters, or else `needed`, for the types in `use`."""
+    needed = needed or parameters(method.type)
+    if not needed or not isinstance(method.type, Scheme):
+        return [dictionary.map_types(resolve) for dictionary in needed]
+    assert method.of is not None
     pairs = [(method.of, use.type), *zip(method.trait_args, use.args, strict=False)]
     if use.signature is not None:
         pairs.append((method.type.type, use.signature))
@@ -268,7 +342,7 @@ def _solve(
     return {variable: substitute(type_, originals) for variable, type_ in mapping.items()}
 
 
-def _require_known(cx: Context, node: tree.Node, dictionary: Dictionary, is_text: bool) -> None:
+def _require_known(cx: Context, node: tree.Node, dictionary: Dictionary, is_nested: bool) -> None:
     """Report a dictionary that has no default, if its type is not known here or to the callers."""
     variables = free_variables([dictionary.type])
     for span, subject in cx.generic_code if variables else ():
@@ -278,16 +352,19 @@ def _require_known(cx: Context, node: tree.Node, dictionary: Dictionary, is_text
     if dictionary.is_static and not isinstance(dictionary.type, TVar):
         # The impl for `List<T>` may have no use for the static methods of `T`.
         instance = cx.typed.resolved.get(dictionary)
-        passed = [d for m in (instance.methods.values() if instance else ()) for d in m.passed]
+        passed = instance.needs() if instance else []
         needed = free_variables(d.type for d in passed if d.is_static or d.trait in WITHOUT_DEFAULT)
         variables = [variable for variable in variables if variable in needed]
     if not variables:
         return
     ref = cx.refs.get(node)
     message = f"cannot infer the return type of `{getattr(node, 'name', '')}`"
-    example = "let value :: Int = …"
-    if is_text:
-        message = "cannot infer the type arguments that the formatting of this value needs"
+    result = children(prune(cx.types.get(node, UNIT)))[-1:] or (_UNKNOWN,)
+    unknown: dict[TVar, Type] = dict.fromkeys(free_variables(result), INT)
+    example = f"let value :: {show(substitute(result[0], unknown))} = …"
+    if is_nested:
+        message = "cannot infer the type arguments that an impl for this value needs"
+        example = "let value :: List<Int> = …"
     elif dictionary.trait == "FromJson":
         message, example = "cannot infer the type to decode", "let value :: List<Int>!String = …"
     elif isinstance(ref, LibraryRef) and ref.function.name == "Signal.of":

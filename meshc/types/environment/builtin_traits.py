@@ -14,6 +14,8 @@ from meshc.types.terms.term import (
     CONCRETE,
     DEBUG_TEXT,
     DESCRIPTOR,
+    EQUALITY,
+    ERROR_TEXT,
     FLOAT,
     GENERIC,
     INT,
@@ -125,7 +127,7 @@ RUNTIME_TRAITS = frozenset(
 )
 """The traits whose impls are registered with the runtime (`meshrt.values.implement`)."""
 
-OPTIONAL_TRAITS = RUNTIME_TRAITS - {"Iterable", "Iterator"} | {TEXT, DEBUG_TEXT, METHOD}
+OPTIONAL_TRAITS = RUNTIME_TRAITS | {TEXT, DEBUG_TEXT, ERROR_TEXT, EQUALITY, METHOD}
 """The traits whose dictionary may be None, which means the runtime's own implementation."""
 
 EVIDENCE = (SENT, "FromJson", "ToJson", ZERO, CONCRETE, DESCRIPTOR)

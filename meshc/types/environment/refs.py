@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from itertools import chain
 
 from meshc.types.terms.term import Type
 from meshrt.library.functions import LibraryFunction
@@ -200,14 +201,22 @@ class Instance:
     Attributes:
         trait: The key of the methods' trait, or "" if they are not those of an interface's impl.
         has_default: Whether the class of a receiver selects the same impl.
-        is_structure: Whether it formats a type without an impl. `methods` then has one entry for
-            each variant, which is passed the dictionaries of the parts. `trait` is their trait.
+        parts: The other dictionaries that the runtime applies, by the name of a variant or by "".
+            A *structure* has only these (`meshc.types.constraints.structures`).
     """
 
     trait: str
     methods: dict[str, PartialRef]
     has_default: bool
-    is_structure: bool = False
+    parts: dict[str, list[Dictionary]] = field(default_factory=dict)
+
+    @property
+    def is_structure(self) -> bool:
+        return bool(self.parts) and not self.methods
+
+    def needs(self) -> list[Dictionary]:
+        """Return the dictionaries of its methods and parts."""
+        return [*chain(*(method.passed for method in self.methods.values()), *self.parts.values())]
 
 
 Ref = (

@@ -18,7 +18,7 @@ from meshc.types.constraints.errors import START_HELP, service_help, type_label
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import require
-from meshc.types.declarations.local_bindings import local_definition
+from meshc.types.declarations.local_bindings import is_receiving_function, local_definition
 from meshc.types.environment.declarations import ActorInfo, SupervisorInfo
 from meshc.types.environment.functions import Functions
 from meshc.types.environment.refs import ActorRef, ClientRef, FunctionRef, LibraryRef
@@ -199,10 +199,8 @@ def _spawn(cx: Context, env: Env, node: tree.Spawn, hint: Type | None) -> Type:
     note_arguments(cx, env, arguments)
     if not (isinstance(result, TVar) or built_in_name(result) == "Pid") or hint is UNUSED:
         return PID
-    function = local_definition(cx.scope.tree, node.target)
-    if isinstance(function, tree.Closure | tree.FunctionDef):
-        receives = any(isinstance(part, tree.Receive) for part in descendants(function))
-        return PID if receives else function_pid(result)
+    if isinstance(local_definition(cx.scope.tree, node.target), tree.Closure | tree.FunctionDef):
+        return PID if is_receiving_function(cx.scope.tree, node.target) else function_pid(result)
     if isinstance(cx.refs.get(node.target), FunctionRef | LibraryRef | ClientRef):
         return function_pid(result)
 

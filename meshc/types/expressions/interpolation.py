@@ -14,13 +14,12 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_selection import covers
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Constraint, Context
-from meshc.types.constraints.text import formatted_parts
-from meshc.types.constraints.traits import has_implementation, require, text_impls
+from meshc.types.constraints.traits import has_implementation, note_implicit, require, text_impls
 from meshc.types.dictionaries.elaboration import method_arguments
 from meshc.types.environment.refs import Dictionary, PartialRef
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.print import show
-from meshc.types.terms.term import STRING, TEXT, TCon, TFun, Type, prune
+from meshc.types.terms.term import STRING, TEXT, TCon, TFun, Type, built_in_name, children, prune
 
 
 @rule(tree.Interpolation)
@@ -65,8 +64,8 @@ def _resolve(cx: Context, node: tree.Expr) -> None:
     impls = text_impls(cx, pruned) if isinstance(pruned, TCon) else []
     # Generic code can get a value that a partial impl does not cover.
     if len(impls) != 1 or not covers(impls[0], pruned):
-        if formatted_parts(cx, pruned):
-            cx.typed.formatted[node] = Dictionary(TEXT, pruned)
+        if not built_in_name(pruned) or children(pruned):
+            note_implicit(cx, node, TEXT, pruned)
         return
     overload = impls[0].method("to_string" if impls[0].trait.key == "Display" else "inspect")
     if overload is not None:

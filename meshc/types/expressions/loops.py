@@ -12,7 +12,7 @@ from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.iteration import ItemBound, item_type
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context, Deferred
-from meshc.types.constraints.traits import bound_names
+from meshc.types.constraints.traits import bound_names, note_implicit
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.blocks import infer_block, is_never
 from meshc.types.expressions.duplicate_bindings import check_bound_once
@@ -48,6 +48,7 @@ def _while(cx: Context, env: Env, node: tree.While, hint: Type | None) -> Type:
 @rule(tree.For)
 def _for(cx: Context, env: Env, node: tree.For, hint: Type | None) -> Type:
     iterable = infer(cx, env, node.iterable)
+    note_implicit(cx, node, "Iterable", iterable)
     inner = Env(env, env.frame, True)
     items = [cx.fresh() for _ in node.names or (node.pattern,)]
     for name, item in zip(node.names, items, strict=False):

@@ -17,7 +17,7 @@ from meshc.types.constraints.errors import hiding_notes, type_label
 from meshc.types.constraints.impl_lookup import fits, impls_for
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
-from meshc.types.constraints.traits import has_bound
+from meshc.types.constraints.traits import has_bound, note_implicit, require
 from meshc.types.environment.scopes import Env, ExitPoint, Frame
 from meshc.types.expressions.blocks import (
     SUCCESS,
@@ -30,6 +30,7 @@ from meshc.types.resolution.conversions import conversion
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     ERROR,
+    ERROR_TEXT,
     UNIT,
     TCon,
     TTuple,
@@ -225,6 +226,9 @@ def settle_exits(cx: Context, frame: Frame, hint: Type | None = None) -> None:
             used_as = cx.types[node]
             expect_coercible(cx, used_as, operand_type.args[0], node.span, node=node)
             operands.append((node, operand_type))
+            for error in operand_type.args[1:] if frame.kind == "actor" else ():
+                require(cx, error, ERROR_TEXT, node.span)
+                note_implicit(cx, node, ERROR_TEXT, error)
     if frame.kind == "actor" or not operands:
         return
     if isinstance(prune(frame.result), TVar) or _kind_of(frame.result) is not None:

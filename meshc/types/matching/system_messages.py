@@ -11,15 +11,15 @@ from collections.abc import Iterable, Mapping
 from typing import Final
 
 from meshc.syntax import tree
+from meshc.types.constraints.structures import FORMATTING
 from meshc.types.terms.schemes import requires_only
 from meshc.types.terms.term import (
     ATOM,
-    DEBUG_TEXT,
+    EQUALITY,
     INT,
     KEY,
     PID,
     STRING,
-    TEXT,
     TCon,
     TTuple,
     TVar,
@@ -41,7 +41,7 @@ SYSTEM_TYPES: Final = {kind: TTuple((ATOM, *parts.values())) for kind, parts in 
 ALL_KINDS: Final = frozenset(SYSTEM_TYPES)
 
 # The traits that every system message and each of its parts implement.
-_UNIVERSAL_TRAITS: Final = (TEXT, DEBUG_TEXT, KEY, "Display", "Debug", "Eq", "Hash")
+_UNIVERSAL_TRAITS: Final = (*FORMATTING, KEY, EQUALITY, "Eq", "Hash")
 
 
 def alternatives(pattern: tree.Pattern) -> list[tree.Pattern]:

@@ -14,19 +14,18 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import COLLECTIONS, widen_variable
 from meshc.types.constraints.json_mixes import JsonOrText, infer_as_text
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.structures import STRUCTURAL
 from meshc.types.constraints.traits import has_bound
 from meshc.types.environment.refs import LibraryRef, target_of
 from meshc.types.terms.service_pids import same_shape
 from meshc.types.terms.subtypes import has_related_type, is_declared_json, mixed_text, related_types
 from meshc.types.terms.term import (
-    DEBUG_TEXT,
     DESCRIPTOR,
     JSON,
     KEY,
     SENT,
     STRING,
     SUM,
-    TEXT,
     ZERO,
     TCon,
     TFun,
@@ -40,9 +39,7 @@ from meshc.types.terms.term import (
 _CONTAINERS = COLLECTIONS | {"Option", "Result"}
 
 # The traits for which it makes no difference whether a value is a String or a Json.
-_NEUTRAL_TRAITS = frozenset(
-    {"Eq", "Ord", "Hash", "Display", "Debug", KEY, SUM, TEXT, DEBUG_TEXT, ZERO, DESCRIPTOR, SENT}
-)
+_NEUTRAL_TRAITS = frozenset({*STRUCTURAL, KEY, SUM, ZERO, DESCRIPTOR, SENT})
 
 
 def accepted_type(

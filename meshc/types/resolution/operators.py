@@ -17,11 +17,11 @@ from meshc.types.constraints.impl_lookup import (
     instance,
 )
 from meshc.types.constraints.solver import Context
-from meshc.types.constraints.traits import ARITHMETIC, TraitBound, require
+from meshc.types.constraints.traits import ARITHMETIC, TraitBound, note_implicit, require
 from meshc.types.dictionaries.elaboration import method_arguments
 from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
 from meshc.types.environment.refs import Dictionary
-from meshc.types.terms.term import ERROR, TVar, Type, built_in_name, prune
+from meshc.types.terms.term import ERROR, TVar, Type, built_in_name, children, prune
 
 OPERATOR_TRAITS = {
     **ARITHMETIC,
@@ -69,6 +69,8 @@ def _resolve(cx: Context, node: tree.Binary | tree.Unary, trait: str) -> None:
         operand_type = prune(cx.types[node.right])
     impl = impl_with(cx, trait, operand_type, ())
     if impl is None:
+        if not built_in_name(operand_type) or children(operand_type):
+            note_implicit(cx, node, trait, operand_type)
         return
     overload = impl.method(next(iter(BUILT_IN_TRAITS[trait].methods)))
     if overload is not None:

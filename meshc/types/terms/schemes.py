@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from meshc.source import Source
 from meshc.types.terms.term import (
     DEBUG_TEXT,
+    ERROR_TEXT,
     GENERIC,
     TEXT,
     Bound,
@@ -86,7 +87,7 @@ def requires_only(type_: Type, traits: tuple[str, ...]) -> bool:
 
 def is_only_printed(type_: Type) -> bool:
     """Return whether a type is a variable whose values are at most printed."""
-    return requires_only(type_, (TEXT, DEBUG_TEXT, "Display", "Debug"))
+    return requires_only(type_, (TEXT, DEBUG_TEXT, ERROR_TEXT, "Display", "Debug"))
 
 
 def instantiate(scheme: Scheme | Type, level: int) -> Type:

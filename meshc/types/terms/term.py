@@ -18,6 +18,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import count
 from math import inf
+from operator import is_
 
 from meshc.source import Source
 from meshc.syntax.tree import Span
@@ -189,6 +190,9 @@ it calls on the way.
 
 DEBUG_TEXT = "<debug_text>"
 """Like `TEXT`, for a part of a value that `Debug` formats. Its own `impl Debug` takes priority."""
+
+ERROR_TEXT, EQUALITY = "<error_text>", "<equality>"
+"""Like `TEXT` for the message of a panic, and like Eq for ties in an order. Functions have both."""
 
 CONCRETE = "Concrete"
 """The pseudo-trait of a type whose printed form is needed at run time. Every type satisfies it."""
@@ -404,7 +408,7 @@ def resolve(type_: Type, memo: dict[int, Type] | None = None) -> Type:
 
 def rebuilt(type_: Type, parts: tuple[Type, ...]) -> Type:
     """Return `type_` with the direct subterms `parts`, or `type_` itself if they are unchanged."""
-    if all(new is old for new, old in zip(parts, children(type_), strict=True)):
+    if all(map(is_, parts, children(type_))):
         return type_
     if type_.__class__ is TCon:
         return TCon(

@@ -10,23 +10,18 @@ Python's `iter` works on every Mesh iterable, including user types, for which `i
 
 from __future__ import annotations
 
+from meshrt.values.adt import CURSORS
 from meshrt.values.panic import Panic
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Iterator
     from typing import Any
 
 __mesh_preemptible__ = True
 
 # On Python 3.11, reading an element recurses through every adapter on the C stack.
 _MAX_DEPTH = 5000
-
-CURSORS: dict[type, Callable[[Any], Iterator[Any]]] = {}
-"""Cursor constructors for the classes that do not use `iter`.
-
-Maps and sets register themselves here, so that this module does not have to import them.
-"""
 
 
 class Iter:

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from meshrt.values.adt import CURSORS
 from meshrt.values.collections.chunked import CHUNK_SIZE, build_dict
-from meshrt.values.collections.iter import CURSORS
 from meshrt.values.collections.list import List
 from meshrt.values.collections.persistent_dict import PersistentDict
 from meshrt.values.collections.undo_log import ABSENT

@@ -5,8 +5,8 @@ This module is preemptible, because all shared state belongs to `PersistentDict`
 
 from __future__ import annotations
 
+from meshrt.values.adt import CURSORS
 from meshrt.values.collections.chunked import CHUNK_SIZE, dict_from_keys
-from meshrt.values.collections.iter import CURSORS
 from meshrt.values.collections.list import List
 from meshrt.values.collections.persistent_dict import PersistentDict
 from meshrt.values.native import are_plain

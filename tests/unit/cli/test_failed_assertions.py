@@ -76,3 +76,22 @@ end
         *("left:  Secret { code: 1 }", 'both sides equal: Some("1")', 'with ["a, b"]'),
         'in the mailbox: "1"',
     }
+
+
+def test_assert_eq_reports_values_whose_impls_need_their_types(tmp_path: Path) -> None:
+    text = """
+struct Cell<T> do
+  value :: T
+end deriving()
+impl Eq for Cell where T: Default do
+  fn eq(self, other) = self.value == T.default()
+end
+impl Debug for Cell where T: Default do
+  fn inspect(self) = "${self.value == T.default()}"
+end
+test("differs") do
+  assert_eq([Cell { value: 1 }], [Cell { value: 2 }])
+end
+"""
+    expected = "left:  [Cell { value: 1 }]\n      right: [Cell { value: 2 }]\n"
+    assert expected in output_of(tmp_path, text)

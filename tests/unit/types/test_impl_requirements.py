@@ -72,10 +72,8 @@ fn use() = generic(Plain {{ n: 1 }})
         EQ + f"fn f() = %{{{BAD} => 1}}",
         EQ + f"fn f() = Set.from_list([{BAD}])",
         EQ + f"fn unique(xs) = List.uniq(xs)\nfn f() = unique([{BAD}])",
-        ORD + "fn less(a, b) = [a] < [b]\nfn f() = less(%{1 => 2}, %{})",
-        ORD + "fn f() = [%{1 => 2}] < []",
-        "impl Iterator for Int do\ntype Item = Int\nfn next(self) = None\nend\n"
-        "fn f() = for x in 1 do x end",
+        "impl Ord for Bool do fn lt(self, other) = self end\n"
+        "struct A do flag :: Bool end\nfn f(a :: A) = a < a",
     ],
 )
 def test_the_parts_of_a_type_must_meet_its_requirements(check: Any, text: str) -> None:

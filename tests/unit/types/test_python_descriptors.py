@@ -14,7 +14,7 @@ end deriving()
 impl Eq for Box do
   fn eq(self, other) = shown(self.value) == shown(other.value)
 end
-fn main() = println("${[Box { value: VALUE }] == []}")
+fn main() = println("${Set.from_list([Box { value: VALUE }]).size()}")
 """
 
 

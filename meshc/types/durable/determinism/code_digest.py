@@ -33,7 +33,7 @@ from meshc.types.environment.builtin_traits import EVIDENCE
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.terms.print import show_stored
-from meshc.types.terms.term import TCon, Type, free_variables, prune
+from meshc.types.terms.term import ERROR_TEXT, TCon, Type, free_variables, prune
 from meshc.types.typed import TypedModule
 
 _DIGITS: Final = 32
@@ -300,5 +300,5 @@ def _operands(
 def _is_structural(ref: object) -> bool:
     """Return whether a function may run the derived impls of the types that it gets or returns."""
     if isinstance(ref, refs.LibraryRef):
-        return any(trait != "Iterable" for trait in bounds_of(ref.function))
+        return any(trait not in ("Iterable", ERROR_TEXT) for trait in bounds_of(ref.function))
     return isinstance(ref, refs.StaticRef | refs.TraitRef | refs.DynamicMethodRef)

@@ -1,4 +1,4 @@
-# The standard library calls an impl without the zero, encoder or decoder of its type arguments.
+# A map or a set calls the impls of its keys without the zero, encoder or decoder of their types.
 struct Ledger<T> do
   amounts :: List<T>
 end deriving(Debug)
@@ -58,17 +58,17 @@ impl Eq for Filled where T: Default do
   fn eq(self, other) = "${self.value == default()}" == ""
 end
 
-fn same(a, b) = [a] == [b]
+fn same(a, b) = Set.from_list([a, b]).size() == 1
 
 fn main() do
   let floats = Ledger { amounts: [1.5] }
   let results = [
-    Some(floats) == None,
+    %{Some(floats) => 1}.size() == 1,
     same(floats, floats),
     same(Report { ledger: Ledger { amounts: [] } }, Report { ledger: Ledger { amounts: [] } }),
-    [Tree { value: json { a: 1 }, children: [] }] == [],
-    [Copy { value: 1 }] == [],
-    [Described { value: 1 }] == [],
-    [Filled { value: 1 }] == [],
+    List.uniq([Tree { value: json { a: 1 }, children: [] }]) == [],
+    List.uniq([Copy { value: 1 }]) == [],
+    List.uniq([Described { value: 1 }]) == [],
+    List.uniq([Filled { value: 1 }]) == [],
   ]
 end

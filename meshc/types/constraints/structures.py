@@ -1,4 +1,4 @@
-"""Structural formatting: the parts of a collection, a tuple or a derived type, and their trait."""
+"""Structures: the types whose built-in or derived impls apply the dictionaries of their parts."""
 
 from __future__ import annotations
 
@@ -6,6 +6,8 @@ from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import StructInfo, SumInfo, field_types
 from meshc.types.terms.term import (
     DEBUG_TEXT,
+    EQUALITY,
+    ERROR_TEXT,
     TEXT,
     TCon,
     TFun,
@@ -17,18 +19,21 @@ from meshc.types.terms.term import (
     substitute,
 )
 
-TEXTS = (TEXT, DEBUG_TEXT)
+TEXTS = (TEXT, DEBUG_TEXT, ERROR_TEXT)
 FORMATTING = ("Display", "Debug", *TEXTS)
+STRUCTURAL = (*FORMATTING, "Eq", "Ord", "Hash", EQUALITY)
 
 
 def part_trait(cx: Context, type_: Type, trait: str) -> str:
-    """Return the trait that formats the parts of a type which has one in `FORMATTING`."""
+    """Return the trait that a structure needs of its parts in order to have `trait`."""
+    if trait not in FORMATTING or trait == ERROR_TEXT:
+        return trait
     derives = cx.world.derives(type_) if isinstance(type_, TCon) else None
     is_display = trait in ("Display", TEXT) and (derives is None or "Display" in derives)
     return TEXT if is_display else DEBUG_TEXT
 
 
-def formatted_parts(cx: Context, type_: Type) -> dict[str, tuple[Type, ...]]:
+def structure_parts(cx: Context, type_: Type) -> dict[str, tuple[Type, ...]]:
     """Return the types of the parts that take dictionaries, by variant, or by "" without one."""
     if not isinstance(type_, TCon) or type_.built_in in ("List", "Set", "Map", "Queue"):
         return {"": children(type_)} if type_.__class__ is not TFun and children(type_) else {}
@@ -45,10 +50,16 @@ def formatted_parts(cx: Context, type_: Type) -> dict[str, tuple[Type, ...]]:
     return {k: tuple(substitute(t, mapping) for t in v) for k, v in declared.items() if v}
 
 
+def key_of(type_: Type, trait: str) -> Type | None:
+    """Return the key type of a map or set, if Python's dict implements `trait` for the keys."""
+    is_table = isinstance(type_, TCon) and type_.built_in in ("Map", "Set") and type_.args
+    return children(type_)[0] if is_table and trait not in FORMATTING else None
+
+
 def _grows(cx: Context, con: TCon) -> bool:
     """Return whether a type contains itself with larger arguments, as in `Nest<List<T>>`.
 
-    It would need infinitely many dictionaries, so its parts are formatted by class.
+    It would need infinitely many dictionaries, so the impls of its parts are found by class.
     """
     infos = [cx.world.type_of(con)]
     for info in infos:
