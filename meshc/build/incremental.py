@@ -36,6 +36,7 @@ from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.discovery import InputFile, Inputs, ProjectError
 from meshc.effects import Effects, analyse
 from meshc.effects.facts import ProgramFacts, facts_of
+from meshc.effects.orphan_impls import conditional_orphans
 from meshc.lower.pyast.global_names import Exports, plan
 from meshc.modules import Project, ProjectModule, load, resolve
 from meshc.modules.project import Parsed, entry_path, parse_module
@@ -49,7 +50,7 @@ from meshc.types.terms.term import TVar
 from meshc.types.typed import TypedModule
 
 # The attributes of a `ModuleScope` that describe the whole project. A check reads them by key.
-_PROJECT_TABLES = ("offers", "paths", "distances", "shared_wire_names")
+_PROJECT_TABLES = ("offers", "paths", "distances", "shared_wire_names", "unused", "other_outputs")
 
 
 def compile_program(
@@ -167,10 +168,12 @@ class Build:
         with self._building():
             warnings = self._check_all(needs_main)
             deep = [module for module in self._modules.values() if module.is_deep]
-            if deep or any(module.summary.steps for module in self._modules.values()):
-                warnings += self._analyse().warnings
-            for module in deep:
-                self._code(module, frozenset(), False)
+            summaries = [module.summary for module in self._modules.values()]
+            if deep or any(summary.steps or conditional_orphans(summary) for summary in summaries):
+                effects = self._analyse(warnings)
+                for module in deep:
+                    if module.scope.name in effects.modules:
+                        self._code(module, frozenset(), False)
             return warnings
 
     def compile(
@@ -179,11 +182,11 @@ class Build:
         """Compile the program, and return it with its warnings."""
         with self._building():
             warnings = self._check_all(True)
-            effects = self._analyse()
-            warnings += effects.warnings
+            effects = self._analyse(warnings)
             codes = {
                 name: self._code(module, disabled, measured and not module.scope.entry)
                 for name, module in self._modules.items()
+                if name in effects.modules
             }
         program = pipeline.link(codes, effects, warnings, self._inputs)
         program.compiler_files = self._store.compiler_files()
@@ -339,13 +342,18 @@ class Build:
         module.entry = module.entry._replace(facts=writer.write(facts))
         module.is_modified = True
 
-    def _analyse(self) -> Effects:
-        """Run effect analysis on the summaries, and add the roots that code generation reads."""
+    def _analyse(self, diagnostics: list[Diagnostic]) -> Effects:
+        """Run effect analysis on the summaries, and add the roots that code generation reads.
+
+        Add its warnings to `diagnostics`, or raise CompilationFailed.
+        """
         modules = self._modules.values()
         facts = [self._deserialize(module.entry.facts) for module in modules if module.entry]
         effects = analyse([module.summary for module in modules], facts)
+        diagnostics += effects.diagnostics
+        pipeline.stop_on_errors(diagnostics)
         self._facts.roots["effects"] = effects
-        self._facts.roots["modules"] = dict.fromkeys(self._modules)
+        self._facts.roots["modules"] = dict.fromkeys(effects.modules)
         for name, module in self._modules.items():
             self._facts.roots["names", name] = plan(module.summary)
         return effects

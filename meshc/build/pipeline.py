@@ -188,7 +188,7 @@ def _compile_all(
     entry = analysis.modules[-1]
     needed = whole_program_key(analysis.effects, entry) if shared is not None else None
     codes: dict[str, CodeType] = {}
-    for module in analysis.modules:
+    for module in analysis.effects.modules.values():
         code = compiled.get((module, needed, disabled))
         if code is None:
             code = compile_module(
@@ -221,7 +221,7 @@ def check_nesting(analysis: Analysis) -> None:
     Code is generated only for the modules that come near a limit.
     """
     with compiling():
-        for module in analysis.modules:
+        for module in analysis.effects.modules.values():
             if may_exceed_python_limits(module.tree):
                 compile_module(module, analysis.effects, frozenset())
 
@@ -243,12 +243,15 @@ def analyse_program(
     """
     with compiling():
         project = load(inputs, shared.parsed if shared is not None else None)
-        modules, diagnostics = _infer_all(project, shared, entry_last or shared is not None)
+        is_standalone = not (is_hosted or is_interactive)
+        entry_last = entry_last or shared is not None
+        modules, diagnostics = _infer_all(project, shared, entry_last, is_standalone=is_standalone)
         stop_on_errors(diagnostics)
         if needs_main:
             require_main(project, modules)
         effects = analyse(modules, is_hosted=is_hosted, is_interactive=is_interactive)
-        diagnostics += effects.warnings
+        diagnostics += effects.diagnostics
+        stop_on_errors(diagnostics)
         return Analysis(modules, effects, diagnostics, package_name(inputs), inputs)
 
 
@@ -256,7 +259,7 @@ def lower_program(
     analysis: Analysis, disabled: frozenset[str] = frozenset()
 ) -> Iterator[tuple[TypedModule, ast.Module]]:
     """Yield each module with its Python AST, in dependency order."""
-    for module in analysis.modules:
+    for module in analysis.effects.modules.values():
         with _optimizer_hint(disabled), compiling(), depth_of(module):
             tree = generate(module, analysis.effects, disabled)
         yield module, tree
@@ -271,10 +274,10 @@ def steps_with_nested_keys(inputs: Inputs) -> set[str]:
 
 
 def _infer_all(
-    project: Project, shared: ModuleCache | None, entry_last: bool
+    project: Project, shared: ModuleCache | None, entry_last: bool, *, is_standalone: bool = True
 ) -> tuple[list[TypedModule], list[Diagnostic]]:
     """Type-check all modules in dependency order, and return them with all diagnostics."""
-    scopes, diagnostics = resolve(project)
+    scopes, diagnostics = resolve(project, is_standalone=is_standalone)
     checked = shared.checked if shared is not None else {}
     if entry_last:
         scopes.sort(key=lambda scope: scope.entry)

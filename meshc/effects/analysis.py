@@ -25,11 +25,13 @@ from dataclasses import dataclass, field
 
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.effects.facts import Facts, ProgramFacts, Unit, facts_of, holds_values
+from meshc.effects.orphan_impls import orphan_errors
 from meshc.effects.python_placement import place_python
 from meshc.modules.naming import ENTRY
+from meshc.modules.usage import has_durable_roots, used_modules
 from meshc.syntax import tree
+from meshc.syntax.soft_keywords import is_test_file
 from meshc.types.constraints.traits import BUILT_IN
-from meshc.types.environment.global_env import reachable_from
 from meshc.types.environment.refs import (
     ActorRef,
     ClientRef,
@@ -60,7 +62,8 @@ class Effects:
         uses_store: Whether the program defines an entity or a workflow.
         uses_system_messages: Whether a process of the program can be sent a system message.
         uses_typed_monitors: Whether such a message can represent a message of the program's own.
-        modules: The typed modules of the program, by name.
+        modules: The typed modules that need code, by name. Other than in a test, an unused
+            module needs code only if it is loaded.
         dispatched: The (trait, method) pairs that generic code calls.
         passes_optional: Whether a dictionary of the `OPTIONAL_TRAITS` can differ from its default.
             If not, lowering omits these parameters.
@@ -83,7 +86,8 @@ class Effects:
             no Python package.
         bound: The result of `bound_to_processes` if the program's Python code can import the
             program's package. Otherwise it is empty.
-        worker_calls, python_startup, warnings: The fields of `python_placement.Placement`.
+        worker_calls, python_startup: The fields of `python_placement.Placement`.
+        diagnostics: The warnings of the placement, and the errors of `orphan_impls`.
     """
 
     suspending: set[Unit] = field(default_factory=set)
@@ -114,7 +118,7 @@ class Effects:
     bound: set[Unit] = field(default_factory=set)
     worker_calls: set[tuple[str, int]] = field(default_factory=set)
     python_startup: dict[str, object] = field(default_factory=dict)
-    warnings: list[Diagnostic] = field(default_factory=list)
+    diagnostics: list[Diagnostic] = field(default_factory=list)
 
     def trait_suspends(self, ref: TraitRef) -> bool:
         return ("trait", ref.trait, ref.method) in self.suspending
@@ -151,9 +155,14 @@ def analyse(
             then have the most general calling convention.
     """
     facts = list(map(facts_of, modules) if facts is None else facts)
-    is_standalone = not (is_hosted or is_interactive) and any(m.name == ENTRY for m in modules)
-    unused, is_open = _find_unused(modules, facts) if is_standalone else (set(), True)
+    unused, is_open = (set(), True) if is_hosted or is_interactive else _find_unused(modules, facts)
     loaded = [module for module in modules if is_open or module.name not in unused]
+    # The coverage report of a test also lists the modules that it does not import.
+    if not is_open and not any(is_test_file(module.source.path) for module in loaded):
+        facts = [
+            own for module, own in zip(modules, facts, strict=True) if module.name not in unused
+        ]
+        modules, unused = loaded, set()
     program = _collect(facts)
     for module in modules if is_interactive else ():
         program.passes_optional = True
@@ -180,7 +189,7 @@ def analyse(
         defers_imports=bool(placement.startup),
         worker_calls=placement.worker_calls,
         python_startup=placement.startup,
-        warnings=placement.warnings,
+        diagnostics=[*placement.warnings, *orphan_errors(loaded, unused)],
     )
     for module in modules:
         for impl in module.impls:
@@ -208,27 +217,17 @@ def analyse(
 
 
 def _find_unused(modules: list[TypedModule], facts: list[ProgramFacts]) -> tuple[set[str], bool]:
-    """Return the modules that no root imports, and whether code outside the program can call them.
-
-    The roots are the entry module and the modules with definitions that start without an import.
-    """
-    interfaces = {module.name: module.interface for module in modules}
-
-    def imported_by(roots: Iterable[TypedModule]) -> set[str]:
-        return {name for root in roots for name in reachable_from(root.interface, interfaces)}
-
-    pairs = list(zip(modules, facts, strict=True))
-    used = imported_by(m for m, own in pairs if m.name == ENTRY or own.has_durable_roots)
-    is_open = any(
-        own.has_durable_roots
+    """Return the modules that no root imports, and whether other programs can call them."""
+    graph = {module.name: (module.tree, module.interface.imports) for module in modules}
+    used = used_modules(graph, is_open=False)
+    is_open = ENTRY not in graph or any(
+        has_durable_roots(module.tree)
         or not own.library_names.isdisjoint(_STARTING_NODES)
         or _calls_other_packages(own)
-        for module, own in pairs
+        for module, own in zip(modules, facts, strict=True)
         if module.name in used
     )
-    if is_open:
-        used |= imported_by(module for module in modules if module.actors or module.services)
-    return interfaces.keys() - used, is_open
+    return graph.keys() - used_modules(graph, is_open=is_open), is_open
 
 
 def _calls_other_packages(program: ProgramFacts) -> bool:

@@ -98,7 +98,6 @@ class ProgramFacts:
         library_values: The suspending standard library functions that are used as values.
         uses_jobs: Whether the program uses `Job`.
         uses_store: Whether the program defines an entity or a workflow.
-        has_durable_roots: Whether it defines one of these or a `@cluster` function.
         passes_optional: See `meshc.effects.analysis.Effects`.
         library_names: The names of the library functions that the program mentions.
         dispatched: The (trait, method) pairs that generic code calls.
@@ -115,7 +114,6 @@ class ProgramFacts:
     uses_processes: bool = False
     uses_jobs: bool = False
     uses_store: bool = False
-    has_durable_roots: bool = False
     passes_optional: bool = False
     library_names: set[str] = field(default_factory=set)
     dispatched: set[tuple[str, str]] = field(default_factory=set)
@@ -213,11 +211,9 @@ class Collector:
         self.program.uses_store = bool(module.workflows) or any(
             service.entity for service in module.services
         )
-        self.program.has_durable_roots = self.program.uses_store or any(
-            function.clauses[0].cluster is not None for function in module.functions
-        )
         self.program.passes_optional = any(impl.needs_dictionaries for impl in module.impls) or any(
-            dictionary.trait == METHOD for dictionary in module.resolved
+            dictionary.trait == METHOD and not instance.has_default
+            for dictionary, instance in module.resolved.items()
         )
         for impl in module.impls:
             self.pass_dictionaries(impl.definition, Facts())
@@ -341,6 +337,7 @@ class Collector:
                 facts.is_local = True
                 facts.is_slow |= kind is tree.Link
             elif kind in _LOOPS:
+                self.pass_dictionaries(at, facts)
                 facts.is_slow = True
             elif kind is tree.PythonCode:
                 self.python_code(at, facts)  # type: ignore[arg-type]

@@ -24,9 +24,11 @@ from meshc.modules.desugar_tests import rewrite_tests
 from meshc.modules.import_paths import ImportPaths
 from meshc.modules.lifting import lift_definitions
 from meshc.modules.naming import ENTRY, python_name
+from meshc.modules.usage import unused_clients
 from meshc.source import Source, SourceError, decode_source
 from meshc.syntax import parse
 from meshc.syntax.item_cache import ItemCache
+from meshc.syntax.soft_keywords import is_test_file
 from meshc.syntax.tree import Import, Module
 from meshc.syntax.unknown_escapes import unknown_escapes
 
@@ -253,8 +255,8 @@ def dependency_order(
 ) -> list[ProjectModule]:
     """Sort modules topologically, and break ties alphabetically, with dependencies first.
 
-    A module sees the interfaces and impls of all earlier ones, and those of the project must not
-    change the meaning of a dependency.
+    The first module that uses the shared instance of a service determines its types, so its unused
+    clients come last. All test files of a project get the same order.
 
     This is Kahn's algorithm (A. B. Kahn, Topological Sorting of Large Networks, 1962). It ignores
     one import of each cycle, which `meshc.modules.resolve` then reports.
@@ -270,7 +272,10 @@ def dependency_order(
     for importer, needed in waiting.items():
         for name in needed:
             importers[name].append(importer)
-    ranks = {name: (by_name[name].package is None, name) for name in waiting}
+    graph = {m.name: (m.tree, [by_name[n].name for n in waiting[m.path_name]]) for m in modules}
+    is_test = any(is_test_file(module.source.path) for module in modules)
+    late = set() if is_test else unused_clients(graph)
+    ranks = {m.path_name: (m.name in late, m.package is None, m.path_name) for m in modules}
     ready = [ranks[name] for name, needed in waiting.items() if not needed]
     heapify(ready)
     order: list[ProjectModule] = []
@@ -285,7 +290,7 @@ def dependency_order(
         if not ready:
             release(*_closing_import(waiting))
             continue
-        _, name = heappop(ready)
+        *_, name = heappop(ready)
         del waiting[name]
         order.append(by_name[name])
         for importer in importers[name]:

@@ -35,6 +35,8 @@ class ModuleScope:
         shared_qualifiers: For a qualifier of several modules, the modules that export each name.
         shared_names: For a name that is imported from several modules, those modules.
         shared_wire_names: The wire names and arities that several functions of the program have.
+        unused: The modules whose orphan impls never apply, even if the program becomes a node.
+        other_outputs: The result of `meshc.modules.usage.traits_with_other_output`.
         is_repl_input: Whether this is an input of the REPL, where a later definition shadows.
     """
 
@@ -55,6 +57,8 @@ class ModuleScope:
     shared_qualifiers: dict[str, dict[str, tuple[str, ...]]] = field(default_factory=dict)
     shared_names: dict[str, tuple[str, ...]] = field(default_factory=dict)
     shared_wire_names: frozenset[tuple[str, int]] = frozenset()
+    unused: frozenset[str] = frozenset()
+    other_outputs: frozenset[str] = frozenset()
     is_repl_input: bool = False
 
     def reachable(self, modules: Iterable[str]) -> list[str]:

@@ -20,7 +20,6 @@ from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
 
 _TYPES = (tree.StructDef, tree.SumDef, tree.AliasDef)
 _IMPORTED = (tree.FunctionDef, tree.ActorDef, tree.ServiceDef, tree.SupervisorDef)
-_UNIVERSAL = ("Display", "Debug", "Eq", "Hash")
 _LIBRARY_METHODS = ("contains", "length", "map", "get", "to_string", "compare", "next", "append")
 _KEYWORD = re.compile(r"^(@.*\) )?(fn|def|struct|type|interface)\b", re.MULTILINE)
 
@@ -106,13 +105,6 @@ def _link_impls(items: list[_Item]) -> None:
         trait, target = impl.trait[-1], named.get(impl.target[-1])
         is_built_in = trait in BUILT_IN_TRAITS
         subjects[item] = {s for s in (target, None if is_built_in else named.get(trait)) if s}
-        if target and trait in _UNIVERSAL and (impl.target_args or _is_generic(target.node)):
-            # An impl that may not fit every value applies in collections only from this module.
-            for type_ in target.reachable():
-                type_.needs |= {item} if isinstance(type_.node, _TYPES) else set()
-        if is_built_in and re.search(rf"type Output = (?!{impl.target[-1]}\b)", item.text):
-            # Generic arithmetic assumes `Output = Self` unless it sees such an impl.
-            subjects[item] = set()
     code = [item for item in items if not isinstance(item.node, tree.SumDef | tree.AliasDef)]
     is_changed = True
     while is_changed:
@@ -124,10 +116,6 @@ def _link_impls(items: list[_Item]) -> None:
             new = {impl for impl, needed in subjects.items() if needed <= reachable} - reachable
             item.needs |= new
             is_changed |= bool(new)
-
-
-def _is_generic(node: tree.Node) -> bool:
-    return isinstance(node, tree.AliasDef) or bool(getattr(node, "type_params", ()))
 
 
 def partition(items: list[_Item], random: Random) -> list[list[_Item]]:

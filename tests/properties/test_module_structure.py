@@ -135,3 +135,76 @@ def test_node_ignores_the_impls_of_an_unused_module() -> None:
     }
     unused = 'import Base\nimpl Display for Dot do\n  fn to_string(self) = "orphan"\nend\n'
     assert behaviour(sources | {"extra": unused}) == behaviour(sources)
+
+
+BOX = "pub struct Box<T> do\n  value :: T\nend deriving(Debug)\n"
+PARITY = """\
+import Base
+type Number = Box<Int>
+impl Eq for Number do
+  fn eq(self, other) = self.value % 2 == other.value % 2
+end
+"""
+
+
+def test_conditional_orphan_impl_applies_to_keys() -> None:
+    main = """\
+import Base
+import Parity
+fn main() = println("${Set.from_list([Box { value: 1 }, Box { value: 3 }]).size()}")
+"""
+    assert behaviour({"base": BOX, "parity": PARITY, "main": main})[0] == (0, "1\n")
+
+
+def test_key_must_import_its_conditional_orphan_impl() -> None:
+    words = 'import Base\npub fn count() = Set.from_list([Box { value: "a" }]).size()\n'
+    main = 'import Parity\nimport Words\nfn main() = println("${Words.count()}")\n'
+    result, errors = behaviour({"base": BOX, "parity": PARITY, "words": words, "main": main})
+    assert result == REJECTED
+    assert "`impl Eq for Number` is in Parity, which this module does not import" in errors
+
+
+def test_generic_operator_accepts_the_output_of_a_later_impl() -> None:
+    main = """\
+import Base
+struct Day do
+  number :: Int
+end
+impl Sub for Day do
+  type Output = Int
+  fn sub(self, other) = self.number - other.number
+end
+fn main() = println("${Base.gap(Day { number: 5 }, Day { number: 2 })} ${Base.gap(1.5, 1.0)}")
+"""
+    assert behaviour({"base": "pub fn gap(a, b) = a - b\n", "main": main})[0] == (0, "3 0.5\n")
+
+
+def test_unused_actor_does_not_select_the_process_runtime() -> None:
+    idle = "actor idle() do\n  receive do _ -> () end\nend\n"
+    program, _ = compile_program(inputs_of({"main": "fn main() = ()\n", "extra": idle}))
+    assert not program.uses_processes
+
+
+@pytest.mark.parametrize("name", ["before", "zafter"])
+def test_unused_impl_does_not_make_a_workflow_nondeterministic(name: str) -> None:
+    impl = 'impl Display for Dot do\n  fn to_string(self) = "${Random.float()}"\nend\n'
+    sources = {
+        "base": "pub struct Dot do\n  x :: Int\nend\n",
+        "flow": 'import Base\n@workflow\npub fn show(x :: Int) -> String = "${[Dot { x: x }]}"\n',
+        "main": "import Flow\nfn main() = ()\n",
+        name: "import Base\n" + impl,
+    }
+    assert is_valid(sources)
+    assert not is_valid(sources | {"main": f"import {name.title()}\n" + sources["main"]})
+
+
+@pytest.mark.parametrize("name", ["aside", "zone"])
+def test_unused_module_does_not_determine_a_shared_instance(name: str) -> None:
+    sources = {
+        "base": "service Cell do\n  fn init(v) = v\n  call Get() do |s| (s, s) end\nend\n",
+        "main": "import Base\nfn read(cell :: Pid) = Cell.get(cell) + 1\nfn main() = ()\n",
+        name: "import Base\npub fn read(cell :: Pid) -> String = Cell.get(cell)\n",
+    }
+    _, errors = behaviour(sources)
+    assert f"{name}.mpl:2" in errors
+    assert "main.mpl" not in errors

@@ -492,8 +492,9 @@ def _needs(
         scope.shared_qualifiers,
         scope.shared_names,
         scope.shared_wire_names,
+        scope.other_outputs,
         scope.entry,
         tuple(shapes[name] for name in related),
     )
     explained = (scope.offers, *(fingerprint.lost for fingerprint in closed.values()))
-    return _Needs(environment, names, explained, tuple(shapes.values()))
+    return _Needs(environment, names, explained, (scope.unused, *shapes.values()))

@@ -143,7 +143,7 @@ def has_other_output(cx: Context, key: str) -> bool:
 
     If so, an operation on operands of unknown type also has an unknown result type.
     """
-    return any(
+    return key in cx.scope.other_outputs or any(
         "Output" in impl.associated and not _same(impl.associated["Output"], impl.target)
         for impl in cx.world.traits.impls_of(key)
     )

@@ -131,7 +131,6 @@ class Context:
         has_early_use: Whether generic code has used an impl before its bounds were inferred, and
             lacks one of them.
         let_rule, other_let_rules: The rule of this check, and those that would change a type.
-        conditional_impls: The orphan impls whose bodies require something of their arguments.
         met_goals: The trait requirements that types without arguments are known to meet.
         local_runs: Runs of adjacent functions in a block, each function as a tuple of clauses,
             keyed by the first clause of the run.
@@ -189,7 +188,6 @@ class Context:
         self.has_early_use = False
         self.let_rule: LetRule = "built-in"
         self.other_let_rules: set[LetRule] = set()
-        self.conditional_impls: frozenset[tree.ImplDef] = frozenset()
         self.met_goals: set[Hashable] = set()
         self.local_runs: dict[tree.FunctionDef, list[tuple[tree.FunctionDef, ...]]] = {}
 

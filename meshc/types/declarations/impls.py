@@ -14,7 +14,7 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.syntax.walk import children
 from meshc.types.constraints.impl_lookup import find_trait, fits
-from meshc.types.constraints.solver import Context, Obligation
+from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import has_builtin_impl
 from meshc.types.declarations.annotations import (
     alias_target,
@@ -42,27 +42,18 @@ from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import ImplInfo, TraitInfo, TraitMethod
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
-    DEBUG_TEXT,
     ERROR,
     GENERIC,
-    KEY,
-    SENT,
-    TEXT,
     UNIT,
     TCon,
     TFun,
     TTuple,
     TVar,
     Type,
-    free_variables,
-    prune,
     substitute,
     tuple_of,
 )
 from meshrt.library.types import LIBRARY_TYPES
-
-_UNIVERSAL = ("Display", "Debug", "Eq", "Hash", TEXT, DEBUG_TEXT, KEY, SENT)
-"""The traits that the runtime can provide for any value."""
 
 
 def declare_impls(cx: Context) -> None:
@@ -138,31 +129,10 @@ def _is_registered(cx: Context, impl: ImplInfo) -> bool:
     """Return whether the runtime can call `impl` for every value of its target's classes."""
     module, name = impl.head
     # The runtime uses the other library classes too, and Python classes keep their own behaviour.
-    is_program_class = (module is not None or name in BUILT_IN_SUMS) and not impl.python_class
-    if impl.trait.key not in RUNTIME_TRAITS or not is_program_class:
+    is_program_class = module is not None or (name in BUILT_IN_SUMS and not impl.is_partial)
+    if impl.trait.key not in RUNTIME_TRAITS or impl.python_class or not is_program_class:
         return False
-    if module == impl.module or impl.trait.key in ("Iterable", "Iterator"):
-        return len(cx.world.traits.impls(impl.trait.key, impl.head)) == 1
-    # A module that does not see an orphan impl can still print values, or use them as keys.
-    return not impl.is_partial and (
-        impl.trait.key not in _UNIVERSAL
-        or (
-            impl.definition not in cx.conditional_impls
-            and all(bound.trait[-1] in _UNIVERSAL for bound in impl.definition.bounds)
-        )
-    )
-
-
-def is_conditional(impl: ImplInfo) -> bool:
-    """Return whether the bodies of a registered orphan impl have made it unfit for some values."""
-    if not impl.is_registered or impl.head[0] == impl.module or impl.trait.key not in _UNIVERSAL:
-        return False
-    variables = [*map(prune, impl.variables)]
-    return impl.is_partial or any(
-        isinstance(bound, Obligation) and getattr(bound, "trait", None) not in _UNIVERSAL
-        for variable in free_variables(variables)
-        for bound in variable.bounds or ()
-    )
+    return len(cx.world.traits.impls(impl.trait.key, impl.head)) == 1
 
 
 def check_coherence(cx: Context) -> None:

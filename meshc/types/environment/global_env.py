@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import ChainMap
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Mapping
 from copy import copy
 from functools import cached_property
 
@@ -58,6 +58,7 @@ class GlobalEnv:
         others: The modules that it imports, directly or indirectly. No other module can change
             its meaning.
         modules: The module itself and the `others`.
+        unused: See `ModuleScope.unused`.
     """
 
     def __init__(self, current: Interface, program: Interfaces, *, sees_all: bool = False) -> None:
@@ -67,6 +68,7 @@ class GlobalEnv:
         self.others = {name: program.by_name[name] for name in names}
         self.modules: Mapping[str, Interface] = {current.name: current, **self.others}
         self.traits = program.traits(None if sees_all else self.others)
+        self.unused: Container[str] = ()
 
     @cached_property
     def whole(self) -> GlobalEnv:

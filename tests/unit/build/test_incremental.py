@@ -120,7 +120,7 @@ def test_file_that_nothing_imports_affects_no_other_module() -> None:
     text = "import Base\n" + SIZED.format("Tag") + DISPLAY.format("Tag")
     for name in ("Aside", "Zone"):
         build = verified_build(inputs_of(SHAPES | {name.lower(): text}))
-        assert work(build) == (name, name)
+        assert work(build) == (name, "")
     assert work(built(SHAPES)) == ("", "")
 
 
@@ -175,7 +175,7 @@ def test_workflow_does_not_depend_on_unrelated_files() -> None:
 
 
 def test_new_effect_lowers_the_callers_again() -> None:
-    sources = SOURCES | {"idle": "pub fn idle() = Timer.sleep(1)\n"}
+    sources = extended(SOURCES, idle="pub fn idle() = Timer.sleep(1)\n", main="import Idle\n")
     built(sources)
     build = verified_build(inputs_of(edited(sources, "base", "n * 2", "Timer.sleep(1)\n  n")))
     assert work(build) == ("Base Left Main", "Base Left Main")

@@ -226,6 +226,8 @@ class PossibleCode:
         for impl in self._world.traits.impls_of(trait):
             if impl.class_name not in classes or impl.module == self._hidden_module:
                 continue
+            if impl.module in self._world.unused:
+                continue
             if method is not None:
                 self._call_method(use, impl, method)
             elif impl.is_registered:
