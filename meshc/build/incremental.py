@@ -68,7 +68,7 @@ def compile_program(
         disabled: The optimizer passes to skip.
         store: The cached modules. The default is a new store on the user's cache directory.
         entry_last: Whether to check the entry module last, so that programs with different entry
-            files can share all other modules.
+            files can share all other modules. Each of these then gets code, even if it is unused.
         measured: Whether to instrument all modules except the entry module for coverage.
 
     Raises:
@@ -349,7 +349,7 @@ class Build:
         """
         modules = self._modules.values()
         facts = [self._deserialize(module.entry.facts) for module in modules if module.entry]
-        effects = analyse([module.summary for module in modules], facts)
+        effects = analyse([m.summary for m in modules], facts, keeps_unused=self._entry_last)
         diagnostics += effects.diagnostics
         pipeline.stop_on_errors(diagnostics)
         self._facts.roots["effects"] = effects

@@ -90,7 +90,7 @@ def compile_program(
     Args:
         inputs: The files of the program.
         disabled: The optimizer passes to skip.
-        entry_last: Whether to check the entry module last, so that no module sees its impls.
+        entry_last: Whether to check the entry module last, and to generate code for all modules.
         measured: Whether to instrument the code for coverage (see `program_of`).
 
     Raises:
@@ -249,7 +249,12 @@ def analyse_program(
         stop_on_errors(diagnostics)
         if needs_main:
             require_main(project, modules)
-        effects = analyse(modules, is_hosted=is_hosted, is_interactive=is_interactive)
+        effects = analyse(
+            modules,
+            is_hosted=is_hosted,
+            is_interactive=is_interactive,
+            keeps_unused=entry_last or not needs_main,
+        )
         diagnostics += effects.diagnostics
         stop_on_errors(diagnostics)
         return Analysis(modules, effects, diagnostics, package_name(inputs), inputs)

@@ -30,7 +30,6 @@ from meshc.effects.python_placement import place_python
 from meshc.modules.naming import ENTRY
 from meshc.modules.usage import has_durable_roots, used_modules
 from meshc.syntax import tree
-from meshc.syntax.soft_keywords import is_test_file
 from meshc.types.constraints.traits import BUILT_IN
 from meshc.types.environment.refs import (
     ActorRef,
@@ -62,8 +61,7 @@ class Effects:
         uses_store: Whether the program defines an entity or a workflow.
         uses_system_messages: Whether a process of the program can be sent a system message.
         uses_typed_monitors: Whether such a message can represent a message of the program's own.
-        modules: The typed modules that need code, by name. Other than in a test, an unused
-            module needs code only if it is loaded.
+        modules: The typed modules that need code, by name. See `keeps_unused` of `analyse`.
         dispatched: The (trait, method) pairs that generic code calls.
         passes_optional: Whether a dictionary of the `OPTIONAL_TRAITS` can differ from its default.
             If not, lowering omits these parameters.
@@ -143,6 +141,7 @@ def analyse(
     *,
     is_hosted: bool = False,
     is_interactive: bool = False,
+    keeps_unused: bool = False,
 ) -> Effects:
     """Colour every function, actor and closure of a program.
 
@@ -153,12 +152,13 @@ def analyse(
         is_hosted: Whether a Python program imports the program.
         is_interactive: Whether the REPL can add impls after this code has been loaded. Dictionaries
             then have the most general calling convention.
+        keeps_unused: Whether a tool needs the modules that the program cannot call, as a coverage
+            report, a simulation and the stubs do.
     """
     facts = list(map(facts_of, modules) if facts is None else facts)
     unused, is_open = (set(), True) if is_hosted or is_interactive else _find_unused(modules, facts)
     loaded = [module for module in modules if is_open or module.name not in unused]
-    # The coverage report of a test also lists the modules that it does not import.
-    if not is_open and not any(is_test_file(module.source.path) for module in loaded):
+    if not (is_open or keeps_unused):
         facts = [
             own for module, own in zip(modules, facts, strict=True) if module.name not in unused
         ]

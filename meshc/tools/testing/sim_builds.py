@@ -78,7 +78,7 @@ def compile_build(
     try:
         inputs = _with_entry(discover(directory))
         program, _ = compile_program(
-            inputs, disabled_passes, measured=measured and directory == root
+            inputs, disabled_passes, entry_last=True, measured=measured and directory == root
         )
     except CompilationFailed as failed:
         errors = (error for error in failed.diagnostics if error.severity == "error")
