@@ -208,3 +208,23 @@ def test_unused_module_does_not_determine_a_shared_instance(name: str) -> None:
     _, errors = behaviour(sources)
     assert f"{name}.mpl:2" in errors
     assert "main.mpl" not in errors
+
+
+def test_impl_for_an_alias_leaves_other_arguments_their_format() -> None:
+    source = """\
+struct Box<T> do
+  value :: T
+end
+type Cents = Box<Int>
+impl Display for Cents do
+  fn to_string(self) = "${self.value}c"
+end
+fn main() = println("${[Box { value: 1 }]} ${Box { value: "a" }}")
+"""
+    assert behaviour({"main": source})[0] == (0, "[1c] Box { value: a }\n")
+    assert_same_in_every_layout(source, Random(0))
+
+
+def test_tools_get_the_modules_that_the_program_cannot_call() -> None:
+    inputs = inputs_of({"main": "fn main() = ()\n", "extra": "pub fn one() = 1\n"})
+    assert "Extra" in analyse_program(inputs, needs_main=False).effects.modules

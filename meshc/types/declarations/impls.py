@@ -132,6 +132,9 @@ def _is_registered(cx: Context, impl: ImplInfo) -> bool:
     is_program_class = module is not None or (name in BUILT_IN_SUMS and not impl.is_partial)
     if impl.trait.key not in RUNTIME_TRAITS or impl.python_class or not is_program_class:
         return False
+    # The values with other type arguments keep their derived format.
+    if impl.is_partial and impl.trait.key in ("Display", "Debug"):
+        return False
     return len(cx.world.traits.impls(impl.trait.key, impl.head)) == 1
 
 

@@ -1,4 +1,4 @@
-# The report has no dictionaries, but must still show the error.
+# The report of an error from `main` gets its dictionary.
 struct Tag<T> do
   n :: Int
 end

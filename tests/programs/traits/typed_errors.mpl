@@ -31,6 +31,8 @@ impl Display for Squared do
   fn to_string(self) = "squared ${self.value * self.value}"
 end
 
+fn one() = 1
+
 fn fail<E>(error :: E) -> Result<Int, E> = Err(error)
 
 fn force(result) = result.unwrap()
@@ -49,8 +51,8 @@ fn main() do
   report(fn -> fail([Wrapped { inner: doc }]).expect("no") end)
   report(fn -> force(fail(doc)) end)
   # No impl applies to these errors.
-  report(fn -> force(fail(Doc { value: fn -> 1 end })) end)
-  report(fn -> force(fail(fn -> 1 end)) end)
+  report(fn -> force(fail(Doc { value: one })) end)
+  report(fn -> force(fail(one)) end)
   report(fn -> force(fail(Scaled { value: :atom })) end)
   report(fn -> force(fail(Squared { value: "a" })) end)
   # A key has no dictionary.

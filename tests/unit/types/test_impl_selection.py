@@ -54,7 +54,6 @@ impl Display for Count do fn to_string(self) = "count" end
             "E0006",
         ),
         (DISPLAY + 'fn f(x) = "${Box { item: x }}"\nfn g() = f(true)', "E0001"),
-        (OWN_DISPLAY + 'fn f() = "${Cell { item: true }}"', "E0006"),
         (OWN_DISPLAY + 'fn f(x) = "${[Cell { item: x }]}"\nfn g() = f(true)', "E0001"),
         (
             "interface First do\n  type Item\n  fn first(self) -> Self.Item\nend\n"
