@@ -78,14 +78,14 @@ def method_bodies(cx: Context) -> list[MethodChecking]:
 
 def _default(cx: Context, trait: TraitInfo, name: str) -> MethodChecking:
     overload, method = trait.defaults[name], trait.methods[name]
-    self_type = overload.of = TVar(1)
+    self_type = overload.of = TVar(1, "Self")
     bound = TraitBound(trait.key, method.span)
     mapping: dict[TVar, Type] = {trait.self_type: self_type}
     for parameter in trait.params:
-        mapping[parameter] = TVar(1)
+        mapping[parameter] = TVar(1, parameter.name)
     overload.trait_args = bound.args = tuple(mapping[parameter] for parameter in trait.params)
     for key, variable in trait.associated.items():
-        mapping[variable] = bound.associated[key] = TVar(1)
+        mapping[variable] = bound.associated[key] = TVar(1, f"Self.{key}")
     for key, variable in trait.implied.items():
         mapping[variable] = TVar(1)
         if not key.startswith(f"{name}:"):

@@ -61,7 +61,7 @@ _SERVICE_NAMES = frozenset({"Name", "Group", "Run", "RunState", "RunStatus", "Si
 
 def type_variables(names: Iterable[str]) -> tuple[TVar, ...]:
     """Return a new quantified variable for each declared type parameter, in order."""
-    return tuple(TVar(GENERIC) for _ in names)
+    return tuple(TVar(GENERIC, name) for name in names)
 
 
 def written_type(cx: Context, expr: tree.TypeExpr, params: dict[str, Type]) -> Type:
@@ -211,7 +211,7 @@ def _associated_type(
     if key in bound.associated:
         return bound.associated[key]
     assert isinstance(subject, TVar)
-    params[name] = variable = TVar(subject.level)
+    params[name] = variable = TVar(subject.level, name)
     if (trait.key, key) == ("Iterable", "Item"):
         ItemBound(variable, span).attach(cx, subject, span)
     else:

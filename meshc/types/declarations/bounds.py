@@ -31,7 +31,7 @@ def declare_generics(
     frame.rigid = definition.type_params
     for hidden in [name for name in params if name.partition(".")[0] in frame.rigid]:
         del params[hidden]
-    params.update((name, cx.fresh()) for name in frame.rigid)
+    params.update((name, TVar(cx.level, name)) for name in frame.rigid)
     declare_bounds(cx, definition.bounds, params)
 
 

@@ -183,7 +183,7 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
         target = tuple_of(target) if isinstance(target, TTuple) else target
         if isinstance(target, TCon):
             names = (*info.definition.type_params, *map(str, range(len(info.inferred))))
-            params.update((parameter, TVar(1)) for parameter in names)
+            params.update((key, TVar(1, "" if key.isdigit() else key)) for key in names)
             variables = (*info.variables, *info.inferred)
             target = substitute(target, dict(zip(variables, params.values(), strict=False)))
             assert isinstance(target, TCon)
@@ -199,10 +199,10 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
     elif info is not None:
         definition = info.definition
         names = parameter_names(definition) if definition else LIBRARY_TYPES[info.name].parameters
-        params.update((parameter, TVar(1)) for parameter in names)
+        params.update((parameter, TVar(1, parameter)) for parameter in names)
         return info.term(tuple(params.values()), qualified=info.module != cx.scope.name)
     elif name in LIBRARY_TYPES and len(item.target) == 1:
-        params.update((parameter, TVar(1)) for parameter in LIBRARY_TYPES[name].parameters)
+        params.update((key, TVar(1, key)) for key in LIBRARY_TYPES[name].parameters)
         return TCon(name, tuple(params.values()))
     # A name that is not an identifier comes from a syntax error, which is already reported.
     if name.isidentifier() and name not in cx.scope.unresolved:

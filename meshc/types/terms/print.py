@@ -215,7 +215,7 @@ class _Printer:
     def _parts(self, type_: Type) -> list[Type | str]:
         """Expand one level of a type into literal strings and the subtypes between them."""
         if isinstance(type_, TVar):
-            return [self._letters.get(type_, "?")]
+            return [self._letters.get(type_, "?" if self._is_signature else type_.name or "?")]
         if isinstance(type_, TCon):
             if type_ is ERROR:
                 return ["?"]

@@ -33,12 +33,13 @@ class TVar:
     """A unification variable.
 
     `ref` is its type once bound, `bound_at` is the span that bound it, and `bounds` are its
-    constraints.
+    constraints. `name` is that of the declared type parameter which it stands for, if any.
     """
 
-    __slots__ = ("bound_at", "bounds", "id", "level", "ref")
+    __slots__ = ("bound_at", "bounds", "id", "level", "name", "ref")
 
-    def __init__(self, level: int) -> None:
+    def __init__(self, level: int, name: str = "") -> None:
+        self.name = name
         self.id = next(_ids)
         self.level = level
         self.ref: Type | None = None

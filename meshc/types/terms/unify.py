@@ -186,6 +186,7 @@ def _bind(variable: TVar, type_: Type, triggered: Triggered, span: Span | None) 
         # Unreachable code must not constrain the type of reachable code.
         return None
     if type_.__class__ is TVar:
+        type_.name = type_.name or variable.name
         if type_.level > variable.level:
             lower_level(type_, variable.level)
     elif (type_.__class__ is not TCon or type_.args) and _occurs_or_lower(variable, type_):

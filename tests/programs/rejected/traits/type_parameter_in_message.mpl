@@ -1,0 +1,3 @@
+fn count<Item>(items :: List<Item>) -> Int = items
+
+fn main() = ()
