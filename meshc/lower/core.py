@@ -358,12 +358,23 @@ class Lowerer:
             return self.py.attribute(value, "body")
         if plan[0] == "sql":
             convert = self.runtime("meshrt.sql.parameters", "to_parameter")
-            return self.py.call(convert, [value, *map(self._plan, plan[1:])])
+            return self.py.call(convert, [value, *map(self._plan, plan[1:]), self._sql_type(node)])
         if plan == ("json",):
             name, values = self.runtime("meshrt.json.validate", "string_to_json"), [value]
         else:
             name, values = self.runtime("meshrt.json.coercion", "coerce"), [value, self._plan(plan)]
         return self.py.call(Converting(**vars(self.py.name(name))), values)
+
+    def _sql_type(self, node: tree.Node) -> ast.expr:
+        """Return the name of the scalar type in an SQL value, or else its dictionary."""
+        assert isinstance(node, tree.Expr)
+        type_ = self.types[node]
+        while isinstance(type_, TCon) and type_.args:
+            type_ = type_.args[-1]
+        if isinstance(type_, TCon):
+            return self.py.constant(type_.name)
+        name = self.dictionary_scope.methods.get(Dictionary("SqlValue", type_))
+        return self.py.name(name or self.runtime("meshrt.values.dictionaries", "UNKNOWN"))
 
     def _plan(self, plan: Coercion | str | int | None) -> ast.expr:
         if isinstance(plan, tuple):

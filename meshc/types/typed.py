@@ -34,7 +34,7 @@ from meshc.types.terms.term import Scheme, TCon, TFun, TVar, Type
 
 Coercion = tuple["str | int | Coercion | None", ...]
 """An implicit conversion: a plan of `meshrt.json.coercion`, `("body",)` for an HttpResponse, or
-`("sql", type name, …)` for an SQL value."""
+`("sql", container name, …)` for an SQL value."""
 
 
 @dataclass(slots=True, eq=False)

@@ -11,15 +11,17 @@ from __future__ import annotations
 _BASIC = frozenset({"Eq", "Hash", "Display", "Debug"})
 _ORDERED = _BASIC | {"Ord"}
 _JSON = frozenset({"ToJson", "FromJson"})
+_SQL = frozenset({"SqlValue"})
 _SUMS = frozenset({"Add", "Sub", "Mul", "Neg"})
 _ARITHMETIC = _SUMS | {"Div", "Mod"}
 _CURSOR = frozenset({"Iterable", "Iterator"})
 
-SIGNATURE_TRAITS = frozenset({"Number", "Comparison", "Concat", "Data", "JsonKey"})
+SIGNATURE_TRAITS = frozenset({"Number", "Comparison", "Concat", "Data", "JsonKey", *_SQL})
 """Traits that appear only in standard library signatures.
 
 `Comparison` is the result of a comparison function, `Concat` is an operand of `<>`, `Data` is an
-argument that is treated as bytes, and `JsonKey` is a key of a JSON object.
+argument that is treated as bytes, `JsonKey` is a key of a JSON object, and `SqlValue` is a parameter
+of a statement.
 """
 
 
@@ -79,7 +81,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         LibraryType(
             "String",
             ("builtins.str",),
-            traits=_ORDERED | _JSON | {"Default", "Concat", "JsonKey", "Data"},
+            traits=_ORDERED | _SQL | _JSON | {"Default", "Concat", "JsonKey", "Data"},
             fixed=_ORDERED | {"Default"},
             is_scalar=True,
             is_receiver=True,
@@ -126,7 +128,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         LibraryType(
             "Int",
             ("builtins.int",),
-            traits=_ORDERED | _JSON | _ARITHMETIC | {"Default", "Number", "Comparison"},
+            traits=_ORDERED | _SQL | _JSON | _ARITHMETIC | {"Default", "Number", "Comparison"},
             fixed=_ORDERED | _ARITHMETIC | {"Default"},
             is_scalar=True,
             is_receiver=True,
@@ -134,7 +136,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         LibraryType(
             "Float",
             ("builtins.float",),
-            traits=_ORDERED | _JSON | _ARITHMETIC | {"Default", "Number"},
+            traits=_ORDERED | _SQL | _JSON | _ARITHMETIC | {"Default", "Number"},
             fixed=_ORDERED | _ARITHMETIC | {"Default"},
             is_scalar=True,
             is_receiver=True,
@@ -142,7 +144,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         LibraryType(
             "Bool",
             ("builtins.bool",),
-            traits=_BASIC | _JSON | {"Default", "Not"},
+            traits=_BASIC | _SQL | _JSON | {"Default", "Not"},
             fixed=_BASIC | {"Default", "Not"},
             is_scalar=True,
             is_receiver=True,
@@ -150,7 +152,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         LibraryType(
             "Decimal",
             ("meshrt.values.decimal.Decimal",),
-            traits=_ORDERED | _JSON | _SUMS | {"Number", "Default"},
+            traits=_ORDERED | _SQL | _JSON | _SUMS | {"Number", "Default"},
             fixed=_SUMS | {"Eq", "Ord", "Display"},
             is_scalar=True,
             is_receiver=True,
@@ -240,20 +242,20 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         LibraryType(
             "Json",
             ("builtins.str",),
-            traits=_ORDERED | _JSON | {"Data"},
+            traits=_ORDERED | _SQL | _JSON | {"Data"},
             is_scalar=True,
         ),
         LibraryType(
             "Bytes",
             ("builtins.bytes",),
-            traits=_ORDERED | {"Data"},
+            traits=_ORDERED | _SQL | {"Data"},
             fixed=_ORDERED,
             is_scalar=True,
         ),
         LibraryType(
             "DateTime",
             ("builtins.int", "meshrt.calendar.precise_instant.PreciseInstant"),
-            traits=_ORDERED | _JSON,
+            traits=_ORDERED | _SQL | _JSON,
             is_scalar=True,
         ),
         LibraryType("Pid", ("meshrt.process.Pid",), ("M",), is_scalar=True, has_subclasses=True),

@@ -17,11 +17,14 @@ __mesh_preload__ = ("meshrt.sql.timestamps",)
 
 __mesh_preemptible__ = True
 
+_TYPE_NAMES = {int: "Int", float: "Float", bool: "Bool"}
 
-def to_parameter(value: Any, type_name: str, *inner: str) -> Any:
+
+def to_parameter(value: Any, type_name: str | dict[str, Any], *inner: Any) -> Any:
     """Convert a value, or the values of a List or Map, to Strings.
 
     The other arguments name its type from the outside in, as in `"List", "Option", "Int"`.
+    Generic code passes the dictionary of `SqlValue` in place of the last name.
     """
     match type_name:
         case "List":
@@ -32,14 +35,24 @@ def to_parameter(value: Any, type_name: str, *inner: str) -> Any:
             )
         case "Option":
             return to_parameter(value._0, *inner) if isinstance(value, Some) else NULL
-        case "Bytes":
-            return Blob(value)
         case "DateTime":
-            from meshrt.sql.timestamps import timestamp_text
+            return instant_parameter(value)
+        case dict():
+            return type_name["value"](value)
+    return scalar_parameter(value)
 
-            # As a `timestamptz`, PostgreSQL would shift it to the session's time zone for a
-            # `timestamp` column. It therefore takes its type from the context, like any String.
-            return timestamp_text(value)
-        case "String" | "Json":
-            return value
-    return Typed(display(value), type_name)
+
+def scalar_parameter(value: Any) -> str:
+    """Convert any scalar but a DateTime, which has the class of an Int."""
+    if isinstance(value, str):
+        return value
+    if isinstance(value, bytes):
+        return Blob(value)
+    return Typed(display(value), _TYPE_NAMES.get(value.__class__, "Decimal"))
+
+
+def instant_parameter(instant: Any) -> str:
+    """Convert a DateTime."""
+    from meshrt.sql.timestamps import timestamp_text
+
+    return timestamp_text(instant)

@@ -2,12 +2,14 @@
 
 It applies to the arguments that a library function lists in `binds` or `compares`. Their type is
 String, or a collection of Strings, so an argument whose type is still unknown becomes a String.
+A declared type parameter gets the bound `SqlValue` instead, whose dictionary converts it.
 """
 
 from __future__ import annotations
 
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.traits import has_bound, require
 from meshc.types.environment.refs import LibraryRef, target_of
 from meshc.types.terms.term import STRING, TCon, TVar, Type, prune
 
@@ -43,11 +45,13 @@ def as_sql_value(cx: Context, node: tree.Expr | None, type_: Type, hint: Type | 
         result = TCon(hint.name, (*part.args[:-1], STRING))
         names, part = [hint.name], prune(part.args[-1])
     if marker is _BOUND and isinstance(part, TCon) and part.built_in == "Option":
-        if isinstance(prune(part.args[0]), TVar):
-            cx.unify(part.args[0], STRING, node.span)
         names, part = [*names, "Option"], prune(part.args[0])
     accepted = (*_SCALARS, "String", "Json") if "Option" in names else _SCALARS
-    if not isinstance(part, TCon) or part.built_in not in accepted:
+    if isinstance(part, TVar) and (part.name or has_bound(part, "SqlValue")):
+        require(cx, part, "SqlValue", node.span)
+    elif isinstance(part, TVar) and "Option" in names:
+        cx.unify(part, STRING, node.span)
+    elif not isinstance(part, TCon) or part.built_in not in accepted:
         return type_
-    cx.typed.coercions[node] = ("sql", *names, part.name)
+    cx.typed.coercions[node] = ("sql", *names)
     return result

@@ -94,7 +94,7 @@ SUMMED = frozenset({*ZEROS, "Decimal"})
 """The types that have a zero value. Decimal's is used only for sums, never for a missing key."""
 
 _WEAK = frozenset({ZERO, SUM, *TEXTS, EQUALITY, KEY, DESCRIPTOR, SENT, STATIC, STARTED})
-_PASSED = frozenset({*EVIDENCE, STARTED, "Row", "Default", "From", "TryFrom", "Into", "TryInto"})
+_PASSED = {*EVIDENCE, STARTED, "SqlValue", "Row", "Default", "From", "TryFrom", "Into", "TryInto"}
 CALLED_FOR = {
     **dict.fromkeys((TEXT, ERROR_TEXT), ("Display", "Debug")),
     DEBUG_TEXT: ("Debug", "Display"),
@@ -114,6 +114,15 @@ _NEEDS_TYPE = {
     STATIC: "call a static method of {}",
 }
 """The actions for which the class of a value can be insufficient, by the bound that they need."""
+
+_HELPS = {
+    "Add for String": "use `<>` to concatenate strings",
+    "Div for Decimal": "use `Decimal.div(a, b, places)`, which rounds to `places` decimal places",
+    "Ord for Bool": "to sort by a Bool, convert it to a number: `if flag do 1 else 0 end`",
+    "Number": "the numeric types are Int, Float and Decimal",
+    "Concat": 'use interpolation to convert a value to a string: `"${…}"`',
+    "SqlValue": "an SQL value is an Int, Float, Decimal, Bool, String, Json, Bytes or DateTime",
+}
 
 _MAX_EXPANSIONS = 64
 """The number of instances of one generic type whose fields one search examines. A type such as
@@ -792,16 +801,8 @@ def _help_lines(cx: Context, type_: Type, trait: str) -> list[str]:
     name = show(type_)
     if isinstance(type_, TFun):
         return ["functions cannot be compared, ordered or printed"] if trait in _BASIC else []
-    if trait == "Add" and name == "String":
-        return ["use `<>` to concatenate strings"]
-    if trait == "Div" and name == "Decimal":
-        return ["use `Decimal.div(a, b, places)`, which rounds to `places` decimal places"]
-    if trait == "Ord" and name == "Bool":
-        return ["to sort by a Bool, convert it to a number: `if flag do 1 else 0 end`"]
-    if trait == "Number":
-        return ["the numeric types are Int, Float and Decimal"]
-    if trait == "Concat":
-        return ['use interpolation to convert a value to a string: `"${…}"`']
+    if help_ := _HELPS.get(f"{trait} for {name}") or _HELPS.get(trait):
+        return [help_]
     if isinstance(type_, TCon) and type_.module is not None and trait in DERIVABLE:
         return [f"add `{trait}` to the `deriving(…)` clause of `{type_.name}`"]
     if trait in BUILT_IN and not (isinstance(type_, TCon) and type_.module is not None):

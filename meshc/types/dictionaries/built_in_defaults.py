@@ -5,7 +5,7 @@ from __future__ import annotations
 from meshc.types.constraints.dynamic_dispatch import passed_function
 from meshc.types.constraints.stdlib_signatures import library_function
 from meshc.types.environment.refs import Dictionary, DynamicMethodRef, LibraryRef
-from meshc.types.terms.term import TCon, Type, prune
+from meshc.types.terms.term import built_in_name, TCon, Type, prune
 from meshrt.library.functions import LibraryFunction
 
 NAME = "default"
@@ -29,11 +29,13 @@ _FUNCTIONS = {
     "Decimal": _constructor("Decimal", "meshrt.values.decimal", "decimal_of"),
     "Option": _constructor("Option", "meshrt.values", "NoneVariant"),
 }
+_SQL = _constructor("SqlValue", "meshrt.sql.parameters", "scalar_parameter")
+_SQL_INSTANT = _constructor("SqlInstant", "meshrt.sql.parameters", "instant_parameter")
 
 
 def is_built_in_default(function: LibraryFunction) -> bool:
-    """Return whether `function` is a `default()` that the standard library does not declare."""
-    return function in _FUNCTIONS.values()
+    """Return whether `function` exists only for dictionaries, and has no Mesh name."""
+    return function in (*_FUNCTIONS.values(), _SQL, _SQL_INSTANT)
 
 
 def built_in_default(type_: Type) -> LibraryRef | None:
@@ -53,6 +55,8 @@ def built_in_methods(dictionary: Dictionary) -> dict[str, LibraryRef]:
     type_ = dictionary.type
     if dictionary.trait == "Default" and (function := built_in_default(type_)):
         return {NAME: function}
+    if dictionary.trait == "SqlValue":
+        return {"value": LibraryRef(_SQL_INSTANT if built_in_name(type_) == "DateTime" else _SQL)}
     if isinstance(ref := dictionary.method, DynamicMethodRef):
         info = passed_function(ref, type_)
         return {ref.name: LibraryRef(info.function)} if info else {}

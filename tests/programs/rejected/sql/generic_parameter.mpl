@@ -1,0 +1,3 @@
+fn parameter<T>(value :: T) = Sql.value(value)
+
+fn main() = println(parameter([1]) <> parameter(Some(1)))
