@@ -36,7 +36,7 @@ from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.discovery import InputFile, Inputs, ProjectError
 from meshc.effects import Effects, analyse
 from meshc.effects.facts import ProgramFacts, facts_of
-from meshc.effects.orphan_impls import conditional_orphans
+from meshc.effects.orphan_impls import orphans_of
 from meshc.lower.pyast.global_names import Exports, plan
 from meshc.modules import Project, ProjectModule, load, resolve
 from meshc.modules.project import Parsed, entry_path, parse_module
@@ -169,7 +169,7 @@ class Build:
             warnings = self._check_all(needs_main)
             deep = [module for module in self._modules.values() if module.is_deep]
             summaries = [module.summary for module in self._modules.values()]
-            if deep or any(summary.steps or conditional_orphans(summary) for summary in summaries):
+            if deep or any(summary.steps or orphans_of(summary) for summary in summaries):
                 effects = self._analyse(warnings)
                 for module in deep:
                     if module.scope.name in effects.modules:

@@ -178,7 +178,7 @@ class Writer(pickle.Pickler):
             return _link, ("variable", len(self._links.open_variables) - 1)
         if cls is TVar:
             # A solved constraint has no effect, but it holds closures over the checker's state.
-            return cls, (GENERIC,), (None, {"bounds": value.unsolved_bounds() or None})
+            return cls, (GENERIC, value.name), (None, {"bounds": value.unsolved_bounds() or None})
         return NotImplemented
 
 

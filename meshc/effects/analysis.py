@@ -189,7 +189,7 @@ def analyse(
         defers_imports=bool(placement.startup),
         worker_calls=placement.worker_calls,
         python_startup=placement.startup,
-        diagnostics=[*placement.warnings, *orphan_errors(loaded, unused)],
+        diagnostics=[*placement.warnings, *orphan_errors(loaded, unused, is_interactive)],
     )
     for module in modules:
         for impl in module.impls:

@@ -205,7 +205,7 @@ class TypedModule:
         interpolated: The impl method that formats each interpolated expression, if it has one.
         implicit: The dictionaries that the runtime applies to the operands of a library function,
             a comparison, a loop or `?`, to an interpolated value, and to the error of `main`.
-        class_lookups: A use of each (trait, module, generic type) that any registered impl affects.
+        class_lookups: A use of each (trait, module, type) that any registered impl affects.
         conversions: The conversion function for each `?` that converts its error.
         endings: The variant (`Ok` or `Some`) for each exit point whose `()` is implicitly wrapped,
             or `Never` if the function is declared not to return.

@@ -228,3 +228,63 @@ fn main() = println("${[Box { value: 1 }]} ${Box { value: "a" }}")
 def test_tools_get_the_modules_that_the_program_cannot_call() -> None:
     inputs = inputs_of({"main": "fn main() = ()\n", "extra": "pub fn one() = 1\n"})
     assert "Extra" in analyse_program(inputs, needs_main=False).effects.modules
+
+
+DOT = "pub struct Dot do\n  x :: Int\nend deriving(Debug)\n"
+WORKFLOW = "@workflow\nfn one() -> Int = 1\n"
+SECRET = """\
+pub struct Secret<T> do
+  value :: T
+end
+type Password = Secret<String>
+impl Display for Password do
+  fn to_string(self) = "***"
+end
+"""
+
+
+def assert_rejected(sources: dict[str, str], message: str) -> None:
+    result, errors = behaviour(sources)
+    assert result == REJECTED
+    assert message in errors
+
+
+def test_module_with_a_workflow_cannot_replace_an_impl() -> None:
+    impl = "import Base\nimpl Eq for Dot do\n  fn eq(self, other) = self.x == other.x\nend\n"
+    sources = {"base": DOT, "main": impl + "fn main() = ()\n", "zone": impl + WORKFLOW}
+    assert_rejected(sources, "duplicate impl: Eq for Dot is in Main and in Zone")
+
+
+def test_module_with_a_workflow_cannot_change_the_format_in_others() -> None:
+    impl = 'import Base\nimpl Display for Dot do\n  fn to_string(self) = "dot"\nend\n'
+    main = 'import Base\nfn main() = println("${[Dot { x: 1 }]}")\n'
+    sources = {"base": DOT, "main": main, "zone": impl + WORKFLOW}
+    assert_rejected(sources, "the entry module does not import the impl")
+    assert is_valid(sources | {"main": "import Zone\n" + main})
+
+
+def test_orphan_impl_does_not_run_without_the_dictionaries_that_it_needs() -> None:
+    base = BOX + 'pub fn show(value) = "${Box { value }}"\n'
+    main = """\
+import Base
+impl Display for Box do
+  fn to_string(self) = "<${self.value}>"
+end
+fn main() = println(Base.show(1))
+"""
+    assert behaviour({"base": base, "main": main})[0] == (0, "<1>\n")
+    assert_rejected({"base": base + SECRET, "main": main}, "to select `impl Display for Password`")
+
+
+def test_orphan_display_is_not_bypassed_by_a_debug() -> None:
+    debug = 'impl Debug for Dot do\n  fn inspect(self) = "debug"\nend\n'
+    base = DOT.replace("Debug", "") + debug + 'pub fn show(dot :: Dot) = "${dot}"\n'
+    main = 'import Base\nimpl Display for Dot do\n  fn to_string(self) = ""\nend\nfn main() = ()\n'
+    assert_rejected({"base": base, "main": main}, "it would call `impl Debug for Dot` instead")
+
+
+def test_open_type_of_a_field_cannot_need_a_dictionary() -> None:
+    base = 'pub struct Bag do\n  items :: List\nend\npub fn show(bag :: Bag) = "${bag}"\n'
+    main = 'fn main() = println(Base.show(Bag { items: [Secret { value: "a" }] }))\n'
+    sources = {"base": base, "main": "import Base\n" + SECRET + main}
+    assert_rejected(sources, "cannot use `impl Display for Password`")

@@ -538,8 +538,10 @@ class _Search:
             impls = impls_for(cx, "Eq", con)
         else:
             impls = impls_for(cx, "Eq" if trait == EQUALITY else trait, con)
-        if con.args and self.span and (goal.by_class or not impls):
+        if self.span and (con.args or con.module):
             for key in CALLED_FOR.get(trait, (trait,)):
+                if impls and impls[0].trait.key == key and not goal.by_class:
+                    break
                 cx.typed.class_lookups.setdefault((key, con.module, con.name), self.span)
         if impls:
             # A module that does not see this impl orders such a field without it.

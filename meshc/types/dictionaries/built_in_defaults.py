@@ -5,7 +5,7 @@ from __future__ import annotations
 from meshc.types.constraints.dynamic_dispatch import passed_function
 from meshc.types.constraints.stdlib_signatures import library_function
 from meshc.types.environment.refs import Dictionary, DynamicMethodRef, LibraryRef
-from meshc.types.terms.term import built_in_name, TCon, Type, prune
+from meshc.types.terms.term import TCon, Type, built_in_name, prune
 from meshrt.library.functions import LibraryFunction
 
 NAME = "default"

@@ -362,7 +362,7 @@ def _require_known(cx: Context, node: tree.Node, dictionary: Dictionary, is_nest
     result = children(prune(cx.types.get(node, UNIT)))[-1:] or (_UNKNOWN,)
     unknown: dict[TVar, Type] = dict.fromkeys(free_variables(result), INT)
     example = f"let value :: {show(substitute(result[0], unknown))} = …"
-    if is_nested:
+    if is_nested or not hasattr(node, "name"):
         message = "cannot infer the type arguments that an impl for this value needs"
         example = "let value :: List<Int> = …"
     elif dictionary.trait == "FromJson":

@@ -18,7 +18,7 @@ from meshc.types.constraints.signature_uses import instantiate_definition
 from meshc.types.constraints.solver import Context, Generic, Obligation
 from meshc.types.constraints.traits import look_up_by_class, note_zero
 from meshc.types.environment.builtin_traits import EVIDENCE, OPTIONAL_TRAITS
-from meshc.types.environment.declarations import ClientInfo, LibraryInfo
+from meshc.types.environment.declarations import ClientInfo, LibraryInfo, field_types
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import Dictionary, FunctionRef
 from meshc.types.terms.schemes import deeper
@@ -74,7 +74,8 @@ def _variables_of_pid(client: ClientInfo) -> list[TVar]:
 
 def restrict_open_types(cx: Context) -> None:
     """Require the defaults to serve for the types that only later modules determine."""
-    for type_ in cx.world.current.exported_types():
+    fields = (type_ for info in cx.world.current.types.values() for type_ in field_types(info))
+    for type_ in (*cx.world.current.exported_types(), *fields):
         for variable in deeper(type_.type if isinstance(type_, Scheme) else type_, -1):
             if variable.level != GENERIC and variable.bounds:
                 # The spans of this file mean nothing in the module that will report an error.
