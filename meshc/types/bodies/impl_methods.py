@@ -16,7 +16,7 @@ from meshc.types.constraints.iteration import ItemBound
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound
 from meshc.types.declarations.annotations import written_type
-from meshc.types.declarations.bounds import declare_generics
+from meshc.types.declarations.bounds import declare_bounds, declare_generics
 from meshc.types.declarations.interfaces import trait_params
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.scopes import Frame
@@ -95,6 +95,8 @@ def _default(cx: Context, trait: TraitInfo, name: str) -> MethodChecking:
     names = {key: substitute(type_, mapping) for key, type_ in trait_params(trait).items()}
     letters = zip(method.variable_names, method.variables, strict=False)
     names.update((letter, mapping[variable]) for letter, variable in letters)
+    bounds = overload.clauses[0].bounds
+    declare_bounds(cx, [b for b in bounds if b.subject[0] not in method.variable_names], names)
     frame = Frame("function", signature.result, type_params=names, level=cx.level)
     assert trait.definition is not None
     frame.rigid = (*trait.definition.type_params, *method.variable_names)

@@ -142,14 +142,12 @@ def _method(
     named |= undefined_letters(cx, [*filter(None, written)], params | named)
     params = params | named
     outer = trait_params(trait)
-    for bound in signature.bounds:
-        if bound.subject[0] in outer.keys() - named.keys():
+    declare_bounds(cx, [bound for bound in signature.bounds if bound.subject[0] in named], params)
+    for bound in signature.bounds if signature.body is None else ():
+        if bound.subject[0] not in named:
             message = f"`{signature.name}` can have bounds only on its own type parameters"
-            help_ = "move the bound to the impls, or to the functions that call the method"
-            cx.error("E0070", message, bound.span, label="this is the interface's", helps=[help_])
-            break
-    else:
-        declare_bounds(cx, signature.bounds, params)
+            help_ = "move the bound to the impls, or give the method a default body"
+            cx.error("E0070", message, bound.span, label="not one of them", helps=[help_])
     has_self = takes_self(signature.params)
     types: list[Type] = []
     for at, param in enumerate(signature.params):
@@ -222,7 +220,7 @@ def as_function(signature: tree.MethodSignature) -> tree.FunctionDef:
         False,
         (),
         signature.result,
-        (),
+        signature.bounds,
         tree.Clause(signature.span, signature.params, None, signature.body),
         False,
         None,
