@@ -387,14 +387,15 @@ class _Lifter:
         )
 
     def supervisor(self, node: tree.SupervisorDef, frame: Frame) -> tree.SupervisorDef:
-        inner = Frame(frame)
+        inner = Frame(frame, type_params=node.type_params)
+        bounds = self.visit_all(node.bounds, inner)
         params = self.visit_all(node.params, inner)
         # Only `start` is an expression. The other settings do not refer to definitions.
         children_ = tuple(
             self.replace_fields(child, start=self.visit(child.start, inner))
             for child in node.children
         )
-        return replace(node, params=params, children=children_)
+        return replace(node, params=params, bounds=bounds, children=children_)
 
     def impl(self, node: tree.ImplDef, frame: Frame) -> tree.ImplDef:
         inner = Frame(frame, barrier=True)

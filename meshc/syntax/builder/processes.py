@@ -184,7 +184,7 @@ def _handler(cx: TreeBuilder, n: Node) -> Handler:
 
 @rule("supervisor")
 def _supervisor(cx: TreeBuilder, n: Node) -> SupervisorDef:
-    public, _, name, params, _, lines, _ = n.children
+    public, _, name, generics, params, where, _, lines, _ = n.children
     settings: dict[str, Any] = {}
     children = []
     for line in lines.children:
@@ -205,6 +205,8 @@ def _supervisor(cx: TreeBuilder, n: Node) -> SupervisorDef:
         settings.get("max_backoff"),
         tuple(children),
         doc_comment(cx, n),
+        build_type_params(cx, generics),
+        build_bounds(cx, where),
     )
 
 

@@ -226,7 +226,7 @@ def _messages(cx: Formatter, n: Node) -> Part:
 
 @rule("supervisor")
 def _supervisor(cx: Formatter, n: Node) -> Part:
-    return _definition(cx, n, "___._", partial(_member_blanks, cx))
+    return _definition(cx, n, "___..__", partial(_member_blanks, cx))
 
 
 @rule("child")

@@ -340,7 +340,8 @@ class _Walk:
     def supervisor(self, node: tree.SupervisorDef, scope: Scope) -> None:
         self.header(node, "supervisor")
         inner = dict(scope)
-        self.visit_all(node.params, inner)
+        self.type_parameters(node, inner)
+        self.visit_all((*node.bounds, *node.params), inner)
         self.scopes.append((node.span, inner))
         for child in node.children:
             self.visit(child.start, dict(inner))

@@ -12,11 +12,13 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.errors import START_HELP
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context, Generic
+from meshc.types.declarations.bounds import declare_generics
 from meshc.types.environment.declarations import SupervisorInfo
 from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.duplicate_bindings import check_bound_once
 from meshc.types.expressions.functions import parameter_types
 from meshc.types.expressions.patterns import check_pattern
+from meshc.types.expressions.type_parameters import check_type_parameters
 from meshc.types.mailboxes.uses import message_type
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ANYTHING, PID, UNINHABITED, UNIT, TCon, TFun, Type, pid_of, prune
@@ -36,6 +38,7 @@ class SupervisorChecking:
     def __init__(self, cx: Context, supervisor: SupervisorInfo) -> None:
         self.subject = supervisor
         self._frame = Frame("module", UNIT, allows_self=True, level=cx.level)
+        declare_generics(cx, self._frame, supervisor.definition)
         params = supervisor.definition.params
         self._type = supervisor.type = TFun(tuple(cx.fresh() for _ in params), pid_of(UNIT))
         parameter_types(cx, self._frame, params, self._type.params, params)
@@ -55,6 +58,7 @@ class SupervisorChecking:
 
     def generalise(self, cx: Context) -> None:
         """Generalize the types of the parameters."""
+        check_type_parameters(cx, self._frame, self.subject.definition)
         self.subject.type = cx.generalise(self._type)
 
 

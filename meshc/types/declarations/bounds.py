@@ -23,9 +23,7 @@ from meshc.types.terms.print import show
 from meshc.types.terms.term import TVar, Type, free_variables, prune
 
 
-def declare_generics(
-    cx: Context, frame: Frame, definition: tree.FunctionDef | tree.ActorDef | tree.ServiceDef
-) -> None:
+def declare_generics(cx: Context, frame: Frame, definition: tree.GenericDef) -> None:
     """Add the type parameters of a definition to its frame, with their bounds."""
     params = frame.type_params
     frame.rigid = definition.type_params

@@ -83,7 +83,7 @@ def _check_imports(cx: Context, values: dict[str, Span]) -> None:
 
 
 _GenericType = tree.StructDef | tree.SumDef | tree.AliasDef | tree.InterfaceDef
-_Generic = _GenericType | tree.FunctionDef | tree.ActorDef | tree.ServiceDef
+_Generic = _GenericType | tree.GenericDef
 
 
 def _check_parameters(cx: Context, item: _Generic | tree.MethodSignature) -> None:

@@ -15,9 +15,7 @@ from meshc.types.terms.term import ERROR, TVar, prune
 from meshc.types.terms.unify import reason
 
 
-def check_type_parameters(
-    cx: Context, frame: Frame, first: tree.FunctionDef | tree.ActorDef | tree.ServiceDef
-) -> None:
+def check_type_parameters(cx: Context, frame: Frame, first: tree.GenericDef) -> None:
     """Report E0001 for each of the frame's own type parameters that the body has narrowed."""
     if not frame.rigid:
         return
