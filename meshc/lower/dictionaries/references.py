@@ -26,9 +26,10 @@ from meshc.syntax import tree
 from meshc.types.constraints.impl_lookup import trait_name
 from meshc.types.constraints.json import JSON_TRAITS
 from meshc.types.constraints.stdlib_signatures import library_function, library_signature
+from meshc.types.declarations.schema import schema_constants
 from meshc.types.dictionaries.passing import parameters
-from meshc.types.environment.builtin_traits import EVIDENCE
-from meshc.types.environment.declarations import LIBRARY_SUMS, ServiceInfo
+from meshc.types.environment.builtin_traits import DERIVED, EVIDENCE
+from meshc.types.environment.declarations import LIBRARY_SUMS, ServiceInfo, StructInfo
 from meshc.types.environment.refs import (
     ActorRef,
     ClientRef,
@@ -235,10 +236,14 @@ def _define_instance(
 
 def _methods(f: Lowerer, dictionary: Dictionary) -> ast.expr:
     instance, type_ = f.module.typed.resolved[dictionary], dictionary.type
-    if dictionary.trait == "Row" and isinstance(type_, TCon) and type_.module is not None:
-        from_row = static_value(f, StaticRef(type_.module, type_.name, "from_row"), None)
-        return ast.Dict([f.py.constant("from_row")], [from_row], **f.py.place)
     methods = ast.Dict([], [], **f.py.place)
+    if dictionary.trait in DERIVED and isinstance(type_, TCon) and type_.module is not None:
+        info = f.module.effects.modules[type_.module].interface.types[type_.name]
+        assert isinstance(info, StructInfo)
+        for name in DERIVED[dictionary.trait].methods:
+            ref = StaticRef(type_.module, type_.name, name, schema_constants(info).get(name))
+            methods.keys.append(f.py.constant(name))
+            methods.values.append(static_value(f, ref, None))
     for name, method in instance.methods.items():
         # A lambda reads its dictionaries when it is called, so they can refer to each other.
         value = target(f, method)

@@ -33,6 +33,7 @@ from meshc.types.constraints.structures import (
 )
 from meshc.types.environment.builtin_traits import (
     BUILT_IN_CONVERSIONS,
+    DERIVED,
     EVIDENCE,
     OPTIONAL_TRAITS,
     RUNTIME_TRAITS,
@@ -94,7 +95,8 @@ SUMMED = frozenset({*ZEROS, "Decimal"})
 """The types that have a zero value. Decimal's is used only for sums, never for a missing key."""
 
 _WEAK = frozenset({ZERO, SUM, *TEXTS, EQUALITY, KEY, DESCRIPTOR, SENT, STATIC, STARTED})
-_PASSED = {*EVIDENCE, STARTED, "SqlValue", "Row", "Default", "From", "TryFrom", "Into", "TryInto"}
+_CONVERSIONS = ("From", "TryFrom", "Into", "TryInto")
+_PASSED = {*EVIDENCE, *DERIVED, *_CONVERSIONS, STARTED, "SqlValue", "Default"}
 CALLED_FOR = {
     **dict.fromkeys((TEXT, ERROR_TEXT), ("Display", "Debug")),
     DEBUG_TEXT: ("Debug", "Display"),
@@ -805,7 +807,7 @@ def _help_lines(cx: Context, type_: Type, trait: str) -> list[str]:
         return ["functions cannot be compared, ordered or printed"] if trait in _BASIC else []
     if help_ := _HELPS.get(f"{trait} for {name}") or _HELPS.get(trait):
         return [help_]
-    if isinstance(type_, TCon) and type_.module is not None and trait in DERIVABLE:
+    if isinstance(type_, TCon) and type_.module is not None and trait in (*DERIVABLE, *DERIVED):
         return [f"add `{trait}` to the `deriving(…)` clause of `{type_.name}`"]
     if trait in BUILT_IN and not (isinstance(type_, TCon) and type_.module is not None):
         return []

@@ -29,6 +29,7 @@ from meshc.types.terms.term import (
     TFun,
     TVar,
     Type,
+    list_of,
     map_of,
     option_of,
     result_of,
@@ -110,8 +111,11 @@ BUILT_IN_TRAITS: dict[str, TraitInfo] = {trait.name: trait for trait in _TRAITS}
 _FROM_ROW = _method(
     "from_row", map_of(STRING, STRING), returns=result_of(_SELF, STRING), static=True
 )
-ROW = _trait("Row", _FROM_ROW)
-"""The trait of `deriving(Row)`. It has no impls, so only a bound refers to it."""
+_LISTS = ("fields", "field_types", "column_types", "relationships", "relationship_meta")
+_SCHEMA = {"table": STRING, "primary_key": STRING, **dict.fromkeys(_LISTS, list_of(STRING))}
+_CONSTANTS = (_method(f"__{name}__", returns=type_, static=True) for name, type_ in _SCHEMA.items())
+DERIVED = {"Row": _trait("Row", _FROM_ROW), "Schema": _trait("Schema", *_CONSTANTS)}
+"""The traits that only `deriving` provides. They have no impls, so only a bound refers to them."""
 
 BUILT_IN_CONVERSIONS: dict[str, tuple[TCon, frozenset[str]]] = {
     "Float": (FLOAT, frozenset({"Int"})),
@@ -136,7 +140,7 @@ EVIDENCE = (SENT, "FromJson", "ToJson", ZERO, CONCRETE, DESCRIPTOR)
 WITHOUT_DEFAULT = ("FromJson", CONCRETE)
 """The evidence that every caller must pass, so its type must be known."""
 
-RESERVED_KEYS = frozenset({*BUILT_IN_TRAITS, CONCRETE, "Json", "Row", "Schema"}).union(
+RESERVED_KEYS = frozenset({*BUILT_IN_TRAITS, CONCRETE, "Json", *DERIVED}).union(
     *(type_.traits for type_ in LIBRARY_TYPES.values())
 )
 """The keys of all traits that the compiler knows, including those without an interface."""

@@ -37,7 +37,7 @@ from meshc.types.declarations.annotations import (
 from meshc.types.declarations.declarations import exported_value, qualified_variant
 from meshc.types.dictionaries.built_in_defaults import built_in_default
 from meshc.types.dictionaries.passing import use_generic, use_library, use_local
-from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS, ROW
+from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS, DERIVED
 from meshc.types.environment.declarations import (
     SHARED_VARIANTS,
     ActorInfo,
@@ -324,10 +324,11 @@ def parameter_method(
     name = qualifier_name(node.object)
     written = tree.TypeName(node.object.span, tuple(name.split(".")), ())
     subject = prune(written_type(cx, written, env.frame.type_params))
+    derived = [trait for trait in DERIVED.values() if node.name in trait.methods]
     if not isinstance(subject, TVar):
         type_ = ERROR if subject is ERROR else _method_of_type(cx, node, subject, arity)
-    elif node.name == "from_row" and has_bound(subject, ROW.key):
-        cx.refs[node], type_ = bounded_method(cx, node, subject, ROW, node.name)
+    elif derived and has_bound(subject, derived[0].key):
+        cx.refs[node], type_ = bounded_method(cx, node, subject, derived[0], node.name)
     elif node.name == "from_json" and has_bound(subject, "Json"):
         decode = library_function("Json.decode")
         assert decode is not None
@@ -337,7 +338,7 @@ def parameter_method(
         type_ = method_of_parameter(cx, node, subject, arity)
     if type_ is not None or is_module_name(cx, env, node.object):
         return type_
-    traits = cx.world.traits.by_method.get(node.name, ())
+    traits = cx.world.traits.by_method.get(node.name, derived)
     closest = suggest(node.name, cx.world.traits.by_method)
     helps = [f"add `where {name}: {trait.name}`" for trait in traits[:1]]
     helps = helps or [suggestion_for(closest)] if closest else helps
