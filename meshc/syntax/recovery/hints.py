@@ -24,7 +24,7 @@ _DECLARATION_WORDS = frozenset({"var", "val", "const", "mut"})
 _PUB_HELP = {
     "actor": "actors are always visible to other modules; remove `pub`",
     "service": "services are always visible to other modules; remove `pub`",
-    "impl": "impls are visible everywhere; remove `pub`",
+    "impl": "impls are always visible to other modules; remove `pub`",
     "let": "a top-level `let` is private to its module; export a function: `pub fn name() = …`",
     "FOREIGN": "write `@python` before `pub`",
 }
@@ -148,6 +148,10 @@ def _definition_hint(p: _ErrorContext) -> str | None:
         return None
     if p.name in ("?", "!") and p.before == _ID:
         return "a name cannot end with `?` or `!`"
+    if p.name in (":", "where") and p.line_has("interface") and p.expects("do"):
+        return "an interface has no bounds; write them where it is used: `where T: Key, T: Ord`"
+    if p.name in (":", "where") and p.line_has("struct type") and not p.line_has("FN do"):
+        return "a type has no bounds; write them on the functions and impls that use it"
     if p.actual_kind == _COLON and p.line_has("<"):
         return "bounds of type parameters are written after the header: `where T: Show`"
     if p.name == "+" and p.line_has("where"):

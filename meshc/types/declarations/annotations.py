@@ -205,6 +205,8 @@ def _associated_type(
             help_ = f"use a type parameter instead: `{owner}: {found[0][1].name}<{key} = X>`"
         elif closest:
             help_ = suggestion_for(f"{owner}.{closest}")
+        elif isinstance(subject, TVar) and subject.level == GENERIC:
+            help_ = f"declare another type parameter in place of `{name}`"
         cx.error("E0042", f"cannot resolve {name}", span, label=label, helps=[help_])
         return ERROR
     bound, trait = found[0]

@@ -207,13 +207,11 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
     # A name that is not an identifier comes from a syntax error, which is already reported.
     if name.isidentifier() and name not in cx.scope.unresolved:
         closest = suggest(name, [*cx.world.current.types, *LIBRARY_TYPES])
-        cx.error(
-            "E0045",
-            f"undefined type: {'.'.join(item.target)}",
-            span,
-            label="not a valid impl target",
-            helps=[suggestion_for(closest) if closest else f"define or import `{name}` first"],
-        )
+        help_ = suggestion_for(closest) if closest else f"define or import `{name}` first"
+        if len(name) == 1:
+            help_ = "an impl cannot apply to all types; write a generic function instead"
+        message = f"undefined type: {'.'.join(item.target)}"
+        cx.error("E0045", message, span, label="not a valid impl target", helps=[help_])
     return None
 
 
