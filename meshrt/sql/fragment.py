@@ -163,7 +163,7 @@ def _write(text: Text, sqlite: bool, write: Callable[[str], None], parameters: l
 
 
 def _format_value(value: str) -> str:
-    if isinstance(value, Typed):
+    if isinstance(value, Typed) and value.type_name != "DateTime":
         return str(value)
     return "NULL" if value is NULL else inspect(value)
 

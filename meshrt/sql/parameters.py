@@ -55,4 +55,4 @@ def instant_parameter(instant: Any) -> str:
     """Convert a DateTime."""
     from meshrt.sql.timestamps import timestamp_text
 
-    return timestamp_text(instant)
+    return Typed(timestamp_text(instant), "DateTime")

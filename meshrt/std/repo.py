@@ -355,7 +355,7 @@ def _values(fields: Map) -> dml.Fields:
 
 
 def _stored(value: str) -> Text:
-    if not isinstance(value, Typed):
+    if not isinstance(value, Typed) or value.type_name == "DateTime":
         return parameter(value)
     # PostgreSQL would round a Float for an integer or numeric column. It parses text exactly.
     return (ByDialect(parameter(str(value)), parameter(value)),)

@@ -7,6 +7,7 @@ retain their meaning as long as the program does not modify them.
 from __future__ import annotations
 
 from meshrt.library.functions import mesh
+from meshrt.sql.parameters import instant_parameter
 from meshrt.sql.row_decoding import decode_row, row_bytes, row_datetime
 from meshrt.values import NONE, Some, Variant
 from meshrt.values.sql_strings import NULL, Blob
@@ -83,9 +84,7 @@ def from_datetime(instant: Instant) -> str:
 
     Example: Sql.from_datetime(DateTime.from_unix_ms(0)?) == "1970-01-01T00:00:00.000Z"
     """
-    from meshrt.sql.timestamps import timestamp_text
-
-    return timestamp_text(instant)
+    return instant_parameter(instant)
 
 
 @mesh("Sql.to_datetime", "(String) -> Result<DateTime, String>")

@@ -64,7 +64,7 @@ class Typed(SqlString):
 
     __slots__ = ("type_name",)
 
-    TYPE_NAMES = ("Int", "Float", "Decimal", "Bool")
+    TYPE_NAMES = ("Int", "Float", "Decimal", "Bool", "DateTime")
 
     type_name: str
 

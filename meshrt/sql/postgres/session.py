@@ -57,7 +57,9 @@ _PROBE: Final = (
 _EXACT_FLOATS: Final = b"SET extra_float_digits = 3"
 _RESETS: Final = (b"RESET", b"DISCARD ALL")
 
-_OIDS: Final = {"Bool": 16, "Int": 20, "Float": 701, "Decimal": 1700}
+# As a `timestamptz`, PostgreSQL would shift a DateTime to the session's time zone for a `timestamp`
+# column. It therefore takes its type from the context.
+_OIDS: Final = {"Bool": 16, "Int": 20, "Float": 701, "Decimal": 1700, "DateTime": 0}
 _INTEGER: Final = 23
 
 Result = pq.abc.PGresult

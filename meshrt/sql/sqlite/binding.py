@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from functools import lru_cache, partial
 from typing import Any, Final
 
+from meshrt.sql.sqlite.instants import CURRENT_TIME, compare_instants
 from meshrt.sql.sqlite.numbers import Uses, as_number, exact_number
 from meshrt.sql.sqlite.parameter_types import BOOLEANS, MISMATCH, Kind, Rewriter, kind_of
 from meshrt.sql.sqlite.schema import Storage, Tables, read_tables
@@ -14,12 +15,19 @@ from meshrt.sql.sqlite.statement_scanner import MAX_CACHED_LENGTH, Statement
 from meshrt.values.sql_strings import NULL, Blob, Typed
 
 _DEFINITIONS: Final = ("create", "alter", "drop", "attach", "detach")
+_QUERIES: Final = ("select", "with", "values", "insert", "replace", "update", "delete", "explain")
 
 
 class Binder:
-    """The parameters of one connection. With `strict`, a BOOLEAN column stores `true` as 1."""
+    """The parameters of one connection. With `strict`, a BOOLEAN column stores `true` as 1.
 
-    def __init__(self, connection: sqlite3.Connection, strict: bool) -> None:
+    `is_canonical` means that Mesh has written all timestamps in the database.
+    """
+
+    def __init__(
+        self, connection: sqlite3.Connection, strict: bool, is_canonical: bool = False
+    ) -> None:
+        self._is_canonical = is_canonical
         self._connection = connection
         self._strict = strict
         connection.create_function(MISMATCH, 0, _fail)
@@ -30,12 +38,23 @@ class Binder:
         self._is_uncommitted = False
         self._cached_uses = lru_cache(500)(partial(Uses, self._tables))
         self._cached_rewrite = lru_cache(500)(_rewrite)
+        self._cached_instants = lru_cache(500)(compare_instants)
 
     def bind(self, statement: Statement, parameters: Sequence[str]) -> tuple[str, list[Any]]:
         """Return the SQL and the values to pass to `sqlite3`.
 
         Raises `InexactNumber`, `ParameterTypeError` and `sqlite3.Error`.
         """
+        sql, values = self._bind_values(statement, parameters)
+        instants = [f"?{at}" for at, text in enumerate(parameters, 1) if _is_instant(text)]
+        if (instants or CURRENT_TIME.search(sql)) and statement.keyword in _QUERIES:
+            rewrite = self._cached_instants if len(sql) <= MAX_CACHED_LENGTH else compare_instants
+            sql = rewrite(sql, frozenset(instants), self._is_canonical)
+        return sql, values
+
+    def _bind_values(
+        self, statement: Statement, parameters: Sequence[str]
+    ) -> tuple[str, list[Any]]:
         sql, keyword = statement.text, statement.keyword
         is_missing = self._version is None and bool(parameters)
         if is_missing or keyword in ("begin", "savepoint") or any(map(_needs_schema, parameters)):
@@ -87,13 +106,19 @@ def error_message(error: Exception) -> str:
     if str(error) == "user-defined function raised exception":
         return (
             "a parameter has the wrong type: it is a String that is compared with a number and is "
-            "not a number, or a number that is compared with text"
+            "not a number, a number that is compared with text, or a time that is compared with a "
+            "value that is not a timestamp"
         )
     return str(error)
 
 
 def _fail() -> None:
     raise ValueError
+
+
+def _is_instant(text: str) -> bool:
+    """Return whether a parameter is a DateTime in the years that SQLite supports."""
+    return isinstance(text, Typed) and text.endswith("Z") and text[4:5] == "-"
 
 
 def _needs_schema(text: str) -> bool:

@@ -7,7 +7,7 @@ an operand, and accepts invalid SQL, which SQLite rejects later.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
@@ -56,6 +56,7 @@ class Comparison(NamedTuple):
     Attributes:
         is_item: Whether `right` is in the list after IN.
         is_part: Whether an operand is in parentheses, for example as a part of a row value.
+        extent: The nodes of the whole comparison, if it has an operator.
     """
 
     operator: str
@@ -63,6 +64,7 @@ class Comparison(NamedTuple):
     right: Operand
     is_item: bool = False
     is_part: bool = False
+    extent: Sequence[Node] = ()
 
 
 def parse(tokens: list[str]) -> list[list[Node]]:
@@ -113,7 +115,7 @@ def comparisons(nodes: list[Node]) -> Iterator[Comparison]:
             yield Comparison("nullif", arguments[0], arguments[1])
         if node.word not in COMPARISONS:
             continue
-        left = _operand_before(nodes, at - (at > 0 and nodes[at - 1].word == "not"))
+        left = _operand_before(nodes, stop := at - (at > 0 and nodes[at - 1].word == "not"))
         start = at + 1
         while start < len(nodes) and nodes[start].word in ("not", "distinct", "from"):
             start += 1
@@ -123,6 +125,7 @@ def comparisons(nodes: list[Node]) -> Iterator[Comparison]:
             rights.append(operand_at(nodes, start + len(right) + 1))
         elif node.word == "in" and [part.word for part in right] != ["("]:
             continue
+        extent = nodes[stop - len(left) : start + sum(map(len, rights)) + len(rights) - 1]
         firsts = items(left) or [left]
         for right in listed or rights:
             seconds = items(right) or [right]
@@ -132,7 +135,7 @@ def comparisons(nodes: list[Node]) -> Iterator[Comparison]:
                 pairs = [*zip(firsts, seconds, strict=False)]
             for first, second in pairs:
                 is_part = first is not left or second is not right
-                yield Comparison(node.word, first, second, bool(listed), is_part)
+                yield Comparison(node.word, first, second, bool(listed), is_part, extent)
 
 
 def orderings(nodes: list[Node]) -> Iterator[Operand]:
