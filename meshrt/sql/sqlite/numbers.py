@@ -65,7 +65,7 @@ def exact_number(
 
     A String becomes a float only if SQLite would convert it inexactly, which costs a query to find
     out. Raises `InexactNumber` if the statement would store a number in a NUMERIC or INTEGER column
-    that neither a float nor a 64-bit integer can hold.
+    that neither a float nor a 64-bit integer can hold, or compare such a Decimal with the column.
     """
     number = as_number(text)
     if number is None or (isinstance(number, int) and not is_typed):
@@ -79,7 +79,7 @@ def exact_number(
         return text
     for column, storage, is_stored in uses.of(position):
         rounds = storage not in _KEEP_TEXT and (storage is not Storage.REAL or isinf(number))
-        if is_stored and rounds and not fits:
+        if (is_stored or (is_typed and column)) and rounds and not fits:
             raise InexactNumber(
                 f"SQLite would round the value for column {column}, which holds 15 to 17 "
                 "digits: round it first, or declare the column as TEXT"
@@ -152,6 +152,8 @@ class Uses:
             return Use(*self._inserted[at], True)
         if words[at - 2 : at] == ["cast", "("] and words[at + 1 : at + 2] == ["as"]:
             return Use("", storage_of("".join(words[at + 2 : at + 3])), False)
+        if ["|", "|"] in (words[at - 2 : at], words[at + 1 : at + 3]):
+            return Use("", Storage.TEXT, False)
         name = "" if words[at + 1 : at + 2] == ["|"] else self._column_before(at)
         storages = self.column_storages.get(name, {Storage.ANY})
         # If several tables have the name, assume the column that changes the parameter least.

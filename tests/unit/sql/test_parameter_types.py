@@ -234,6 +234,9 @@ def test_typed_decimal_is_not_rounded_silently() -> None:
     database = SqlitePool("CREATE TABLE t (n NUMERIC)").database
     long = to_parameter(parsed_decimal("12345678901234567.89"), "Decimal")
     assert "would round" in selected(database, "INSERT INTO t VALUES (?)", long)._0
+    assert "would round" in selected(database, "DELETE FROM t WHERE n = ?", long)._0
+    price = to_parameter(parsed_decimal("1.50"), "Decimal")
+    assert selected(database, "SELECT ? || '-' || ?", price, price) == [("1.50-1.50",)]
 
 
 def test_changes_of_the_schema_take_effect(tmp_path: Path) -> None:
