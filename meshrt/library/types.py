@@ -20,8 +20,8 @@ SIGNATURE_TRAITS = frozenset({"Number", "Comparison", "Concat", "Data", "JsonKey
 """Traits that appear only in standard library signatures.
 
 `Comparison` is the result of a comparison function, `Concat` is an operand of `<>`, `Data` is an
-argument that is treated as bytes, `JsonKey` is a key of a JSON object, and `SqlValue` is a parameter
-of a statement.
+argument that is treated as bytes, `JsonKey` is a key of a JSON object, and `SqlValue` is a
+parameter of a statement.
 """
 
 

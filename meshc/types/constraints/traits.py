@@ -809,7 +809,7 @@ def _help_lines(cx: Context, type_: Type, trait: str) -> list[str]:
         return [help_]
     if isinstance(type_, TCon) and type_.module is not None and trait in (*DERIVABLE, *DERIVED):
         return [f"add `{trait}` to the `deriving(…)` clause of `{type_.name}`"]
-    if trait in BUILT_IN and not (isinstance(type_, TCon) and type_.module is not None):
+    if trait in (*BUILT_IN, *DERIVED) and not (isinstance(type_, TCon) and type_.module):
         return []
     _, name = head_of(type_) or (None, name)
     return [f"add `impl {trait} for {name}`"]

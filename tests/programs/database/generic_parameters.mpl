@@ -13,7 +13,7 @@ impl Keyed for Box do
   fn key(self) = self.value
 end
 
-fn first(rows :: List<Map<String, String>>!String) = rows.unwrap().head().get("v")
+fn first(rows :: List<Map<String, String>> ! String) = rows.unwrap().head().get("v")
 
 fn echo<T>(pool, value :: T) = first(Pool.query(pool, "SELECT quote($1) AS v", [value]))
 

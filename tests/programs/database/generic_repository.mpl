@@ -9,7 +9,7 @@ struct Shop do
   code :: String
 end deriving(Row, Schema, Debug)
 
-fn load<R, K>(pool, key :: K) -> R!String where R: Row, R: Schema do
+fn load<R, K>(pool, key :: K) -> R ! String where R: Row, R: Schema do
   println("${R.__fields__()}")
   R.from_row(Repo.get_by(pool, R.__table__(), R.__primary_key__(), key)?)
 end
