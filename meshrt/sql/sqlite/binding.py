@@ -46,10 +46,14 @@ class Binder:
         Raises `InexactNumber`, `ParameterTypeError` and `sqlite3.Error`.
         """
         sql, values = self._bind_values(statement, parameters)
-        instants = [f"?{at}" for at, text in enumerate(parameters, 1) if _is_instant(text)]
+        instants = [
+            (f"?{at}", text.endswith("Z") and text[4:5] == "-")
+            for at, text in enumerate(parameters, 1)
+            if isinstance(text, Typed) and text.type_name == "DateTime"
+        ]
         if (instants or CURRENT_TIME.search(sql)) and statement.keyword in _QUERIES:
             rewrite = self._cached_instants if len(sql) <= MAX_CACHED_LENGTH else compare_instants
-            sql = rewrite(sql, frozenset(instants), self._is_canonical)
+            sql = rewrite(sql, tuple(instants), self._is_canonical)
         return sql, values
 
     def _bind_values(
@@ -114,11 +118,6 @@ def error_message(error: Exception) -> str:
 
 def _fail() -> None:
     raise ValueError
-
-
-def _is_instant(text: str) -> bool:
-    """Return whether a parameter is a DateTime in the years that SQLite supports."""
-    return isinstance(text, Typed) and text.endswith("Z") and text[4:5] == "-"
 
 
 def _needs_schema(text: str) -> bool:

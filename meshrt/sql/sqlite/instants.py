@@ -11,12 +11,23 @@ The conversion is SQL, because a Python function would wait for the GIL in every
 from __future__ import annotations
 
 import re
-from collections.abc import Container, Sequence
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from itertools import pairwise
 from typing import Final
 
 from meshrt.sql.sqlite import operands
-from meshrt.sql.sqlite.operands import Comparison, Operand, column_name, items, result_rows
-from meshrt.sql.sqlite.parameter_types import MISMATCH
+from meshrt.sql.sqlite.operands import (
+    Comparison,
+    Node,
+    Operand,
+    Sources,
+    column_name,
+    items,
+    result_rows,
+)
+from meshrt.sql.sqlite.parameter_types import MISMATCH, ParameterTypeError
+from meshrt.sql.sqlite.schema import Storage, storage_of
 from meshrt.sql.sqlite.statement_scanner import numbered_tokens
 
 CURRENT_TIME: Final = re.compile("current_timestamp|'now'", re.IGNORECASE)
@@ -33,45 +44,109 @@ _CHECKED: Final = (
     f" WHEN ({{0}}) NOTNULL THEN {MISMATCH}() END "
 )
 
+_NOW: Final = "current_timestamp"
+_CHOICES: Final = ("min", "max", "nullif")
 _UPPER_LIMITS: Final = ("<", "<=", "=", "==")
 _LOWER_LIMITS: Final = (">", ">=", "=", "==")
 
 
-def compare_instants(sql: str, instants: Container[str], is_canonical: bool) -> str:
+def compare_instants(sql: str, instants: tuple[tuple[str, bool], ...], is_canonical: bool) -> str:
     """Return a statement that compares timestamps by their instants.
 
     Args:
         sql: A query, INSERT, UPDATE or DELETE.
-        instants: The placeholders of the DateTimes, such as `?2`.
+        instants: The placeholder of each DateTime, such as `?2`, and whether its year is one that
+            SQLite supports.
         is_canonical: Whether Mesh wrote all columns, so that they have a `T` and no offset.
+
+    Raises:
+        ParameterTypeError: SQLite cannot compare or cast a DateTime.
     """
     tokens = numbered_tokens(sql)
-    output = tokens.copy()
     sequences = operands.parse(tokens)
-    aliases = {name for nodes in sequences for name, _ in operands.aliases(nodes)}
+    rewriter = _Rewriter(tokens.copy(), Sources(sequences, ()), dict(instants), is_canonical)
     # An operand is copied after the comparisons inside it have been rewritten.
     for nodes in reversed(sequences):
+        rewriter.rewrite_calls(nodes)
+        rewriter.rewrite_comparisons(nodes)
+    return sql if rewriter.output == tokens else "".join(rewriter.output)
+
+
+@dataclass(slots=True)
+class _Rewriter:
+    output: list[str]
+    sources: Sources
+    instants: dict[str, bool]
+    is_canonical: bool
+
+    def rewrite_calls(self, nodes: list[Node]) -> None:
+        for name, parentheses in pairwise(nodes):
+            if name.word == "cast":
+                parts = [part for _, part in operands.split(parentheses.children, "::")]
+                storage = storage_of(self._text(parts[-1])) if parts[-1] else Storage.TEXT
+                if storage is Storage.OTHER and self._is_instant(parts[0]):
+                    raise ParameterTypeError(
+                        "SQLite would cast a time to its year: remove the CAST"
+                    )
+            arguments = items([parentheses]) if name.word in _CHOICES else []
+            if len(arguments) > 1 and all(arguments) and any(map(self._is_instant, arguments)):
+                texts = [*map(self._text, arguments)]
+                keys = [*map(self._microseconds, texts)]
+                arms = (f"WHEN {key} THEN {text}" for key, text in zip(keys, texts, strict=True))
+                choice = f" CASE {name.word}({','.join(keys)}) {' '.join(arms)} END "
+                self._replace([name, parentheses], choice)
+
+    def rewrite_comparisons(self, nodes: list[Node]) -> None:
         by_left: dict[int, list[Comparison]] = {}
         for each in filter(_compares_values, operands.comparisons(nodes)):
             by_left.setdefault(each.left[0].start, []).append(each)
-        searches: list[tuple[Sequence[operands.Node], str]] = []
+        searches: list[tuple[Sequence[Node], str]] = []
         for group in by_left.values():
             left = group[0].left
-            if not any(_is_instant(side, instants) for side in (left, *(c.right for c in group))):
+            if not any(map(self._is_instant, (left, *(each.right for each in group)))):
                 continue
             for each in group:
-                for column, instant, is_upper in _limits(each):
-                    if (name := column_name(column)) and _is_instant(instant, instants):
-                        is_exact = is_canonical and name not in aliases
-                        limit = _limit(_text(output, instant), is_upper, is_exact)
-                        searches.append((each.extent, f"{_text(output, column)} {limit}"))
-                is_listing = each.operator == "in" and not (each.is_item or each.is_part)
-                _convert(output, each.right, instants, is_listing)
-            _convert(output, left, instants, False)
+                searches += ((each.extent, search) for search in self._searches(each))
+                right = self._text(each.right)
+                if each.operator == "in" and not (each.is_item or each.is_part):
+                    key = self._microseconds("v")
+                    right = f"(WITH mesh_rows (v) AS {right} SELECT {key} FROM mesh_rows)"
+                else:
+                    right = self._microseconds(right)
+                self._replace(each.right, right)
+            self._replace(left, self._microseconds(self._text(left)))
         for extent, search in searches:
-            output[extent[0].start] = f" ({search} AND {output[extent[0].start]}"
-            output[extent[-1].stop - 1] += ") "
-    return sql if output == tokens else "".join(output)
+            self.output[extent[0].start] = f" ({search} AND {self.output[extent[0].start]}"
+            self.output[extent[-1].stop - 1] += ") "
+
+    def _searches(self, comparison: Comparison) -> Iterator[str]:
+        """Yield the conditions on a column that follow from a comparison, and can use an index."""
+        for column, instant, is_upper in _limits(comparison):
+            if (name := column_name(column)) not in ("", _NOW) and self._is_instant(instant):
+                is_canonical = self.is_canonical and name not in self.sources.aliases
+                yield f"{self._text(column)} {_limit(self._text(instant), is_upper, is_canonical)}"
+
+    def _is_instant(self, operand: Operand) -> bool:
+        for result in self.sources.results(operand):
+            words = [node.word for node in result]
+            if words == ["datetime", "("]:
+                words = [n.word.replace("'now'", _NOW) for n in result[1].children[:1]]
+            if len(words) == 1 and (words[0] == _NOW or words[0] in self.instants):
+                if not self.instants.get(words[0], True):
+                    raise ParameterTypeError("SQLite compares only times in the years 1 to 9999")
+                return True
+        return False
+
+    def _microseconds(self, text: str) -> str:
+        # Without the check, SQLite evaluates a parameter only once.
+        return (_MICROSECONDS if text in self.instants else _CHECKED).format(text)
+
+    def _text(self, operand: Operand) -> str:
+        return "".join(self.output[operand[0].start : operand[-1].stop])
+
+    def _replace(self, operand: Operand, text: str) -> None:
+        start, stop = operand[0].start, operand[-1].stop
+        self.output[start:stop] = [text, *[""] * (stop - start - 1)]
 
 
 def _compares_values(comparison: Comparison) -> bool:
@@ -80,34 +155,6 @@ def _compares_values(comparison: Comparison) -> bool:
     is_chained = any(node.word in operands.COMPARISONS for node in left)
     is_empty = operator == "in" and items(right) == [[]]
     return bool(left and right) and operator != "nullif" and not (is_chained or is_empty)
-
-
-def _is_instant(operand: Operand, instants: Container[str]) -> bool:
-    match [node.word for node in operand]:
-        case ["coalesce" | "ifnull" | "min" | "max", "("] | ["("]:
-            return any(_is_instant(item, instants) for item in items(operand[-1:]))
-        case ["datetime", "("]:
-            return any(n.word == "'now'" or n.word in instants for n in operand[1].children[:1])
-        case [word]:
-            return word == "current_timestamp" or word in instants
-    return False
-
-
-def _text(output: list[str], operand: Operand) -> str:
-    return "".join(output[operand[0].start : operand[-1].stop])
-
-
-def _convert(
-    output: list[str], operand: Operand, instants: Container[str], is_listing: bool
-) -> None:
-    """Replace an operand, or each row of the subquery after IN, with its microseconds."""
-    text, start, stop = _text(output, operand), operand[0].start, operand[-1].stop
-    if is_listing:
-        text = f"(WITH mesh_rows (v) AS {text} SELECT {_CHECKED.format('v')} FROM mesh_rows)"
-    else:
-        # Without the check, SQLite evaluates a parameter only once.
-        text = (_MICROSECONDS if text in instants else _CHECKED).format(text)
-    output[start:stop] = [text, *[""] * (stop - start - 1)]
 
 
 def _limits(comparison: Comparison) -> list[tuple[Operand, Operand, bool]]:

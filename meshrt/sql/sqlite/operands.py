@@ -7,13 +7,23 @@ an operand, and accepts invalid SQL, which SQLite rejects later.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
 COMPARISONS: Final = frozenset(("=", "==", "<", "<=", ">", ">=", "<>", "!=", "is", "in", "between"))
 
 ARITHMETIC: Final = frozenset((*"+-*/%&|~", "<<", ">>"))
+
+NUMBER_WORDS: Final = ARITHMETIC | COMPARISONS | {"not", "and", "or", "like", "true", "false"}
+
+# The functions that return one of their arguments, with the range of those arguments.
+_CHOICES: Final = {
+    **dict.fromkeys(("coalesce", "ifnull", "min", "max"), slice(None)),
+    **dict.fromkeys(("lag", "lead"), slice(None, None, 2)),
+    "nullif": slice(1),
+    "iif": slice(1, None),
+}
 
 # The tokens that join the terms of an operand.
 _OPERATORS: Final = ARITHMETIC | {".", "||", "collate", "filter", "over"}
@@ -260,3 +270,46 @@ def aliases(nodes: list[Node]) -> Iterator[tuple[str, Operand]]:
     if words[1] == "values":
         for row in (items([node]) for node in nodes if node.word == "("):
             yield from ((f"column{number}", value) for number, value in enumerate(row, 1))
+
+
+class Sources:
+    """The origins of the values in a statement, given the names of the columns of its tables."""
+
+    def __init__(self, sequences: list[list[Node]], columns: Container[str]) -> None:
+        self._columns = columns
+        self.aliases: dict[str, list[Operand]] = {}
+        for nodes in sequences:
+            for name, value in aliases(nodes):
+                if name and value:
+                    self.aliases.setdefault(name, []).append(value)
+
+    def results(self, operand: Operand, seen: set[str] | None = None) -> Iterator[Operand]:
+        """Yield the operands whose value `operand` can have unchanged."""
+        seen = set() if seen is None else seen
+        words = [node.word for node in operand]
+        parts: list[Operand] = []
+        if (name := column_name(operand)) in self.aliases:
+            if name in self._columns:
+                yield operand
+            parts = [] if name in seen else self.aliases[name]
+            seen.add(name)
+        elif words[-2:-1] == ["collate"] or words[:1] == ["distinct"]:
+            parts = [operand[1:] if words[0] == "distinct" else operand[:-2]]
+        elif words[:1] == ["+"] and len(words) == 2:
+            parts = [operand[1:]]
+        elif words == ["("]:
+            parts = items(operand) or [row[0] for row in result_rows(operand) if row]
+        elif words == ["case"]:
+            branches = split(operand[0].children, "when", "then", "else")
+            parts = [value for keyword, value in branches if keyword in ("then", "else")]
+        elif words[1:2] == ["("] and words[0] in _CHOICES and is_one_term(words):
+            parts = items(operand[1:2])[_CHOICES[words[0]]]
+        elif operand:
+            yield operand
+        for part in parts:
+            yield from self.results(part, seen)
+
+
+def is_one_term(words: list[str]) -> bool:
+    """Return whether `words`, which start with a function call, have no operator after it."""
+    return NUMBER_WORDS.isdisjoint(words) and {"||", "->", "->>"}.isdisjoint(words)

@@ -20,13 +20,13 @@ the statement is rejected.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from enum import Enum, auto
 from typing import Final
 
 from meshrt.sql.sqlite import operands
 from meshrt.sql.sqlite.numbers import as_number
-from meshrt.sql.sqlite.operands import Comparison, Node, Operand, column_name, items, result_rows
+from meshrt.sql.sqlite.operands import Comparison, Node, Operand, column_name, result_rows
 from meshrt.sql.sqlite.schema import Storage, storage_of
 from meshrt.sql.sqlite.statement_scanner import numbered_tokens
 
@@ -37,9 +37,6 @@ MISMATCH: Final = "mesh_type_mismatch"
 
 _ORDERINGS: Final = frozenset(("<", "<=", ">", ">=", "between"))
 
-_NUMBER_WORDS: Final = (
-    operands.ARITHMETIC | operands.COMPARISONS | {"not", "and", "or", "like", "true", "false"}
-)
 _NUMBER_FUNCTIONS: Final = re.compile(
     "abs|avg|ceil(ing)?|count|exists|floor|instr|julianday|length|mod|pow(er)?|random|round|sign"
     "|sqrt|sum|total|unixepoch|(dense_)?rank|row_number"
@@ -48,14 +45,6 @@ _TEXT_FUNCTIONS: Final = re.compile(
     "(group_)?concat|date|(date|strf)?time|format|hex|lower|printf|replace|substr(ing)?|[lr]?trim"
     "|typeof|upper"
 )
-
-# The functions that return one of their arguments, with the range of those arguments.
-_CHOICES: Final = {
-    **dict.fromkeys(("coalesce", "ifnull", "min", "max"), slice(None)),
-    **dict.fromkeys(("lag", "lead"), slice(None, None, 2)),
-    "nullif": slice(1),
-    "iif": slice(1, None),
-}
 
 
 class Kind(Enum):
@@ -109,11 +98,7 @@ class Rewriter:
         self._kinds = {f"?{position}": kind for position, kind in enumerate(kinds, 1)}
         self._columns = columns
         self._sequences = operands.parse(self._tokens)
-        self._aliases: dict[str, list[Operand]] = {}
-        for nodes in self._sequences:
-            for name, value in operands.aliases(nodes):
-                if name and value:
-                    self._aliases.setdefault(name, []).append(value)
+        self._sources = operands.Sources(self._sequences, columns)
         self._numbers: dict[str, str] = {}
 
     def rewrite(self) -> tuple[str, list[int]]:
@@ -150,7 +135,7 @@ class Rewriter:
         for name, value in operands.assignments(nodes) if self._strict else ():
             if self._columns.get(name) == {Storage.BOOLEAN}:
                 values.append(value)
-        for result in (result for value in values for result in self._results(value)):
+        for result in (result for value in values for result in self._sources.results(value)):
             if self._kind(result) is Kind.BOOLEAN:
                 self._output[result[0].start] = self._number(result[0].word)
 
@@ -210,7 +195,7 @@ class Rewriter:
             return False
         if kind is Kind.BOOLEAN and not storages <= {Storage.TEXT, Storage.KEY}:
             return False
-        values = () if name in path else self._aliases.get(name, ())
+        values = () if name in path else self._sources.aliases.get(name, ())
         return all(self._is_converted_by(value, kind, (*path, name)) for value in values)
 
     # Parameters that are one of several results.
@@ -224,7 +209,7 @@ class Rewriter:
             groups += [pair for pair in pairs if self._may_hold_parameter(pair[0])]
         types: dict[int, set[str]] = {}
         for operand, other in groups:
-            for result in self._results(operand):
+            for result in self._sources.results(operand):
                 kind = self._kind(result)
                 if kind in _CONVERTIBLE and not self._is_converted_by(other, kind):
                     found = self._types(operand) | self._types(other)
@@ -240,37 +225,13 @@ class Rewriter:
 
     def _may_hold_parameter(self, operand: Operand) -> bool:
         name = column_name(operand)
-        return name in self._aliases if name else self._kind(operand) is None
-
-    def _results(self, operand: Operand, seen: set[str] | None = None) -> Iterator[Operand]:
-        """Yield the operands whose value `operand` can have unchanged."""
-        seen = set() if seen is None else seen
-        words = [node.word for node in operand]
-        parts: list[Operand] = []
-        if (name := column_name(operand)) in self._aliases:
-            if name in self._columns:
-                yield operand
-            parts = [] if name in seen else self._aliases[name]
-            seen.add(name)
-        elif words[-2:-1] == ["collate"] or words[:1] == ["distinct"]:
-            parts = [operand[1:] if words[0] == "distinct" else operand[:-2]]
-        elif words[:1] == ["+"] and len(words) == 2:
-            parts = [operand[1:]]
-        elif words == ["("]:
-            parts = items(operand) or [row[0] for row in result_rows(operand) if row]
-        elif words == ["case"]:
-            branches = operands.split(operand[0].children, "when", "then", "else")
-            parts = [value for keyword, value in branches if keyword in ("then", "else")]
-        elif words[1:2] == ["("] and words[0] in _CHOICES and _is_one_term(words):
-            parts = items(operand[1:2])[_CHOICES[words[0]]]
-        elif operand:
-            yield operand
-        for part in parts:
-            yield from self._results(part, seen)
+        return name in self._sources.aliases if name else self._kind(operand) is None
 
     def _types(self, operand: Operand) -> set[str]:
         """Return "number", "text" or "unknown" for each result, except for Strings and NULL."""
-        return {type_ for result in self._results(operand) for type_ in self._own_types(result)}
+        return {
+            type_ for result in self._sources.results(operand) for type_ in self._own_types(result)
+        }
 
     def _own_types(self, operand: Operand) -> set[str]:
         words = [node.word for node in operand]
@@ -278,7 +239,7 @@ class Rewriter:
             return {"number"} if kind is Kind.NUMBER else set()
         if name := column_name(operand):
             return {storage.type_ for storage in self._columns.get(name, {Storage.ANY})}
-        if not _NUMBER_WORDS.isdisjoint(words):
+        if not operands.NUMBER_WORDS.isdisjoint(words):
             return {"number"}
         if "||" in words or (len(words) == 1 and words[0][0] == "'"):
             return {"text"}
@@ -287,14 +248,9 @@ class Rewriter:
             return {storage_of(" ".join(node.word for node in declared)).type_}
         if words[0][0] in "0123456789." or _NUMBER_FUNCTIONS.fullmatch(words[0]):
             return {"number"}
-        is_text = _is_one_term(words) and _TEXT_FUNCTIONS.fullmatch(words[0])
+        is_text = operands.is_one_term(words) and _TEXT_FUNCTIONS.fullmatch(words[0])
         return {"text" if is_text else "unknown"}
 
 
 def _is_complete(comparison: Comparison) -> bool:
     return bool(comparison.left and comparison.right)
-
-
-def _is_one_term(words: list[str]) -> bool:
-    """Return whether `words`, which start with a function call, have no operator after it."""
-    return _NUMBER_WORDS.isdisjoint(words) and {"||", "->", "->>"}.isdisjoint(words)

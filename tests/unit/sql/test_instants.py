@@ -12,6 +12,7 @@ import pytest
 
 from meshrt.sql.parameters import instant_parameter
 from meshrt.sql.sqlite.binding import Binder
+from meshrt.sql.sqlite.parameter_types import ParameterTypeError
 from meshrt.sql.sqlite.statement_scanner import statement
 from meshrt.sql.timestamps import parse_timestamp
 
@@ -58,6 +59,9 @@ def rows(
         *("at BETWEEN ?1 AND ?1", "at NOT BETWEEN ?1 AND ?1", "?1 BETWEEN at AND at"),
         *("at IN (?1, NULL)", "?1 IN (SELECT at FROM t AS u WHERE u.id = t.id)", "?1 IN ()"),
         *("(at, id) > (?1, 1)", "(id, at) > (4, ?1)", "(?1, id) IN (SELECT at, id FROM t)"),
+        *("at > (SELECT ?1)", "at IN (SELECT ?1)", "at > CASE WHEN id > 1 THEN ?1 END"),
+        *("max(at, ?1) > ?1", "min(?1, at, at) = at", "nullif(at, ?1) IS NULL"),
+        "(WITH p (since) AS (SELECT ?1) SELECT at > since FROM p)",
         *("at < coalesce(?1, at)", "at < ?1 = 0", "CASE at WHEN ?1 THEN 1 END"),
         *("?1 IS NULL OR at > ?1", "(SELECT at FROM t AS u WHERE u.id = t.id AND at < ?1) < ?1"),
     ],
@@ -74,6 +78,7 @@ def test_timestamps_compare_like_numbers(condition: str, is_canonical: bool) -> 
 @pytest.mark.parametrize("now", ["CURRENT_TIMESTAMP", "datetime('now', '+0 days')"])
 def test_current_time_compares_with_another_form(database: sqlite3.Connection, now: str) -> None:
     assert rows(database, f"SELECT strftime('%Y-%m-%dT%H:%M:%SZ') = {now}") == [(1,)]
+    assert rows(database, f"SELECT CURRENT_TIMESTAMP = {now}", is_canonical=True) == [(1,)]
 
 
 @pytest.mark.parametrize(
@@ -94,3 +99,13 @@ def test_definition_is_not_rewritten(database: sqlite3.Connection) -> None:
     sql = "CREATE VIEW past AS SELECT * FROM t WHERE at < CURRENT_TIMESTAMP"
     rows(database, sql)
     assert rows(database, "SELECT sql FROM sqlite_master WHERE name = 'past'") == [(sql,)]
+
+
+@pytest.mark.parametrize(
+    ("operand", "text"), [("CAST(? AS TIMESTAMP)", TEXTS[0]), ("?", "10000-01-01")]
+)
+def test_time_that_sqlite_would_misread_is_rejected(
+    database: sqlite3.Connection, operand: str, text: str
+) -> None:
+    with pytest.raises(ParameterTypeError):
+        rows(database, f"DELETE FROM t WHERE at > {operand}", text)
