@@ -33,15 +33,14 @@ from meshrt.sql.sqlite.statement_scanner import numbered_tokens
 CURRENT_TIME: Final = re.compile("current_timestamp|'now'", re.IGNORECASE)
 """A pattern that occurs in every statement which compares a value with the current time."""
 
-# `julianday` rounds to milliseconds, so the fraction of the second comes from the text.
-_FRACTION: Final = "CAST('0' || substr({0}, 20, 7) AS REAL)"
+# The date functions round to milliseconds, so the fraction of the second is converted separately.
 _MICROSECONDS: Final = (
-    f" (CAST(round(julianday({{0}}) * 86400 - {_FRACTION}) AS INTEGER) * 1000000"
-    f" + CAST(round({_FRACTION} * 1000000) AS INTEGER)) "
+    " (strftime('%s', substr({0}, 1, 19) || ltrim(substr({0}, 20), '.0123456789')) * 1000000"
+    " + CAST(round(('0' || substr({0}, 20, 7)) * 1000000) AS INTEGER)) "
 )
 _CHECKED: Final = (
-    f" CASE WHEN ({{0}}) GLOB '????-*' AND julianday({{0}}) THEN {_MICROSECONDS}"
-    f" WHEN ({{0}}) NOTNULL THEN {MISMATCH}() END "
+    f" coalesce(CASE WHEN ({{0}}) GLOB '????-*' THEN {_MICROSECONDS} END,"
+    f" CASE WHEN ({{0}}) NOTNULL THEN {MISMATCH}() END) "
 )
 
 _NOW: Final = "current_timestamp"
