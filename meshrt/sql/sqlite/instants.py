@@ -122,8 +122,14 @@ class _Rewriter:
         """Yield the conditions on a column that follow from a comparison, and can use an index."""
         for column, instant, is_upper in _limits(comparison):
             if (name := column_name(column)) not in ("", _NOW) and self._is_instant(instant):
-                is_canonical = self.is_canonical and name not in self.sources.aliases
-                yield f"{self._text(column)} {_limit(self._text(instant), is_upper, is_canonical)}"
+                value, time = self._text(column), self._text(instant)
+                narrow = f"{value} {_limit(time, is_upper, True)}"
+                if self.is_canonical and name not in self.sources.aliases:
+                    yield narrow
+                else:
+                    # This rejects most rows in the wide range before their conversion.
+                    yield f"({narrow} OR {value} NOT GLOB '??????????T??:??:*Z')"
+                    yield f"{value} {_limit(time, is_upper, False)}"
 
     def _is_instant(self, operand: Operand) -> bool:
         for result in self.sources.results(operand):
