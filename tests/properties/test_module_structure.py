@@ -274,6 +274,8 @@ fn main() = println(Base.show(1))
 """
     assert behaviour({"base": base, "main": main})[0] == (0, "<1>\n")
     assert_rejected({"base": base + SECRET, "main": main}, "to select `impl Display for Password`")
+    negating = main.replace("self.value", "-self.value")
+    assert_rejected({"base": base, "main": negating}, "fits only some type arguments")
 
 
 def test_orphan_display_is_not_bypassed_by_a_debug() -> None:
