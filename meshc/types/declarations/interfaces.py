@@ -146,7 +146,7 @@ def _method(
     for bound in signature.bounds if signature.body is None else ():
         if bound.subject[0] not in named:
             message = f"`{signature.name}` can have bounds only on its own type parameters"
-            help_ = "move the bound to the impls, or give the method a default body"
+            help_ = "move the bound to the impls, or add a default body to the method"
             cx.error("E0070", message, bound.span, label="not one of them", helps=[help_])
     has_self = takes_self(signature.params)
     types: list[Type] = []

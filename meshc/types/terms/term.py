@@ -33,7 +33,7 @@ class TVar:
     """A unification variable.
 
     `ref` is its type once bound, `bound_at` is the span that bound it, and `bounds` are its
-    constraints. `name` is that of the declared type parameter which it stands for, if any.
+    constraints. `name` is that of the declared type parameter which it represents, if any.
     """
 
     __slots__ = ("bound_at", "bounds", "id", "level", "name", "ref")
