@@ -73,7 +73,7 @@ def join(separator: str, texts: Iterable[Text]) -> Text:
 
 
 # Literals, quoted identifiers, words and comments are matched so that they can be skipped.
-_TOKEN = re.compile(
+TOKEN = re.compile(
     r"""[eE]'(?:[^'\\]|\\.|'')*' | '(?:[^']|'')*' | "(?:[^"]|"")*" | `[^`]*`
       | (?P<word>[^\W\d][\w$]*) | \$(?P<tag>(?:[^\W\d]\w*)?)\$ .*? \$(?P=tag)\$
       | --[^\n]*\n | (?P<last_comment>--.*) | /\*.*?\*/ | (?P<open_comment>/\*)
@@ -81,6 +81,7 @@ _TOKEN = re.compile(
       | (?P<mark>\?\?) | [$?](?P<number>[1-9][0-9]{0,8}) | (?P<next>\?)""",
     re.VERBOSE | re.DOTALL,
 )
+"""A quoted text, word, comment, parenthesis or placeholder of raw SQL."""
 
 
 def self_contained(sql: str) -> str:
@@ -98,7 +99,7 @@ def outer_words(sql: str) -> list[str]:
 
 def _outer_tokens(sql: str) -> list[re.Match[str]]:
     tokens, depth = [], 0
-    for token in _TOKEN.finditer(sql):
+    for token in TOKEN.finditer(sql):
         if token["open_comment"] or token["open_quote"]:
             kind = "comment" if token["open_comment"] else "quote"
             raise Panic(f"Query: a {kind} is not closed in `{sql}`")
@@ -121,7 +122,7 @@ def raw(sql: str, parameters: Sequence[str]) -> Text:
     text = self_contained(sql)
     template: list[str | int] = []
     done = count = 0
-    for token in _TOKEN.finditer(text):
+    for token in TOKEN.finditer(text):
         if token.lastgroup not in ("mark", "next", "number"):
             continue
         template.append(text[done : token.start()])

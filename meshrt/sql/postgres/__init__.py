@@ -4,6 +4,7 @@ reactor.
     lazy_open            the import of psycopg on first use
     connecting           connection set-up
     results              result rows and server errors
+    instants             the types of DateTime parameters
     prepared_statements  the prepared-statement cache
     session              a connection that processes share
     read_only_session    a connection whose transactions are read-only

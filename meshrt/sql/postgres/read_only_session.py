@@ -9,14 +9,12 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from math import ceil
-from time import monotonic
 from typing import Any, Final
 
-from psycopg import OperationalError, pq
+from psycopg import pq
 
-from meshrt.sockets.reactor import READ, WRITE
 from meshrt.sql.postgres.failover import REJECT_STANDBY
-from meshrt.sql.postgres.session import PostgresSession, Result, first_line
+from meshrt.sql.postgres.session import PostgresSession
 
 _BEGIN: Final = b"BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"
 _STANDBY_CHECK: Final = f"SELECT {REJECT_STANDBY}".encode()
@@ -32,7 +30,6 @@ _MAX_MILLISECONDS: Final = 2**31 - 1
 _IDLE: Final = int(pq.TransactionStatus.IDLE)
 _OPEN: Final = int(pq.TransactionStatus.INTRANS)
 _FAILED: Final = int(pq.ExecStatus.FATAL_ERROR)
-_SYNC: Final = int(pq.ExecStatus.PIPELINE_SYNC)
 
 
 class ReadOnlyPostgresSession(PostgresSession):
@@ -42,7 +39,7 @@ class ReadOnlyPostgresSession(PostgresSession):
     The connection closes when a pooler has sent a transaction to a standby.
     """
 
-    __slots__ = ("_idle_limit", "_limit", "_position", "_results", "_stays_open")
+    __slots__ = ("_idle_limit", "_limit", "_position", "_stays_open")
 
     def __init__(self, connection: pq.abc.PGconn, timeout: float) -> None:
         super().__init__(connection)
@@ -50,8 +47,7 @@ class ReadOnlyPostgresSession(PostgresSession):
         # The server enforces both limits, because this OS process may be paused or killed.
         self._limit = _setting("statement_timeout", timeout)
         self._idle_limit = _setting("idle_in_transaction_session_timeout", timeout + _GRACE)
-        # The results of the pipeline so far, and the position of the program's statement in it.
-        self._results: list[Result] = []
+        # The position of the program's statement in the pipeline.
         self._position = 0
         self._stays_open = False
 
@@ -76,28 +72,8 @@ class ReadOnlyPostgresSession(PostgresSession):
             connection.send_query_params(b"ROLLBACK", None)
         connection.pipeline_sync()
 
-    def ready(self, events: int) -> None:
-        connection = self._connection
-        if not connection.pipeline_status:
-            super().ready(events)
-            return
-        try:
-            if events & WRITE and not connection.flush():
-                self._reactor.change(self._number, READ)
-            connection.consume_input()
-            self.due = monotonic() + self.read_timeout
-            while not connection.is_busy():
-                if connection.status != pq.ConnStatus.OK:
-                    raise OperationalError("connection lost")
-                # None only separates the results of two statements.
-                result = connection.get_result()
-                if result is not None and result.status == _SYNC:
-                    self._on_pipeline_end()
-                    return
-                if result is not None:
-                    self._results.append(result)
-        except OperationalError as error:
-            self._lose(first_line(error))
+    def _submit_pipeline(self, sql: str, send: Callable[[], None]) -> None:
+        self._submit(sql, send)
 
     def overdue(self, now: float) -> None:
         # A working server has reported its own timeout by now.
@@ -110,14 +86,12 @@ class ReadOnlyPostgresSession(PostgresSession):
             connection.send_query_params(b"ROLLBACK", None)
             connection.pipeline_sync()
             return
-        connection.exit_pipeline_mode()
-        self._results = []
         for result in results[: self._position]:
             if result.status == _FAILED:
                 self._lose(result.get_error_message().partition("\n")[0].removeprefix("ERROR:  "))
                 return
-        self._result = results[self._position]
-        self._on_reply()
+        del results[: self._position]
+        super()._on_pipeline_end()
 
 
 def _setting(name: str, seconds: float) -> bytes:

@@ -22,6 +22,7 @@ from meshrt.process import Process, scheduler
 from meshrt.process.core.quiescence import begin_work, end_work
 from meshrt.sockets.reactor import NEVER, READ, WRITE, current_reactor
 from meshrt.sql.instrument import Steps, instrumented
+from meshrt.sql.postgres.instants import DATE, TIMESTAMP, separate_uses, times_of_day
 from meshrt.sql.postgres.prepared_statements import STALE_PLAN_ERRORS, Plans
 from meshrt.sql.postgres.results import BYTEA, count, rows
 from meshrt.sql.wait_queue import WaitQueue
@@ -41,6 +42,7 @@ _IDLE: Final = int(pq.TransactionStatus.IDLE)
 _ABORTED: Final = int(pq.TransactionStatus.INERROR)
 _FAILED: Final = int(pq.ExecStatus.FATAL_ERROR)
 _COMMAND: Final = int(pq.ExecStatus.COMMAND_OK)
+_SYNC: Final = int(pq.ExecStatus.PIPELINE_SYNC)
 _COPY_IN: Final = int(pq.ExecStatus.COPY_IN)
 _COPY_OUT: Final = int(pq.ExecStatus.COPY_OUT)
 
@@ -57,8 +59,9 @@ _PROBE: Final = (
 _EXACT_FLOATS: Final = b"SET extra_float_digits = 3"
 _RESETS: Final = (b"RESET", b"DISCARD ALL")
 
-# As a `timestamptz`, PostgreSQL would shift a DateTime to the session's time zone for a `timestamp`
-# column. It therefore takes its type from the context.
+_UTC: Final = (b"UTC", b"Etc/UTC", b"GMT")
+
+# A DateTime takes its type from the context (`meshrt.sql.postgres.instants`).
 _OIDS: Final = {"Bool": 16, "Int": 20, "Float": 701, "Decimal": 1700, "DateTime": 0}
 _INTEGER: Final = 23
 
@@ -88,6 +91,7 @@ class PostgresSession:
         "_process",
         "_reactor",
         "_result",
+        "_results",
         "_rolling_back",
         "_rounds_floats",
         "_stopping",
@@ -112,6 +116,8 @@ class PostgresSession:
         self._in_flight = False
         self._process: Process | None = None
         self._result: Result | None = None
+        # The results so far, if the request is a pipeline.
+        self._results: list[Result] = []
         self._copying = False
         # The process that no longer waits for the request in flight, which may still commit.
         self._abandoned_by: Process | None = None
@@ -209,6 +215,11 @@ class PostgresSession:
         try:
             if not self.usable:
                 return _CLOSED
+            if "\0" in sql:
+                return Err("send query: SQL contains null byte")
+            connection = self._connection
+            if parameters and connection.parameter_status(b"TimeZone") not in _UTC:
+                sql, parameters = separate_uses(sql, parameters)
             values: list[bytes | None] = []
             types = None
             for text in parameters:
@@ -223,7 +234,6 @@ class PostgresSession:
                         types = types or [0] * len(parameters)
                         types[len(values)] = _type_of(text)
                     values.append(None if text is NULL else text.encode())
-            connection = self._connection
             for setting in self._wrong_settings():
                 connection.send_query_params(setting, [])
                 self._await_response(me)
@@ -233,6 +243,12 @@ class PostgresSession:
                 if setting is _EXACT_FLOATS:
                     # A rollback would undo it.
                     self._floats_in_doubt = connection.transaction_status != _IDLE
+            if types and (times := times_of_day(sql, parameters)):
+                description = yield from self._describe(me, sql, types)
+                if isinstance(description, Err) or description.status == _FAILED:
+                    return description
+                for at in times:
+                    types[at] = TIMESTAMP if description.param_type(at) == DATE else 0
             name = self._plans.names.get(_plan_key(sql, types))
             if name is None or connection.transaction_status != _IDLE:
                 return (yield from self._run_unprepared(me, sql, values, types))
@@ -277,8 +293,6 @@ class PostgresSession:
 
         `types` has the OID of each typed or binary parameter, and 0 for each String.
         """
-        if "\0" in sql:
-            return Err("send query: SQL contains null byte")
         connection = self._connection
         is_idle = connection.transaction_status == _IDLE
         if not self.pooled and is_idle and self._plans.due(_plan_key(sql, types)):
@@ -299,6 +313,30 @@ class PostgresSession:
     def _submit(self, _sql: str, send: Callable[..., None], *arguments: Any) -> None:
         """Queue the program's statement, which `send(*arguments)` passes to libpq."""
         send(*arguments)
+
+    def _submit_pipeline(self, _sql: str, send: Callable[[], None]) -> None:
+        """Queue several messages as one request, which a pooler passes to a single server."""
+        self._connection.enter_pipeline_mode()
+        send()
+        self._connection.pipeline_sync()
+
+    def _describe(
+        self, me: Process, sql: str, types: list[int]
+    ) -> Generator[Any, Any, Result | Err]:
+        """Return the parameter types that the server infers, or its error.
+
+        The result is not cached, because another client can change the type of a column.
+        """
+        connection, text = self._connection, sql.encode()
+
+        def send() -> None:
+            connection.send_prepare(b"", text, types)
+            connection.send_describe_prepared(b"")
+
+        self._submit_pipeline(sql, send)
+        self._await_response(me)
+        description: Result | Err = yield
+        return description
 
     def _prepare(
         self, me: Process, sql: str, types: list[int] | None
@@ -406,6 +444,9 @@ class PostgresSession:
             if events & WRITE and not connection.flush():
                 self._reactor.change(self._number, READ)
             connection.consume_input()
+            if connection.pipeline_status:
+                self._read_pipeline()
+                return
             while not connection.is_busy():
                 if self._copying and not self._skip_copy():
                     return
@@ -427,6 +468,27 @@ class PostgresSession:
             self._lose(first_line(error))
         except UnicodeDecodeError:
             self._lose("a notification is not valid UTF-8")
+
+    def _read_pipeline(self) -> None:
+        connection = self._connection
+        self.due = monotonic() + self.read_timeout
+        while not connection.is_busy():
+            if connection.status == _BAD:
+                raise OperationalError("connection lost")
+            # None only separates the results of two statements.
+            result = connection.get_result()
+            if result is not None and result.status == _SYNC:
+                self._on_pipeline_end()
+                return
+            if result is not None:
+                self._results.append(result)
+
+    def _on_pipeline_end(self) -> None:
+        """Reply with the description of the parameters, or else with the first result."""
+        self._connection.exit_pipeline_mode()
+        results, self._results = self._results, []
+        self._result = next((r for r in results if r.nparams or r.status == _FAILED), results[0])
+        self._on_reply()
 
     def _pass_notifications(self) -> None:
         """Empty libpq's queue of notifications, which would otherwise grow without a limit."""
