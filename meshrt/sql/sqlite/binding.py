@@ -2,20 +2,32 @@
 
 from __future__ import annotations
 
+import re
 import sqlite3
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from contextlib import closing
 from functools import lru_cache, partial
-from typing import Any, Final
+from typing import Any, Final, TypeVar
 
-from meshrt.sql.sqlite.instants import CURRENT_TIME, compare_instants
+from meshrt.sql.sqlite.instants import TIMESTAMP, Editor, TimeParameters, compare_instants
 from meshrt.sql.sqlite.numbers import Uses, as_number, exact_number
 from meshrt.sql.sqlite.parameter_types import BOOLEANS, MISMATCH, Kind, Rewriter, kind_of
 from meshrt.sql.sqlite.schema import Storage, Tables, read_tables
 from meshrt.sql.sqlite.statement_scanner import MAX_CACHED_LENGTH, Statement
+from meshrt.sql.sqlite.time_order import sort_instants
 from meshrt.values.sql_strings import NULL, Blob, Typed
+
+T = TypeVar("T")
 
 _DEFINITIONS: Final = ("create", "alter", "drop", "attach", "detach")
 _QUERIES: Final = ("select", "with", "values", "insert", "replace", "update", "delete", "explain")
+
+# A statement compares or sorts timestamps only if it matches the first pattern. If no parameter is
+# a timestamp, it must also match the second.
+_COMPARES: Final = re.compile(r"(?i)[<>=]|\b(?:i[ns]|between|when|min|max|nullif|cast|order)\b")
+_COMPARES_COLUMNS: Final = re.compile(
+    r"(?i)[<>]|=\s*+[^?\d']|'\d{4}-|time|\b(?:is|between|when|min|max|nullif|order|in\s*\((?!\?))"
+)
 
 
 class Binder:
@@ -38,23 +50,52 @@ class Binder:
         self._is_uncommitted = False
         self._cached_uses = lru_cache(500)(partial(Uses, self._tables))
         self._cached_rewrite = lru_cache(500)(_rewrite)
-        self._cached_instants = lru_cache(500)(compare_instants)
+        self._cached_instants = lru_cache(500)(_rewrite_times)
 
-    def bind(self, statement: Statement, parameters: Sequence[str]) -> tuple[str, list[Any]]:
-        """Return the SQL and the values to pass to `sqlite3`.
+    def run(
+        self, statement: Statement, parameters: Sequence[str], read: Callable[[sqlite3.Cursor], T]
+    ) -> T:
+        """Execute a statement, and return the result of `read` for its cursor.
 
         Raises `InexactNumber`, `ParameterTypeError` and `sqlite3.Error`.
         """
         sql, values = self._bind_values(statement, parameters)
-        instants = [
-            (f"?{at}", text.endswith("Z") and text[4:5] == "-")
-            for at, text in enumerate(parameters, 1)
-            if isinstance(text, Typed) and text.type_name == "DateTime"
-        ]
-        if (instants or CURRENT_TIME.search(sql)) and statement.keyword in _QUERIES:
-            rewrite = self._cached_instants if len(sql) <= MAX_CACHED_LENGTH else compare_instants
-            sql = rewrite(sql, tuple(instants), self._is_canonical)
-        return sql, values
+        optimistic, exact = self._time_statements(statement, sql, parameters)
+        if optimistic != exact:
+            was_open = self._connection.in_transaction
+            try:
+                with closing(self._connection.execute(optimistic, values)) as cursor:
+                    return read(cursor)
+            except sqlite3.OperationalError as error:
+                # SQLite has undone the statement, so it can run again.
+                is_undone = was_open == self._connection.in_transaction
+                if error.sqlite_errorcode != sqlite3.SQLITE_ERROR or not is_undone:
+                    raise
+        with closing(self._connection.execute(exact, values)) as cursor:
+            return read(cursor)
+
+    def _time_statements(
+        self, statement: Statement, sql: str, parameters: Sequence[str]
+    ) -> tuple[str, str]:
+        """Return the optimistic and the exact form of `sql` (`meshrt.sql.sqlite.time_order`)."""
+        if statement.keyword not in _QUERIES or not _COMPARES.search(statement.text):
+            return sql, sql
+        instants, texts = [], []
+        for number, text in enumerate(parameters, 1):
+            if isinstance(text, Typed) and text.type_name == "DateTime":
+                instants.append(f"?{number}")
+            if TIMESTAMP.fullmatch(text):
+                texts.append(f"?{number}")
+        if not (instants or texts or _COMPARES_COLUMNS.search(statement.text)):
+            return sql, sql
+        self._refresh()
+        times = TimeParameters(frozenset(instants), frozenset(texts))
+        is_cached = len(statement.text) <= MAX_CACHED_LENGTH
+        uses = (
+            self._cached_uses(statement.text) if is_cached else Uses(self._tables, statement.text)
+        )
+        rewrite = self._cached_instants if is_cached else _rewrite_times
+        return rewrite(sql, uses, times, self._is_canonical)
 
     def _bind_values(
         self, statement: Statement, parameters: Sequence[str]
@@ -128,3 +169,16 @@ def _needs_schema(text: str) -> bool:
 
 def _rewrite(uses: Uses, kinds: tuple[Kind, ...], strict: bool) -> tuple[str, list[int]]:
     return Rewriter(uses.sql, kinds, uses.column_storages, strict).rewrite()
+
+
+def _rewrite_times(
+    sql: str, uses: Uses, parameters: TimeParameters, is_canonical: bool
+) -> tuple[str, str]:
+    columns = uses.column_storages
+    sql = compare_instants(Editor(sql, columns), parameters, is_canonical)
+    if not any(Storage.TIME in storages for storages in columns.values()):
+        return sql, sql
+    return (
+        sort_instants(Editor(sql, columns), uses.tables, is_canonical, is_optimistic=True),
+        sort_instants(Editor(sql, columns), uses.tables, is_canonical, is_optimistic=False),
+    )

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import os
 import sqlite3
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from math import inf
 from time import monotonic, thread_time
 from typing import Any, Final
 
-from meshrt.sql.sqlite.binding import Binder, error_message
+from meshrt.sql.sqlite.binding import Binder, T, error_message
 from meshrt.sql.sqlite.numbers import InexactNumber
 from meshrt.sql.sqlite.parameter_types import ParameterTypeError
 from meshrt.sql.sqlite.statement_scanner import Statement, statement
@@ -134,7 +134,7 @@ class Database:
         try:
             scanned = self._read(sql, parameters)
             self._wait_for_locks(True)
-            return self._rows(scanned, parameters)
+            return self._run(scanned, parameters, _table)
         except (sqlite3.Error, _StatementError) as error:
             return Err(error_message(error))
 
@@ -152,7 +152,7 @@ class Database:
             self._until = now + _INLINE_BUDGET
             started_at = thread_time()
             try:
-                return self._rows(scanned, parameters)
+                return self._run(scanned, parameters, _table)
             finally:
                 self._until = inf
                 took = thread_time() - started_at
@@ -177,11 +177,8 @@ class Database:
             scanned = self._read(sql, parameters)
             self._wait_for_locks(True)
             before = connection.total_changes
-            cursor = self._run(scanned, parameters)
-            if not scanned.selects:
-                # With RETURNING, SQLite commits after the last row, and the commit may fail.
-                cursor.fetchall()
-            cursor.close()
+            # With RETURNING, SQLite commits after the last row, and the commit may fail.
+            self._run(scanned, parameters, lambda cursor: scanned.selects or cursor.fetchall())
             if connection.total_changes == before:
                 return Ok(0)
             return Ok(connection.execute("SELECT changes()").fetchone()[0])
@@ -221,11 +218,13 @@ class Database:
             )
         return scanned
 
-    def _run(self, scanned: Statement, parameters: Sequence[str]) -> sqlite3.Cursor:
+    def _run(
+        self, scanned: Statement, parameters: Sequence[str], read: Callable[[sqlite3.Cursor], T]
+    ) -> T:
         connection = self._connection
         was_open = connection.in_transaction
         try:
-            return connection.execute(*self._binder.bind(scanned, parameters))
+            return self._binder.run(scanned, parameters, read)
         except (InexactNumber, ParameterTypeError) as error:
             raise _StatementError(str(error)) from None
         except UnicodeEncodeError:
@@ -233,13 +232,6 @@ class Database:
         except sqlite3.Error:
             self._aborted = self.strict and was_open and not connection.in_transaction
             raise
-
-    def _rows(self, scanned: Statement, parameters: Sequence[str]) -> Table:
-        cursor = self._run(scanned, parameters)
-        try:
-            return [column[0] for column in cursor.description or ()], cursor.fetchall()
-        finally:
-            cursor.close()
 
     def _wait_for_locks(self, enabled: bool) -> None:
         """Enable or disable the busy timeout."""
@@ -262,6 +254,10 @@ class _StatementError(Exception):
     """An error that this module detects, worded like SQLite's C API where that has an
     equivalent.
     """
+
+
+def _table(cursor: sqlite3.Cursor) -> Table:
+    return [column[0] for column in cursor.description or ()], cursor.fetchall()
 
 
 def _decode_text(text: bytes) -> str:

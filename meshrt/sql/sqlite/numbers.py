@@ -121,7 +121,7 @@ class Uses:
     def __init__(self, tables: Tables, sql: str) -> None:
         self.sql = sql
         self._words, self._places = tokens(sql)
-        self._tables = tables
+        self.tables = tables
         self._inserted = self._insert_targets()
         self._assignments = self._assigned_places()
         self._list_starts: dict[int, int] = {}
@@ -193,7 +193,7 @@ class Uses:
         head = words[start:stop]
         if not head or "select" in head:
             return {}
-        columns = self._tables.get(head[2] if head[1:2] == ["."] and head[2:] else head[0], {})
+        columns = self.tables.get(head[2] if head[1:2] == ["."] and head[2:] else head[0], {})
         names = head[head.index("(") + 1 :: 2] if "(" in head else list(columns)
         targets, depth, position = {}, 0, 0
         for at in range(stop + 1, len(words)):

@@ -14,6 +14,7 @@ class Storage(Enum):
 
     All but `ANY` and `TEXT` convert text that spells a number. `KEY` is an integer primary key.
     `OTHER` is a type that SQLite does not know, such as DATE or UUID, which usually holds text.
+    `TIME` is such a type for timestamps.
     """
 
     TEXT = auto()
@@ -22,18 +23,20 @@ class Storage(Enum):
     NUMERIC = auto()
     KEY = auto()
     BOOLEAN = auto()
+    TIME = auto()
     OTHER = auto()
 
     @property
     def type_(self) -> str:
         """The type of the column's values: "number", "text" or "unknown"."""
-        if self in (Storage.ANY, Storage.OTHER):
+        if self in (Storage.ANY, Storage.TIME, Storage.OTHER):
             return "unknown"
         return "text" if self is Storage.TEXT else "number"
 
 
-# SQLite applies the first four rules in this order.
+# SQLite applies the rules from INT to REAL in this order.
 _DECLARATIONS = (
+    ("^DATETIME|^TIMESTAMP", Storage.TIME),
     ("INT", Storage.NUMERIC),
     ("CHAR|CLOB|TEXT", Storage.TEXT),
     ("BLOB|^$|^ANY$", Storage.ANY),

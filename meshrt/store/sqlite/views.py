@@ -27,7 +27,8 @@ class _Sqlite(Dialect):
         "Bool": "BOOLEAN",
         "String": "TEXT",
         "Decimal": "NUMERIC",
-        "DateTime": "TEXT",
+        # The column has text affinity, and `meshrt.sql.sqlite.time_order` sorts it by time.
+        "DateTime": "TIMESTAMP TEXT",
         "Bytes": "BLOB",
     }
     HAS_TABLE = "EXISTS (SELECT 1 FROM sqlite_master WHERE name = {table})"

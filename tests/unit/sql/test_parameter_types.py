@@ -34,7 +34,7 @@ def database() -> Iterator[sqlite3.Connection]:
 
 
 def rows(database: sqlite3.Connection, sql: str, *parameters: str) -> list[Any]:
-    return database.execute(*Binder(database, True).bind(statement(sql), parameters)).fetchall()
+    return Binder(database, True).run(statement(sql), parameters, list)
 
 
 @pytest.mark.parametrize(
