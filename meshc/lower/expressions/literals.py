@@ -6,6 +6,7 @@ import ast
 
 from meshc.lower.constants import atom_constant, module_constant
 from meshc.lower.core import Lowerer, Statements, value_rule
+from meshc.lower.dictionaries.parameters import zero
 from meshc.lower.dictionaries.references import (
     call_function,
     reference,
@@ -19,7 +20,7 @@ from meshc.lower.pyast.names import slot_name
 from meshc.syntax import tree
 from meshc.types.environment.declarations import StructInfo
 from meshc.types.environment.refs import StructRef
-from meshc.types.terms.term import INT, STRING, TEXT, TCon
+from meshc.types.terms.term import INT, STRING, TEXT, TCon, TVar
 from meshrt.values import INT_MAX
 
 
@@ -150,6 +151,9 @@ def index(f: Lowerer, node: tree.Index, out: Statements) -> ast.expr:
     type_ = f.type_of(node.object)
     if isinstance(type_, TCon) and type_.built_in == "Map":
         return map_get(f, values, f.type_of(node), type_.args[1])
+    if isinstance(type_, TVar):
+        missing = zero(f, f.type_of(node)) or f.py.constant(None)
+        return f.py.call(f.runtime("meshrt.std.indexing", "get_indexed"), [*values, missing])
     get = f.module.names.import_name("meshrt.std.list", "get", "List_get")
     return f.py.call(get, values)
 

@@ -14,6 +14,7 @@ simplification              merges the bounds that a scheme inherits from its ca
 coercions                   implicit conversions, such as String to Json
 json_mixes                  values that mix Json and String where neither is declared
 fields, iteration, tuples   the types of fields, items and tuple components
+indexing                    the types of `collection[index]`
 type_arguments              widens type arguments that receive the pids of different services
 value_restriction           the type variables that a `let` of a computed value cannot generalize
 preload_columns             the column types of `Repo.preload` rows

@@ -197,11 +197,7 @@ def conversion_help(expected: Type, actual: Type) -> list[str]:
         case "Pid", "Pid" if actual.args and prune(actual.args[0]) is UNINHABITED:
             return [START_HELP]
         case "List", "Map":
-            return [
-                "`m[k]` indexes a list if the types of `m` and `k` are unknown; for a map, "
-                "annotate the parameter, as in `m :: Map<K, V>`, or write `Map.get(m, k)`",
-                "to get the entries of a map as a list, use `Map.to_list`",
-            ]
+            return ["to get the entries of a map as a list, use `Map.to_list`"]
         case "List", "Iter":
             return [change("collect it into a list: `List.collect(…)`", "List.collect({})")]
         case "String", "Regex":

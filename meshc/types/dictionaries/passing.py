@@ -14,6 +14,7 @@ from dataclasses import replace
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.bytes_like import default_to_string
+from meshc.types.constraints.indexing import default_indexed
 from meshc.types.constraints.signature_uses import instantiate_definition
 from meshc.types.constraints.solver import Context, Generic, Obligation
 from meshc.types.constraints.traits import look_up_by_class, note_zero
@@ -137,6 +138,7 @@ def use_generic(cx: Context, node: tree.Node, subject: Generic, of: Type | None 
     cx.uses[node] = subject, mapping
     if isinstance(subject, Overload) and mapping:
         cx.typed.instances[node] = mapping
+        default_indexed(cx, mapping, node.span)
         if of is not None:
             cx.unify(substitute(subject.of or of, mapping), of, node.span)
     return type_

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from meshc.syntax import tree
-from meshc.types.constraints.coercions import coerce, expect_coercible, join_item
-from meshc.types.constraints.preload_columns import column_type
+from meshc.types.constraints.coercions import join_item
+from meshc.types.constraints.indexing import IndexBound
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.sql_values import as_sql_value
@@ -14,9 +16,7 @@ from meshc.types.expressions.reserved_names import is_bound_constant
 from meshc.types.resolution.duplicate_keys import check_keys
 from meshc.types.resolution.names import value_of_name
 from meshc.types.terms.never import as_component
-from meshc.types.terms.print import show
 from meshc.types.terms.term import (
-    ANYTHING,
     ATOM,
     BOOL,
     ERROR,
@@ -26,12 +26,8 @@ from meshc.types.terms.term import (
     KEY,
     STRING,
     UNIT,
-    ZERO,
     TTuple,
-    TVar,
     Type,
-    built_in_name,
-    children,
     list_of,
     map_of,
     prune,
@@ -147,53 +143,8 @@ def _index(cx: Context, env: Env, node: tree.Index, hint: Type | None) -> Type:
     object_type = infer(cx, env, node.object)
     index_type = infer(cx, env, node.index)
     result = cx.fresh()
-    waiting = Deferred(
-        object_type,
-        (index_type, result),
-        lambda resolved: _resume_index(cx, node, resolved, index_type, result),
-        lambda: _default_index(cx, node, object_type, index_type),
-    )
-    cx.wait(waiting, node.object.span, [result])
+    bound = IndexBound(index_type, result, node.span, None)
+    resume = partial(bound.settle, cx, span=node.span, node=node)
+    default = partial(bound.default, cx, object_type, node.span)
+    cx.wait(Deferred(object_type, bound.types(), resume, default), node.object.span, [result])
     return result
-
-
-def _resume_index(
-    cx: Context, node: tree.Index, object_type: Type, index: Type, result: TVar
-) -> None:
-    name, args = built_in_name(object_type), children(object_type)
-    if name not in ("List", "Map"):
-        if name not in ANYTHING:
-            _report_not_indexable(cx, node, object_type)
-        cx.unify(result, ERROR, node.span)
-        return
-    key_type, item = (INT, *args) if name == "List" else args
-    if name == "Map":
-        require(cx, item, ZERO, node.span)
-    expect_coercible(cx, result, column_type(cx, item, node.span), node.span, node=node)
-    # Looking up a key does not store it, so any text will do.
-    key = STRING if (prune(key_type), prune(index)) == (JSON, STRING) else key_type
-    failure = coerce(cx, key, index, node.index.span, node.index)
-    if failure is not None:
-        cx.mismatch(failure, key_type, index, node.index.span, "the index has type {found}")
-
-
-def _report_not_indexable(cx: Context, node: tree.Index, object_type: Type) -> None:
-    cx.error(
-        "E0001",
-        f"expected List or Map, found {show(object_type)}",
-        node.object.span,
-        label=f"this has type {show(object_type)} and cannot be indexed",
-        helps=(
-            ["destructure the tuple with a pattern: `let (a, b) = …`"]
-            if isinstance(object_type, TTuple)
-            else []
-        ),
-    )
-
-
-def _default_index(cx: Context, node: tree.Index, object_type: Type, index: Type) -> None:
-    key = prune(index)
-    if key == INT or isinstance(key, TVar):
-        cx.unify(object_type, list_of(cx.fresh()), node.span)
-    else:
-        cx.unify(object_type, map_of(key, cx.fresh()), node.span)

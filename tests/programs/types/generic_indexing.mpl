@@ -1,0 +1,27 @@
+# A parameter that is indexed accepts a list or a map.
+fn at(items, key) = items[key]
+
+fn first(items) = items[0]
+
+fn cell(rows, row, column) = at(rows, row)[column]
+
+fn total(items, a, b) = items[a] + items[b]
+
+fn score(scores, name) = scores[name]
+
+fn increment(counts, key) do
+  let count = counts[key]
+  counts.put(key, count + 1)
+end
+
+fn main() do
+  println("${at(["a", "b"], 1)} ${at(%{1 => "c"}, 1)} ${at(%{"k" => 1.5}, "k")}")
+  println("${first([7])} ${first(%{0 => true})}")
+  println("${cell([%{"x" => 1}], 0, "x")} ${cell(%{"x" => [2]}, "x", 0)}")
+  println("${total([1, 2], 0, 1)} ${total(%{:a => 0.5}, :a, :missing)}")
+  println("${score(%{"a" => 1}, "missing")} ${increment(%{}, "a")}")
+  # A type that nothing else determines is a list.
+  println("${first(Json.decode("[4]").unwrap()) + 1}")
+  let head = fn items -> first(items) end
+  println("${head([1])} ${head(["x"])}")
+end
