@@ -8,19 +8,26 @@ from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import find_missing_trait
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ERROR, TCon, Type, free_variables, prune
+from meshc.types.terms.term import ERROR, INT, TCon, TVar, Type, free_variables, prune, substitute
 
 _COLUMNS = frozenset({"Int", "Float", "Decimal", "Bool", "String", "Bytes", "DateTime"})
 
 
 def check_conversions(cx: Context, info: StructInfo | SumInfo) -> None:
-    """Check the fields of a type in this module if it derives Json or Row."""
+    """Check the fields of a type in this module if it derives Json, Row or Schema."""
     if "Json" in info.derives:
         for component, type_, span in info.components():
             _check_json(cx, info, component, type_, span)
     if "Row" in info.derives and isinstance(info, StructInfo):
         for component, type_, span in info.components():
             _check_column(cx, info.name, component, type_, span)
+    elif "Schema" in info.derives:
+        as_ints: dict[TVar, Type] = dict.fromkeys(info.variables, INT)
+        for component, type_, span in info.components():
+            if column_type(substitute(type_, as_ints)) != column_type(type_):
+                label = f"`{info.name}` derives `Schema`, which is the same for all type arguments"
+                message = f"the column type of {component} depends on a type parameter"
+                cx.error("E0039", message, span, label=label, helps=["declare a concrete type"])
 
 
 def _check_json(
