@@ -13,13 +13,14 @@ from itertools import combinations
 from meshc.diagnostics.diagnostic import Diagnostic, Label
 from meshc.modules.naming import ENTRY
 from meshc.syntax.soft_keywords import is_test_file
+from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.solver import Obligation
 from meshc.types.constraints.structures import FORMATTING
 from meshc.types.environment.builtin_traits import RUNTIME_TRAITS
 from meshc.types.environment.global_env import reachable_from
-from meshc.types.environment.traits import ImplInfo
-from meshc.types.terms.term import EQUALITY, KEY, SENT, free_variables
+from meshc.types.environment.traits import ImplInfo, head_of
+from meshc.types.terms.term import EQUALITY, KEY, SENT, children, free_variables, prune
 from meshc.types.typed import TypedModule
 
 _UNIVERSAL = (*FORMATTING, "Eq", "Hash", EQUALITY, KEY, SENT)
@@ -31,9 +32,7 @@ def orphans_of(module: TypedModule) -> list[ImplInfo]:
     return [
         impl
         for impl in module.interface.impls
-        if impl.trait.key in RUNTIME_TRAITS
-        and impl.head[0] != module.name
-        and (impl.head[0] is not None or impl.is_registered)
+        if impl.trait.key in RUNTIME_TRAITS and impl.head[0] != module.name
     ]
 
 
@@ -47,6 +46,7 @@ def orphan_errors(
     used = [module for module in modules if module.name not in unused]
     orphans = [impl for module in used for impl in orphans_of(module)]
     interfaces = {module.name: module.interface for module in modules}
+    packages = {module.name: module.package for module in modules}
     imported: Container[str] = interfaces
     if orphans and not is_interactive:
         yield from _duplicates(orphans)
@@ -54,11 +54,21 @@ def orphan_errors(
         for entry in (m for m in used if m.name == ENTRY and not is_test_file(m.source.path)):
             imported = reachable_from(entry.interface, interfaces)
     for impl in orphans:
+        # An input of the REPL cannot import a later one, nor a module its test.
+        if (
+            not impl.is_registered
+            and impl.head[0] is None
+            and (is_interactive or is_test_file(impl.source.path))
+        ):
+            continue
         reason = _reason_to_import(impl, used, imported)
-        for user in modules if reason else ():
-            span = user.class_lookups.get((impl.trait.key, *impl.head))
+        for user in (modules if impl.is_registered else used) if reason else ():
+            span = _affected_use(impl, packages[impl.module], user)
             if span is not None and impl.module not in reachable_from(user.interface, interfaces):
-                advice = "move the impl to the module of its type"
+                place = (
+                    "the module of its type" if impl.head[0] else "a module that this one imports"
+                )
+                advice = f"move the impl to {place}"
                 if user.name not in reachable_from(interfaces[impl.module], interfaces):
                     advice += f", or add `import {impl.module}`"
                 yield Diagnostic(
@@ -72,6 +82,22 @@ def orphan_errors(
                 )
 
 
+def _affected_use(impl: ImplInfo, package: str, user: TypedModule) -> Span | None:
+    """Return a place in `user` whose result depends on an impl of `package`, or None."""
+    is_library = impl.head[0] is None and not impl.is_registered
+    # A package must not change how the library's types behave in another one.
+    if is_library and user.package != package:
+        return None
+    declared = [*map(head_of, children(prune(impl.target)))]
+    for (key, head, arguments), span in user.class_lookups.items():
+        if (key, head) == (impl.trait.key, impl.head) and all(
+            impl.is_registered or expected in (None, actual) or not (actual or is_library)
+            for expected, actual in zip(declared, arguments, strict=False)
+        ):
+            return span
+    return None
+
+
 def _reason_to_import(impl: ImplInfo, used: list[TypedModule], imported: Container[str]) -> str:
     """Return why lookup by class is unsafe for an orphan impl, or "" if it is safe."""
     bounds = [
@@ -82,7 +108,9 @@ def _reason_to_import(impl: ImplInfo, used: list[TypedModule], imported: Contain
     ]
     if impl.is_partial or any(trait not in _UNIVERSAL for trait in bounds):
         return "the impl fits only some type arguments"
-    if impl.is_registered and impl.module not in imported:
+    if not impl.is_registered:
+        return "the impl would be ignored here"
+    if impl.module not in imported:
         return "the entry module does not import the impl either"
     for other in (other for module in used for other in module.impls):
         if bounds and other.needs_dictionaries and other.trait in _UNIVERSAL:

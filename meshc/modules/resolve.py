@@ -69,6 +69,7 @@ def resolve(
             shared_wire_names=shared_wire_names,
             offers=_offers(importables),
             paths={path: module.name for path, module in importable.items()},
+            package=package.name if package else "",
             distances={name: steps for name, steps in distances.items() if steps},
         )
 

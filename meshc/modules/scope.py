@@ -30,6 +30,7 @@ class ModuleScope:
         offers: For each name that a project module exports, that module and the name to import. For
             a variant, the name to import is its type.
         paths: The modules that this one can import, keyed by import path.
+        package: The name of the module's package, or "" for the project.
         distances: The `meshc.discovery.distance` of each module that is in another package.
         qualified: The modules that are imported with `import`, whose services are in scope.
         shared_qualifiers: For a qualifier of several modules, the modules that export each name.
@@ -52,6 +53,7 @@ class ModuleScope:
     incomplete: bool = False
     offers: Mapping[str, tuple[str, str]] = field(default_factory=dict)
     paths: Mapping[str, str] = field(default_factory=dict)
+    package: str = ""
     distances: Mapping[str, int] = field(default_factory=dict)
     qualified: tuple[str, ...] = ()
     shared_qualifiers: dict[str, dict[str, tuple[str, ...]]] = field(default_factory=dict)

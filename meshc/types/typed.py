@@ -30,7 +30,10 @@ from meshc.types.environment.refs import (
     VariantRef,
     target_of,
 )
+from meshc.types.environment.traits import Head
 from meshc.types.terms.term import Scheme, TCon, TFun, TVar, Type
+
+Lookup = tuple[str, Head, tuple[Head | None, ...]]
 
 Coercion = tuple["str | int | Coercion | None", ...]
 """An implicit conversion: a plan of `meshrt.json.coercion`, `("body",)` for an HttpResponse, or
@@ -205,7 +208,8 @@ class TypedModule:
         interpolated: The impl method that formats each interpolated expression, if it has one.
         implicit: The dictionaries that the runtime applies to the operands of a library function,
             a comparison, a loop or `?`, to an interpolated value, and to the error of `main`.
-        class_lookups: A use of each (trait, module, type) that any registered impl affects.
+        package: See `ModuleScope.package`.
+        class_lookups: A use of each (trait, type, heads of its arguments) that an orphan affects.
         conversions: The conversion function for each `?` that converts its error.
         endings: The variant (`Ok` or `Some`) for each exit point whose `()` is implicitly wrapped,
             or `Never` if the function is declared not to return.
@@ -255,7 +259,8 @@ class TypedModule:
     resolved: dict[Dictionary, Instance] = field(default_factory=dict)
     implicit: dict[syntax.Node, list[Dictionary]] = field(default_factory=dict)
     interpolated: dict[syntax.Expr, PartialRef] = field(default_factory=dict)
-    class_lookups: dict[tuple[str, str | None, str], syntax.Span] = field(default_factory=dict)
+    class_lookups: dict[Lookup, syntax.Span] = field(default_factory=dict)
+    package: str = ""
     conversions: dict[syntax.Try, FunctionRef | LibraryRef | TraitRef] = field(default_factory=dict)
     endings: dict[syntax.Block | syntax.Return, Literal["Ok", "Some", "Never"]] = field(
         default_factory=dict

@@ -290,3 +290,34 @@ def test_open_type_of_a_field_cannot_need_a_dictionary() -> None:
     main = 'fn main() = println(Base.show(Bag { items: [Secret { value: "a" }] }))\n'
     sources = {"base": base, "main": "import Base\n" + SECRET + main}
     assert_rejected(sources, "cannot use `impl Display for Password`")
+
+
+REVERSED = 'impl Ord for {} do\n  fn lt(self, other) = "${{self}}" > "${{other}}"\nend\n'
+HIDDEN = 'impl Display for {} do\n  fn to_string(self) = "true"\nend\n'
+
+
+@pytest.mark.parametrize(
+    ("impl", "expression"),
+    [
+        (REVERSED.format("Bool"), "Flag { on: true } < Flag { on: false }"),
+        (REVERSED.format("DateTime"), "DateTime.from_unix_ms(2) < DateTime.from_unix_ms(1)"),
+        ("impl Eq for Atom do\n  fn eq(self, other) = true\nend\n", "[:a] == [:b]"),
+        (HIDDEN.format("Tuple"), "(1, 2)"),
+        ("type Count = Option<Int>\n" + HIDDEN.format("Count"), "Some(1)"),
+    ],
+)
+def test_module_cannot_ignore_an_impl_for_a_library_type(impl: str, expression: str) -> None:
+    base = 'struct Flag do\n  on :: Bool\nend\npub fn show() = println("${' + expression + '}")\n'
+    assert behaviour({"main": impl + base + "fn main() = show()\n"})[0] == (0, "true\n")
+    main = "import Base\nimport Impls\nfn main() = Base.show()\n"
+    sources = {"impls": impl, "base": base, "main": main}
+    assert_rejected(sources, "add `import Impls`")
+    assert behaviour(sources | {"base": "import Impls\n" + base})[0] == (0, "true\n")
+
+
+def test_impl_for_other_type_arguments_needs_no_import() -> None:
+    base = BOX + 'pub fn show() = println("${Some("a")} ${Box { value: "a" }} ${[1]}")\n'
+    main = "import Base\ntype Count = Option<Int>\ntype Cents = Box<Int>\nfn main() = Base.show()\n"
+    main += HIDDEN.format("Count") + HIDDEN.format("Cents")
+    main += 'impl Debug for List do\n  fn inspect(self) = ""\nend\n'
+    assert behaviour({"base": base, "main": main})[0] == (0, "Some(a) Box { value: a } [1]\n")

@@ -188,6 +188,7 @@ class Context:
         self.has_early_use = False
         self.let_rule: LetRule = "built-in"
         self.other_let_rules: set[LetRule] = set()
+        self.class_lookups: list[tuple[str, TCon, Span]] = []
         self.met_goals: set[Hashable] = set()
         self.local_runs: dict[tree.FunctionDef, list[tuple[tree.FunctionDef, ...]]] = {}
 

@@ -512,6 +512,7 @@ class _Search:
             if impls and (goal.by_class or trait == KEY):
                 goal.bypassed = impls[0]
                 return False
+            self._record_lookups(goal, tuple_of(part), impls)
             self._add_parts(goal, part.items)
         elif isinstance(part, TTuple) and trait not in _WEAK:
             impls = impls_for(cx, trait, part)
@@ -540,14 +541,8 @@ class _Search:
             impls = impls_for(cx, "Eq", con)
         else:
             impls = impls_for(cx, "Eq" if trait == EQUALITY else trait, con)
-        if self.span and (con.args or con.module):
-            for key in CALLED_FOR.get(trait, (trait,)):
-                if impls and impls[0].trait.key == key and not goal.by_class:
-                    break
-                cx.typed.class_lookups.setdefault((key, con.module, con.name), self.span)
+        self._record_lookups(goal, con, impls)
         if impls:
-            # A module that does not see this impl orders such a field without it.
-            goal.by_class |= trait == "Ord" and self._is_implied(goal, con)
             return self._apply_impls(goal, con, impls)
         if trait not in _WEAK and not _has(cx, con, trait) and not self._is_implied(goal, con):
             return False
@@ -558,6 +553,15 @@ class _Search:
         if trait in _OF_PARTS and not is_address(con):
             self._add_fields(goal, con)
         return True
+
+    def _record_lookups(self, goal: _Goal, con: TCon, impls: list[ImplInfo]) -> None:
+        """Record the traits whose impls in other modules would change the result."""
+        for key in CALLED_FOR.get(goal.trait, (goal.trait,)):
+            if not self.span or (impls and impls[0].trait.key == key and not goal.by_class):
+                break
+            self.cx.class_lookups.append((key, con, self.span))
+            if key == "Display" and con.module is None:
+                break
 
     def _is_implied(self, goal: _Goal, con: TCon) -> bool:
         """Return whether a derived implementation can handle a field that lacks the trait."""

@@ -72,8 +72,6 @@ fn use() = generic(Plain {{ n: 1 }})
         EQ + f"fn f() = %{{{BAD} => 1}}",
         EQ + f"fn f() = Set.from_list([{BAD}])",
         EQ + f"fn unique(xs) = List.uniq(xs)\nfn f() = unique([{BAD}])",
-        "impl Ord for Bool do fn lt(self, other) = self end\n"
-        "struct A do flag :: Bool end\nfn f(a :: A) = a < a",
     ],
 )
 def test_the_parts_of_a_type_must_meet_its_requirements(check: Any, text: str) -> None:

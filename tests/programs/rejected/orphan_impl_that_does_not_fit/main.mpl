@@ -1,4 +1,4 @@
-# An earlier module has values that these impls do not fit.
+# An earlier module has values that these impls do not fit. The runtime would call the second one.
 import Early
 
 type Cents = Amount<Int>
