@@ -20,7 +20,7 @@ TIMESTAMP: Final = 1114
 """The OIDs of `date` and `timestamp`."""
 
 _PLAIN_INSERT: Final = re.compile(
-    r"\s*insert\b[^$]*\bvalues\s*(?:\([\s$\d,]*\)[\s,]*+)++[^$]*", re.IGNORECASE
+    r"\s*insert\b[^$]*\bvalues\s*(?>\([\s$\d,]*\)[\s,]*+)++[^$]*", re.IGNORECASE
 )
 
 # The text around a placeholder that is a whole operand of a comparison or an assignment.

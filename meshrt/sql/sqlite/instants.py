@@ -11,7 +11,7 @@ The conversion is SQL, because a Python function would wait for the GIL in every
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 from typing import Final
@@ -63,8 +63,8 @@ class TimeParameters:
         texts: Those whose text SQLite reads as a timestamp, which excludes the years after 9999.
     """
 
-    instants: frozenset[str]
-    texts: frozenset[str]
+    instants: Container[str]
+    texts: Container[str]
 
 
 def time_key(value: str) -> str:
