@@ -232,10 +232,9 @@ def test_chaos_strikes_right_after_a_commit() -> None:
 
 # The modules of the standard library, by their relation to the world outside of the OS process.
 SELF_CONTAINED = """
-base64 bytes changeset csv decimal expr float health hex html indexing
-    int iter json list list_groups
-list_search map math option orm pg_expressions query queue range regex request response result
-service set signal sql string string_lazy_split supervisor test test_runner traits tuple url
+base64 bytes changeset csv decimal expr float health hex html indexing int iter json list
+list_groups list_search map math option orm pg_expressions query queue range regex request response
+result service set signal sql string string_lazy_split supervisor test test_runner traits tuple url
 """
 SIMULATED = """
 blocking_calls continuity crypto datetime debug entity env file global_names group http_server io

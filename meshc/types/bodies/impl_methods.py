@@ -79,7 +79,7 @@ def method_bodies(cx: Context) -> list[MethodChecking]:
 def _default(cx: Context, trait: TraitInfo, name: str) -> MethodChecking:
     overload, method = trait.defaults[name], trait.methods[name]
     self_type = overload.of = TVar(1, "Self")
-    bound = TraitBound(trait.key, method.span)
+    bound = TraitBound(trait.key, span=method.span)
     mapping: dict[TVar, Type] = {trait.self_type: self_type}
     for parameter in trait.params:
         mapping[parameter] = TVar(1, parameter.name)
@@ -148,5 +148,5 @@ def _method(cx: Context, impl: ImplInfo, name: str, overload: Overload) -> Metho
         cx.deferred.append(partial(expected.check_variables, cx, overload, declared))
     if impl.trait.key == "Iterable" and name == "iter" and "Item" in impl.associated:
         span = first.result.span if first.result is not None else first.name_span
-        cx.add_constraint(frame.result, ItemBound(impl.associated["Item"], span), span)
+        cx.add_constraint(frame.result, ItemBound(impl.associated["Item"], span=span), span)
     return MethodChecking(overload, frame, TFun(tuple(types), frame.result), name, impl)

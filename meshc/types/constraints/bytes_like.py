@@ -19,13 +19,11 @@ _DATA = {name for name, type_ in LIBRARY_TYPES.items() if "Data" in type_.traits
 class DataBound(Obligation):
     """Constraint that a type is String or Bytes."""
 
-    __slots__ = ()
-
     def reason(self) -> str:
         return "String or Bytes is required here"
 
     def map_types(self, change: Callable[[Type], Type]) -> DataBound:
-        return DataBound(None)
+        return DataBound()
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
         return f"{subject}: Data"

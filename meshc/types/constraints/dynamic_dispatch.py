@@ -9,9 +9,9 @@ in a dictionary. The standard library selects among its own functions by the rec
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Sequence
+from dataclasses import dataclass
 from functools import cache
 
-from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.fields import field_type, function_fields, is_field
@@ -205,23 +205,13 @@ def _function(owner: str, name: str, arity: int) -> LibraryInfo | None:
     return info if is_method else None
 
 
+@dataclass(eq=False)
 class MethodBound(Obligation):
     """Constraint that a type has the method `ref`, with these `arguments` and this `result`."""
 
-    __slots__ = ("arguments", "ref", "result")
-
-    def __init__(
-        self,
-        ref: DynamicMethodRef,
-        arguments: tuple[Type, ...],
-        result: Type,
-        span: Span | None,
-        origin: Label | None = None,
-    ) -> None:
-        super().__init__(span, origin)
-        self.ref = ref
-        self.arguments = arguments
-        self.result = result
+    ref: DynamicMethodRef
+    arguments: tuple[Type, ...]
+    result: Type
 
     def reason(self) -> str:
         return f"method `{self.ref.name}` is called here"
@@ -242,7 +232,7 @@ class MethodBound(Obligation):
 
     def map_types(self, change: Callable[[Type], Type]) -> MethodBound:
         arguments = tuple(map(change, self.arguments))
-        bound = MethodBound(self.ref, arguments, change(self.result), None, self.origin)
+        bound = MethodBound(self.ref, arguments, change(self.result), origin=self.origin)
         bound.by_class = self.by_class
         return bound
 
@@ -331,8 +321,7 @@ class MethodBound(Obligation):
             return None
         if offered[0] == "Not":
             return TFun((), BOOL) if type_ == BOOL else None
-        bound = TraitBound(offered[0], at, self.origin)
-        bound.by_class = self.by_class
+        bound = TraitBound(offered[0], span=at, origin=self.origin, by_class=self.by_class)
         if has_other_output(cx, offered[0]):
             bound.associated["Output"] = result = cx.fresh()
             bound.settle(cx, type_, at)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterator, Sequence
+from dataclasses import dataclass
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.other_language_methods import help_for_contents, help_for_member
@@ -31,27 +32,16 @@ READ, WRITE = 1, 2
 """The bits of `FieldBound.access`."""
 
 
+@dataclass(eq=False)
 class FieldBound(Obligation):
     """Constraint that a type is a struct with a field `name` of type `type`.
 
     The field may have a subtype if it is only read, and a supertype if it is only written.
     """
 
-    __slots__ = ("access", "name", "type")
-
-    def __init__(
-        self,
-        name: str,
-        type_: Type,
-        span: Span | None,
-        origin: Label | None = None,
-        *,
-        access: int = READ,
-    ) -> None:
-        super().__init__(span, origin)
-        self.access = access
-        self.name = name
-        self.type = type_
+    name: str
+    type: Type
+    access: int = READ
 
     def reason(self) -> str:
         return f"field `{self.name}` is used here"
@@ -60,7 +50,7 @@ class FieldBound(Obligation):
         return FieldBound, self.name, self.access
 
     def map_types(self, change: Callable[[Type], Type]) -> FieldBound:
-        return FieldBound(self.name, change(self.type), None, self.origin, access=self.access)
+        return FieldBound(self.name, change(self.type), origin=self.origin, access=self.access)
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
         return f"{subject} has {self.name} :: {show(self.type)}"

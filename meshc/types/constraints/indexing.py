@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import dataclass
 from functools import partial
 
-from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Index, Span
 from meshc.types.constraints.coercions import coerce, expect_coercible
 from meshc.types.constraints.preload_columns import column_type
@@ -17,20 +17,18 @@ from meshc.types.terms.schemes import deeper
 from meshc.types.terms.term import INT, JSON, STRING, TTuple, TVar, Type, children, prune
 
 
+@dataclass(eq=False)
 class IndexBound(Obligation):
     """Constraint that a type is a list or a map, in which an `index` selects an `item`."""
 
-    __slots__ = ("index", "item")
-
-    def __init__(self, index: Type, item: Type, span: Span | None, origin: Label | None) -> None:
-        super().__init__(span, origin)
-        self.index, self.item = index, item
+    index: Type
+    item: Type
 
     def reason(self) -> str:
         return "it is indexed here"
 
     def map_types(self, change: Callable[[Type], Type]) -> IndexBound:
-        return IndexBound(change(self.index), change(self.item), None, self.origin)
+        return IndexBound(change(self.index), change(self.item), origin=self.origin)
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
         return f"{subject}[{show(self.index)}] :: {show(self.item)}"

@@ -8,8 +8,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import dataclass
 
-from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import expect_coercible
 from meshc.types.constraints.impl_lookup import associated_type, impl_with, instance
@@ -46,18 +46,15 @@ def item_type(cx: Context, type_: Type, span: Span, *, by_class: bool = False) -
     return cx.fresh() if type_.built_in == "Ptr" else None
 
 
+@dataclass(eq=False)
 class ItemBound(Obligation):
     """Constraint that a type is iterable, with items of type `item`.
 
     `is_written` is set on the bound of a `where` clause, which a `for` loop can rely on.
     """
 
-    __slots__ = ("is_written", "item")
-
-    def __init__(self, item: Type, span: Span | None, origin: Label | None = None) -> None:
-        super().__init__(span, origin)
-        self.item = item
-        self.is_written = False
+    item: Type
+    is_written: bool = False
 
     def dictionary(self, variable: TVar) -> Dictionary | None:
         return None if self.by_class else Dictionary("Iterable", variable)
@@ -66,7 +63,7 @@ class ItemBound(Obligation):
         return "it is iterated over here"
 
     def map_types(self, change: Callable[[Type], Type]) -> ItemBound:
-        bound = ItemBound(change(self.item), None, self.origin)
+        bound = ItemBound(change(self.item), origin=self.origin)
         bound.is_written, bound.by_class = self.is_written, self.by_class
         return bound
 

@@ -7,6 +7,7 @@ becomes Json only where the type `Json` is written, or where it is valid by cons
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
@@ -33,6 +34,7 @@ from meshrt.json.validate import is_valid
 _ENCODERS = ("Json.encode", "JSON.encode_", "Json.pretty", "JSON.pretty")
 
 
+@dataclass(eq=False)
 class JsonOrText(Obligation):
     """Constraint that `variable` is Json, or else a String that is mixed with Json.
 
@@ -40,11 +42,7 @@ class JsonOrText(Obligation):
     a call can then be encoded if the argument is a Json, and used as text in any case.
     """
 
-    __slots__ = ("variable",)
-
-    def __init__(self, variable: TVar, span: Span | None, origin: Label | None = None) -> None:
-        super().__init__(span, origin)
-        self.variable = variable
+    variable: TVar
 
     def reason(self) -> str:
         return "the value is used as Json here"
@@ -52,7 +50,7 @@ class JsonOrText(Obligation):
     def map_types(self, change: Callable[[Type], Type]) -> JsonOrText:
         variable = change(self.variable)
         assert isinstance(variable, TVar)
-        return JsonOrText(variable, None, self.origin)
+        return JsonOrText(variable, origin=self.origin)
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
         return f"{subject}: Json or String"
@@ -87,7 +85,7 @@ def infer_as_text(cx: Context, type_: Type, span: Span) -> None:
     """Constrain an unknown type that is used as Json, where any text is acceptable."""
     variable = prune(type_)
     if isinstance(variable, TVar):
-        JsonOrText(variable, span).attach(cx, variable, span)
+        JsonOrText(variable, span=span).attach(cx, variable, span)
 
 
 def is_valid_json(cx: Context, node: tree.Node) -> bool:

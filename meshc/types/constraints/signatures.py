@@ -8,9 +8,9 @@ chooses the error type of `try_from` and the types that the interface omits.
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable
+from dataclasses import dataclass
 from functools import partial
 
-from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.impl_lookup import default_instance
@@ -26,6 +26,7 @@ from meshc.types.terms.print import show
 from meshc.types.terms.term import TTuple, TVar, Type, children, prune, substitute
 
 
+@dataclass(eq=False)
 class SignatureBound(Obligation):
     """Constraint that the method `name` of a type's impl of `trait<args>` has the type `use`.
 
@@ -33,23 +34,11 @@ class SignatureBound(Obligation):
     The call then has a dictionary of its own, and `is_open` is true.
     """
 
-    __slots__ = ("args", "is_open", "name", "trait_key", "use")
-
-    def __init__(
-        self,
-        trait_key: str,
-        args: tuple[Type, ...],
-        name: str,
-        use: Type,
-        span: Span | None,
-        origin: Label | None = None,
-    ) -> None:
-        super().__init__(span, origin)
-        self.trait_key = trait_key
-        self.args = args
-        self.name = name
-        self.use = use
-        self.is_open = False
+    trait_key: str
+    args: tuple[Type, ...]
+    name: str
+    use: Type
+    is_open: bool = False
 
     def dictionary(self, variable: TVar) -> Dictionary | None:
         if not self.is_open:
@@ -64,7 +53,9 @@ class SignatureBound(Obligation):
 
     def map_types(self, change: Callable[[Type], Type]) -> SignatureBound:
         args = tuple(map(change, self.args))
-        bound = SignatureBound(self.trait_key, args, self.name, change(self.use), None, self.origin)
+        bound = SignatureBound(
+            self.trait_key, args, self.name, change(self.use), origin=self.origin
+        )
         bound.is_open, bound.by_class = self.is_open, self.by_class
         return bound
 

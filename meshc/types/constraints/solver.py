@@ -524,6 +524,7 @@ class Constraint(Bound):
         variable.bounds = [*(variable.bounds or ()), self]
 
 
+@dataclass(eq=False, kw_only=True)
 class Obligation(Constraint):
     """A constraint that a specific expression requires.
 
@@ -534,12 +535,9 @@ class Obligation(Constraint):
     value instead of getting a dictionary.
     """
 
-    __slots__ = ("by_class", "origin", "span")
-
-    def __init__(self, span: Span | None, origin: Label | None = None) -> None:
-        self.span = span
-        self.origin = origin
-        self.by_class = False
+    span: Span | None = None
+    origin: Label | None = None
+    by_class: bool = False
 
     def dictionary(self, variable: TVar) -> Dictionary | None:
         """Return the parameter that generic code takes for this bound on `variable`, or None."""

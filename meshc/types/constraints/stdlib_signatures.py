@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from dataclasses import dataclass
 from functools import cache
 
 from meshc.syntax.tree import Span
@@ -169,7 +170,7 @@ def _with_weak_bounds(name: str, scheme: Scheme | Type) -> Scheme | Type:
         trait, variables = KEY, free_variables(result.args[:1])
     else:
         return scheme
-    bounds = [(variable, TraitBound(trait, None)) for variable in variables]
+    bounds = [(variable, TraitBound(trait)) for variable in variables]
     return Scheme(scheme.variables, scheme.type, (*scheme.bounds, *bounds))
 
 
@@ -210,13 +211,13 @@ class _Signature:
             options = [self._type()]
             while self._accept("or"):
                 options.append(self._type())
-            return variable, CallbackBound(tuple(options), None)
+            return variable, CallbackBound(tuple(options))
         if self._accept("Data"):
-            return variable, DataBound(None)
+            return variable, DataBound()
         if not self._accept("Iterable"):
-            return variable, TraitBound(self._next(), None)
+            return variable, TraitBound(self._next())
         (item,) = self._items("<", ">")
-        return variable, ItemBound(item, None)
+        return variable, ItemBound(item)
 
     def _type(self) -> Type:
         type_ = self._primary()
@@ -280,20 +281,17 @@ class _Signature:
         return SignatureError(f"not a signature: {self._text}")
 
 
+@dataclass(eq=False)
 class CallbackBound(Obligation):
     """Constraint that a type is one of the function types in `options`, which differ in arity."""
 
-    __slots__ = ("options",)
-
-    def __init__(self, options: tuple[Type, ...], span: Span | None) -> None:
-        super().__init__(span)
-        self.options = options
+    options: tuple[Type, ...]
 
     def reason(self) -> str:
         return "it is called here"
 
     def map_types(self, change: Callable[[Type], Type]) -> CallbackBound:
-        return CallbackBound(tuple(map(change, self.options)), None)
+        return CallbackBound(tuple(map(change, self.options)))
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
         return f"{subject}: {' or '.join(map(show, self.options))}"

@@ -9,7 +9,7 @@ the traits that they derive, if their fields do.
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 
 from meshc.diagnostics.diagnostic import Label
@@ -132,6 +132,7 @@ _MAX_EXPANSIONS = 64
 """
 
 
+@dataclass(eq=False)
 class TraitBound(Obligation):
     """Constraint that a type implements the trait with key `trait`.
 
@@ -140,14 +141,10 @@ class TraitBound(Obligation):
     may turn out to differ.
     """
 
-    __slots__ = ("args", "associated", "is_distinct", "trait")
-
-    def __init__(self, trait: str, span: Span | None, origin: Label | None = None) -> None:
-        super().__init__(span, origin)
-        self.trait = trait
-        self.args: tuple[Type, ...] = ()
-        self.associated: dict[str, Type] = {}
-        self.is_distinct = False
+    trait: str
+    args: tuple[Type, ...] = ()
+    associated: dict[str, Type] = field(default_factory=dict)
+    is_distinct: bool = False
 
     def dictionary(self, variable: TVar) -> Dictionary | None:
         trait = self.trait
@@ -171,7 +168,7 @@ class TraitBound(Obligation):
         return self.trait, *self.associated
 
     def map_types(self, change: Callable[[Type], Type]) -> TraitBound:
-        bound = TraitBound(self.trait, None, self.origin)
+        bound = TraitBound(self.trait, origin=self.origin)
         bound.by_class, bound.is_distinct = self.by_class, self.is_distinct
         if self.args:
             bound.args = tuple(map(change, self.args))
@@ -274,7 +271,7 @@ def trait_bound(cx: Context, variable: TVar, trait: str, span: Span) -> TraitBou
     for bound in variable.bounds or ():
         if isinstance(bound, TraitBound) and bound.trait == trait:
             return bound
-    bound = TraitBound(trait, span)
+    bound = TraitBound(trait, span=span)
     bound.attach(cx, variable, span)
     return bound
 
@@ -472,8 +469,9 @@ class _Search:
         cx, trait = self.cx, goal.trait
         if isinstance(part, TVar):
             if self.span is not None:
-                bound = TraitBound(trait, self.span, self.origin)
-                bound.by_class = goal.by_class
+                bound = TraitBound(
+                    trait, span=self.span, origin=self.origin, by_class=goal.by_class
+                )
                 bound.attach(cx, part, self.span)
         elif goal.by_class and trait in _NEEDS_TYPE:
             goal.needs_type = _needs_type(trait, part)
@@ -752,7 +750,7 @@ def _find_missing_json(
         seen.add((id(part), required))
         if isinstance(part, TVar):
             if span is not None:
-                TraitBound(required, span, origin).attach(cx, part, span)
+                TraitBound(required, span=span, origin=origin).attach(cx, part, span)
         elif isinstance(part, TFun) or (required == "ToJson" and is_mixed(part)):
             return part
         elif not (isinstance(part, TCon) and fits_anything(part)):

@@ -9,8 +9,8 @@ so it represents one inferred tuple type.
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable
+from dataclasses import dataclass
 
-from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce, expect_coercible
 from meshc.types.constraints.solver import Context, Obligation
@@ -31,24 +31,15 @@ _PLACES = {"Tuple.first": 0, "Tuple.second": 1, "Tuple.nth": None}
 TUPLE_FUNCTIONS = frozenset({*_PLACES, "Tuple.size"})
 
 
+@dataclass(eq=False)
 class ComponentBound(Obligation):
     """Constraint that a type is a tuple whose component at index `at` has type `component`.
 
     If `at` is None, all components must have that type. If `component` is None, any tuple matches.
     """
 
-    __slots__ = ("at", "component")
-
-    def __init__(
-        self,
-        at: int | None,
-        component: Type | None,
-        span: Span | None,
-        origin: Label | None = None,
-    ) -> None:
-        super().__init__(span, origin)
-        self.at = at
-        self.component = component
+    at: int | None
+    component: Type | None
 
     def reason(self) -> str:
         taken = self.component is not None
@@ -59,7 +50,7 @@ class ComponentBound(Obligation):
 
     def map_types(self, change: Callable[[Type], Type]) -> ComponentBound:
         component = None if self.component is None else change(self.component)
-        return ComponentBound(self.at, component, None, self.origin)
+        return ComponentBound(self.at, component, origin=self.origin)
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
         if self.component is None:
@@ -125,7 +116,7 @@ class ComponentBound(Obligation):
 def any_tuple(cx: Context, span: Span) -> TVar:
     """Return the type that the annotation `Tuple` denotes."""
     type_ = cx.fresh()
-    ComponentBound(None, None, span).attach(cx, type_, span)
+    ComponentBound(None, None, span=span).attach(cx, type_, span)
     return type_
 
 
@@ -136,9 +127,9 @@ def tuple_function(cx: Context, name: str, span: Span, called: bool) -> TFun:
     """
     tuple_, component = cx.fresh(), cx.fresh()
     if name == "Tuple.size" or (name == "Tuple.nth" and called):
-        ComponentBound(None, None, None).attach(cx, tuple_, span)
+        ComponentBound(None, None).attach(cx, tuple_, span)
     else:
-        ComponentBound(_PLACES[name], component, None).attach(cx, tuple_, span)
+        ComponentBound(_PLACES[name], component).attach(cx, tuple_, span)
     if name == "Tuple.size":
         return TFun((tuple_,), INT)
     return TFun((tuple_, INT) if name == "Tuple.nth" else (tuple_,), component)

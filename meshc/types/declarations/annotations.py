@@ -215,7 +215,7 @@ def _associated_type(
     assert isinstance(subject, TVar)
     params[name] = variable = TVar(subject.level, name)
     if (trait.key, key) == ("Iterable", "Item"):
-        ItemBound(variable, span).attach(cx, subject, span)
+        ItemBound(variable, span=span).attach(cx, subject, span)
     else:
         bound.associated[key] = variable
     return variable

@@ -56,7 +56,7 @@ def declare_bounds(cx: Context, bounds: Iterable[tree.Bound], params: dict[str, 
         bound.is_distinct |= bound.trait in ("From", "TryFrom", "Into", "TryInto")
         items = [*bound.args, *filter(None, [bound.associated.get("Item")])]
         if bound.trait == "Iterable" and items:
-            iterable = ItemBound(items[0], written.span)
+            iterable = ItemBound(items[0], span=written.span)
             iterable.is_written = True
             cx.add_constraint(subject, iterable, written.span)
         elif bound.trait in ("Into", "TryInto") and bound.args:
@@ -95,7 +95,7 @@ def _bound(cx: Context, written: tree.Bound, params: dict[str, Type]) -> TraitBo
     trait, name = find_trait(cx, written.trait), written.trait[-1]
     if trait is None:
         cx.deferred.append(partial(_check_declared, cx, written))
-    bound = TraitBound(trait.key if trait else name, written.span)
+    bound = TraitBound(trait.key if trait else name, span=written.span)
     args = tuple(written_type(cx, arg, params) for arg in written.args)
     needed = len(trait.params) + (trait.key == "Iterable") if trait else 0
     declared = list(trait.associated) if trait else []

@@ -143,7 +143,7 @@ def _index(cx: Context, env: Env, node: tree.Index, hint: Type | None) -> Type:
     object_type = infer(cx, env, node.object)
     index_type = infer(cx, env, node.index)
     result = cx.fresh()
-    bound = IndexBound(index_type, result, node.span, None)
+    bound = IndexBound(index_type, result, span=node.span)
     resume = partial(bound.settle, cx, span=node.span, node=node)
     default = partial(bound.default, cx, object_type, node.span)
     cx.wait(Deferred(object_type, bound.types(), resume, default), node.object.span, [result])

@@ -61,7 +61,9 @@ def _for(cx: Context, env: Env, node: tree.For, hint: Type | None) -> Type:
             for item in items:
                 cx.unify(item, ERROR, node.iterable.span)
     elif len(items) == 1 and _has_iterable_bound(iterable):
-        cx.add_constraint(iterable, ItemBound(items[0], node.iterable.span), node.iterable.span)
+        cx.add_constraint(
+            iterable, ItemBound(items[0], span=node.iterable.span), node.iterable.span
+        )
     else:
 
         def default() -> None:

@@ -115,7 +115,7 @@ def _struct_update(cx: Context, env: Env, node: tree.StructUpdate, hint: Type | 
     if isinstance(pruned, TVar):
         for field in node.fields:
             actual = infer(cx, env, field.value)
-            bound = FieldBound(field.name, actual, field.name_span, access=WRITE)
+            bound = FieldBound(field.name, actual, span=field.name_span, access=WRITE)
             cx.add_constraint(base, bound, field.value.span)
         return base
     if pruned is ERROR:
@@ -143,7 +143,9 @@ def access_field(cx: Context, node: tree.Field, object_type: Type) -> Type:
     pruned = prune(object_type)
     if isinstance(pruned, TVar):
         result = cx.fresh()
-        cx.add_constraint(pruned, FieldBound(node.name, result, node.name_span), node.name_span)
+        cx.add_constraint(
+            pruned, FieldBound(node.name, result, span=node.name_span), node.name_span
+        )
         return result
     type_ = readable_field_type(cx, pruned, node.name)
     if type_ is None:

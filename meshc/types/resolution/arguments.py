@@ -326,7 +326,7 @@ def _take_component(cx: Context, arguments: Sequence[Argument], function: TFun) 
     """Constrain the result of `Tuple.nth`, to a single component if the index is a literal."""
     index = arguments[1].node
     at = index.value if isinstance(index, tree.Int) else None
-    bound = ComponentBound(at, function.result, arguments[0].span)
+    bound = ComponentBound(at, function.result, span=arguments[0].span)
     cx.add_constraint(function.params[0], bound, arguments[0].span)
 
 

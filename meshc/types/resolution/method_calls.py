@@ -233,7 +233,7 @@ class _Undecided:
         """Treat the callee as a field that holds a function, because no type has such a method."""
         function = TFun(self.types, self.result)
         self.cx.types[self.callee] = function
-        bound = FieldBound(self.name, function, self.callee.name_span)
+        bound = FieldBound(self.name, function, span=self.callee.name_span)
         self.cx.add_constraint(receiver, bound, self.callee.span)
 
     def _report(self, variable: TVar, traits: list[TraitInfo], owners: list[str]) -> None:

@@ -40,7 +40,7 @@ def outcome(cx: Context, trait: str, operand: Type, span: tree.Span) -> Type:
     if not is_open or not has_other_output(cx, trait):
         return _resolve_output_type(cx, trait, operand, span)
     result = cx.fresh()
-    bound = TraitBound(trait, span)
+    bound = TraitBound(trait, span=span)
     bound.associated["Output"] = result
     cx.add_constraint(variable, bound, span)
     return result

@@ -170,7 +170,7 @@ def bounded_method(
     for trait_variable in method.variables:
         # Any impl may run, including one that spawns a process for values of this type.
         mark_stateful(cx, mapping[trait_variable])
-    signature = SignatureBound(dictionary_key, bound.args, method.name, type_, span)
+    signature = SignatureBound(dictionary_key, bound.args, method.name, type_, span=span)
     signature.is_open = bool(method.variables) or any(v in used for v in trait.implied.values())
     if signature.is_open or method.name in trait.defaults:
         signature.attach(cx, variable, span)
@@ -186,7 +186,7 @@ def _bound_for_call(cx: Context, variable: TVar, trait: TraitInfo, span: Span) -
     ]
     if len(declared) < 2:
         return trait_bound(cx, variable, trait.key, span)
-    used = TraitBound(trait.key, span)
+    used = TraitBound(trait.key, span=span)
     used.args, used.is_distinct = tuple(_shallow(cx, variable) for _ in trait.params), True
 
     def matching() -> list[TraitBound]:
@@ -213,7 +213,7 @@ def call_by_name(
 ) -> None:
     """Require the receiver in `use` to have one of several methods, and record the dictionary."""
     apply_common_type(cx, ref, use, span)
-    bound = MethodBound(ref, use.params[1:], use.result, span)
+    bound = MethodBound(ref, use.params[1:], use.result, span=span)
     if dictionary := bound.dictionary(use.params[0]):
         cx.typed.dispatch[node] = dictionary
     cx.add_constraint(use.params[0], bound, span)

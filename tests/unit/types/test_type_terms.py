@@ -168,8 +168,7 @@ def test_printing_of_type_variables() -> None:
     a = TVar(1)
     assert show(list_of(a)) == "List<?>"
     assert (
-        show_scheme(Scheme((a,), TFun((a,), a), ((a, TraitBound("Eq", None)),)))
-        == "(A) -> A where A: Eq"
+        show_scheme(Scheme((a,), TFun((a,), a), ((a, TraitBound("Eq")),))) == "(A) -> A where A: Eq"
     )
 
 
