@@ -9,7 +9,7 @@ in a dictionary. The standard library selects among its own functions by the rec
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache
 
 from meshc.syntax.tree import Span
@@ -232,9 +232,7 @@ class MethodBound(Obligation):
 
     def map_types(self, change: Callable[[Type], Type]) -> MethodBound:
         arguments = tuple(map(change, self.arguments))
-        bound = MethodBound(self.ref, arguments, change(self.result), origin=self.origin)
-        bound.by_class = self.by_class
-        return bound
+        return replace(self, arguments=arguments, result=change(self.result), span=None)
 
     def types(self) -> tuple[Type, ...]:
         return (*self.arguments, self.result)

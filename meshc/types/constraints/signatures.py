@@ -8,7 +8,7 @@ chooses the error type of `try_from` and the types that the interface omits.
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 
 from meshc.syntax.tree import Span
@@ -53,11 +53,7 @@ class SignatureBound(Obligation):
 
     def map_types(self, change: Callable[[Type], Type]) -> SignatureBound:
         args = tuple(map(change, self.args))
-        bound = SignatureBound(
-            self.trait_key, args, self.name, change(self.use), origin=self.origin
-        )
-        bound.is_open, bound.by_class = self.is_open, self.by_class
-        return bound
+        return replace(self, args=args, use=change(self.use), span=None)
 
     def types(self) -> tuple[Type, ...]:
         return (*self.args, self.use)

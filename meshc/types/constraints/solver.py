@@ -556,9 +556,7 @@ class Obligation(Constraint):
         return self.types()
 
     def call_site_label(self, source: Source | None) -> Label | None:
-        """Return the label to show for this requirement at a call site of the enclosing
-        function.
-        """
+        """Return the label for this requirement at a call of the enclosing function."""
         return self.origin if self.span is None else Label(self.span, self.reason(), source)
 
     def labels(self) -> list[Label]:
