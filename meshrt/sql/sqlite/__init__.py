@@ -5,9 +5,8 @@ operands           the operands of comparisons
 schema             the declared types of columns
 numbers            exact storage of numeric parameters
 parameter_types    the types of String parameters in comparisons
-instants           the comparison of timestamps
-selects            the clauses and result columns of queries
-time_order         the sorting of timestamps
+time_columns       the form of the timestamps in each column
+instants           the comparison and storage of timestamps
 binding            the values to bind for parameters
 database           statements and their results, without processes
 session            a database that processes share

@@ -9,24 +9,26 @@ from contextlib import closing
 from functools import lru_cache, partial
 from typing import Any, Final, TypeVar
 
-from meshrt.sql.sqlite.instants import TIMESTAMP, Editor, TimeParameters, compare_instants
+from meshrt.sql.fragment import identifier
+from meshrt.sql.sqlite.instants import Times, rewrite_times
 from meshrt.sql.sqlite.numbers import Uses, as_number, exact_number
 from meshrt.sql.sqlite.parameter_types import BOOLEANS, MISMATCH, Kind, Rewriter, kind_of
 from meshrt.sql.sqlite.schema import Storage, Tables, read_tables
 from meshrt.sql.sqlite.statement_scanner import MAX_CACHED_LENGTH, Statement
-from meshrt.sql.sqlite.time_order import sort_instants
+from meshrt.sql.sqlite.time_columns import Column, TimeColumns, form_of
 from meshrt.values.sql_strings import NULL, Blob, Typed
 
 T = TypeVar("T")
 
 _DEFINITIONS: Final = ("create", "alter", "drop", "attach", "detach")
 _QUERIES: Final = ("select", "with", "values", "insert", "replace", "update", "delete", "explain")
+_CREATE_AS: Final = re.compile(r"(?i)\s*create\s+(?:temp\w*\s+)?table\s[^(]*\bas\b")
+_WRITES: Final = ("into", "update", "delete", "create")
 
-# A statement compares or sorts timestamps only if it matches the first pattern. If no parameter is
-# a timestamp, it must also match the second.
-_COMPARES: Final = re.compile(r"(?i)[<>=]|\b(?:i[ns]|between|when|min|max|nullif|cast|order)\b")
-_COMPARES_COLUMNS: Final = re.compile(
-    r"(?i)[<>]|=\s*+[^?\d']|'\d{4}-|time|\b(?:is|between|when|min|max|nullif|order|in\s*\((?!\?))"
+# Unless a parameter is a timestamp, a statement can meet two forms only if it has such a part.
+_MAY_MIX_FORMS: Final = re.compile(
+    r"(?i)[<>=]\s*+[^?\d'=>]|'\d{4}-|time|\b(?:is|between|when|min|max|nullif|in\s*\((?!\?))|.select",
+    re.DOTALL,
 )
 
 
@@ -44,13 +46,14 @@ class Binder:
         self._strict = strict
         connection.create_function(MISMATCH, 0, _fail)
         self._tables: Tables = {}
+        self._time_columns = TimeColumns(connection)
         # The `schema_version` of `_tables`, or None if they must be read again.
         self._version: int | None = None
         # Whether `_tables` were read in a transaction, whose rollback may restore older ones.
         self._is_uncommitted = False
         self._cached_uses = lru_cache(500)(partial(Uses, self._tables))
         self._cached_rewrite = lru_cache(500)(_rewrite)
-        self._cached_instants = lru_cache(500)(_rewrite_times)
+        self._cached_times = lru_cache(500)(rewrite_times)
 
     def run(
         self, statement: Statement, parameters: Sequence[str], read: Callable[[sqlite3.Cursor], T]
@@ -59,43 +62,55 @@ class Binder:
 
         Raises `InexactNumber`, `ParameterTypeError` and `sqlite3.Error`.
         """
-        sql, values = self._bind_values(statement, parameters)
-        optimistic, exact = self._time_statements(statement, sql, parameters)
-        if optimistic != exact:
-            was_open = self._connection.in_transaction
-            try:
-                with closing(self._connection.execute(optimistic, values)) as cursor:
-                    return read(cursor)
-            except sqlite3.OperationalError as error:
-                # SQLite has undone the statement, so it can run again.
-                is_undone = was_open == self._connection.in_transaction
-                if error.sqlite_errorcode != sqlite3.SQLITE_ERROR or not is_undone:
-                    raise
-        with closing(self._connection.execute(exact, values)) as cursor:
-            return read(cursor)
+        connection, keyword = self._connection, statement.keyword
+        typed, values = self._bind_values(statement, parameters)
+        sql, empty = self._bind_times(statement, typed, parameters)
+        if keyword in _DEFINITIONS or (keyword == "rollback" and self._is_uncommitted):
+            self._version = None
+        if empty and not connection.in_transaction:
+            # Two connections must not both write the first timestamp of a column.
+            connection.execute("BEGIN IMMEDIATE").close()
+            with connection:
+                return self.run(statement, parameters, read)
+        if empty and self._time_columns.scan(empty):
+            sql, empty = self._bind_times(statement, typed, parameters)
+        with closing(connection.execute(sql, values)) as cursor:
+            result = read(cursor)
+        self._time_columns.scan(empty)
+        return result
 
-    def _time_statements(
+    def _bind_times(
         self, statement: Statement, sql: str, parameters: Sequence[str]
-    ) -> tuple[str, str]:
-        """Return the optimistic and the exact form of `sql` (`meshrt.sql.sqlite.time_order`)."""
-        if statement.keyword not in _QUERIES or not _COMPARES.search(statement.text):
-            return sql, sql
-        instants, texts = [], []
+    ) -> tuple[str, list[Column]]:
+        """Apply `rewrite_times` with the forms that the columns have now."""
+        if statement.keyword not in _QUERIES and not _CREATE_AS.match(sql):
+            return sql, []
+        instants, strings = [], []
         for number, text in enumerate(parameters, 1):
             if isinstance(text, Typed) and text.type_name == "DateTime":
-                instants.append(f"?{number}")
-            if TIMESTAMP.fullmatch(text):
-                texts.append(f"?{number}")
-        if not (instants or texts or _COMPARES_COLUMNS.search(statement.text)):
-            return sql, sql
+                instants.append((f"?{number}", bool(form_of(text))))
+            elif form := form_of(text):
+                strings.append((f"?{number}", form))
+        if not (instants or strings or _MAY_MIX_FORMS.search(statement.text)):
+            return sql, []
         self._refresh()
-        times = TimeParameters(frozenset(instants), frozenset(texts))
-        is_cached = len(statement.text) <= MAX_CACHED_LENGTH
-        uses = (
-            self._cached_uses(statement.text) if is_cached else Uses(self._tables, statement.text)
-        )
-        rewrite = self._cached_instants if is_cached else _rewrite_times
-        return rewrite(sql, uses, times, self._is_canonical)
+        uses, known = self._uses(statement.text), self._time_columns
+        names = uses.names
+        columns = [c for c in known.of(names) if "into" in names or c.name.lower() in names]
+        if not (
+            columns or instants or names.keys() & {"current_timestamp", "datetime", "strftime"}
+        ):
+            return sql, []
+        if self._connection.in_transaction and any(word in names for word in _WRITES):
+            # A deferred transaction must take the write lock before it reads the forms.
+            for column in [column for column in columns if not column.is_view][:1]:
+                self._connection.execute(f"DELETE FROM {identifier(column.table)} WHERE 0").close()
+        rewrite = self._cached_times if len(sql) <= MAX_CACHED_LENGTH else rewrite_times
+        forms = tuple((column, known.form(column)) for column in columns)
+        return rewrite(sql, uses, Times(tuple(instants), tuple(strings), forms, self._is_canonical))
+
+    def _uses(self, sql: str) -> Uses:
+        return self._cached_uses(sql) if len(sql) <= MAX_CACHED_LENGTH else Uses(self._tables, sql)
 
     def _bind_values(
         self, statement: Statement, parameters: Sequence[str]
@@ -104,12 +119,10 @@ class Binder:
         is_missing = self._version is None and bool(parameters)
         if is_missing or keyword in ("begin", "savepoint") or any(map(_needs_schema, parameters)):
             self._refresh()
-        if keyword in _DEFINITIONS or (keyword == "rollback" and self._is_uncommitted):
-            self._version = None
         if not parameters:
             return sql, []
         is_cached = len(sql) <= MAX_CACHED_LENGTH
-        uses = self._cached_uses(sql) if is_cached else Uses(self._tables, sql)
+        uses = self._uses(sql)
         values = [self._value(text, uses, number) for number, text in enumerate(parameters, 1)]
         if uses.is_plain and BOOLEANS.keys().isdisjoint(parameters):
             return sql, values
@@ -124,7 +137,7 @@ class Binder:
         if self._version is None or not connection.in_transaction:
             ((version,),) = connection.execute("PRAGMA schema_version").fetchall()
             if version != self._version:
-                self._tables = read_tables(connection)
+                self._tables, self._time_columns = read_tables(connection)
                 self._cached_uses = lru_cache(500)(partial(Uses, self._tables))
                 self._version, self._is_uncommitted = version, connection.in_transaction
 
@@ -169,16 +182,3 @@ def _needs_schema(text: str) -> bool:
 
 def _rewrite(uses: Uses, kinds: tuple[Kind, ...], strict: bool) -> tuple[str, list[int]]:
     return Rewriter(uses.sql, kinds, uses.column_storages, strict).rewrite()
-
-
-def _rewrite_times(
-    sql: str, uses: Uses, parameters: TimeParameters, is_canonical: bool
-) -> tuple[str, str]:
-    columns = uses.column_storages
-    sql = compare_instants(Editor(sql, columns), parameters, is_canonical)
-    if not any(Storage.TIME in storages for storages in columns.values()):
-        return sql, sql
-    return (
-        sort_instants(Editor(sql, columns), uses.tables, is_canonical, is_optimistic=True),
-        sort_instants(Editor(sql, columns), uses.tables, is_canonical, is_optimistic=False),
-    )

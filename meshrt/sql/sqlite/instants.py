@@ -1,22 +1,24 @@
-"""The comparison of timestamps in SQLite.
+"""The comparison and storage of timestamps in SQLite.
 
 SQLite stores a timestamp as text in one of several forms (https://sqlite.org/lang_datefunc.html).
 `2026-01-01 23:00:00`, which `CURRENT_TIMESTAMP` writes, sorts before `2026-01-01T01:00:00.000Z`.
-The rewritten statement therefore converts both operands to a *key*: the time in UTC, in one form.
-An added condition on the text of a column lets it use the column's index.
+A statement is therefore rewritten in two ways:
+
+* A stored timestamp gets the form of its column, so that ORDER BY and UNIQUE can use the text.
+* Compared timestamps of different forms become *keys*: the time in UTC, in one form. An added
+  condition on the text of a column lets SQLite use the column's index.
 
 The conversion is SQL, because a Python function would wait for the GIL in every row.
 """
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Container, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Sequence
 from itertools import pairwise
-from typing import Final
+from typing import Final, NamedTuple
 
 from meshrt.sql.sqlite import operands
+from meshrt.sql.sqlite.numbers import Uses
 from meshrt.sql.sqlite.operands import (
     Comparison,
     Node,
@@ -29,12 +31,15 @@ from meshrt.sql.sqlite.operands import (
 from meshrt.sql.sqlite.parameter_types import MISMATCH, ParameterTypeError
 from meshrt.sql.sqlite.schema import Storage, storage_of
 from meshrt.sql.sqlite.statement_scanner import numbered_tokens
-
-TIMESTAMP: Final = re.compile(r"\d{4}-\d\d-\d\d(?:[T ]\d\d:[\d:.]+(?:Z|[+-]\d\d:\d\d)?)?")
-"""The text of a timestamp."""
-
-OR_NUMBER: Final = " OR unlikely({} < '')"
-"""The part of a search that finds the numbers in a column, so that the comparison rejects them."""
+from meshrt.sql.sqlite.time_columns import (
+    ISO,
+    NUMBER,
+    UNKNOWN,
+    Column,
+    Form,
+    form_of,
+    form_of_call,
+)
 
 # The date functions round to milliseconds, so the fraction of the second is converted separately.
 _ANY_FORM: Final = (
@@ -46,207 +51,204 @@ _USUAL_FORMS: Final = (
     "WHEN {0} GLOB '????-??-??T??:??:??.???Z' THEN substr({0}, 1, 23) || '000' "
     "WHEN {0} GLOB '????-??-?? ??:??:??' THEN replace({0}, ' ', 'T') || '.000000' "
 )
+_KEY_TO_ISO: Final = "replace({} || 'Z', '000Z', 'Z')"
+_ISO_TO_NATIVE: Final = " replace(rtrim(replace({}, '.000Z', ''), 'Z'), 'T', ' ') "
 
-_EQUALITIES: Final = ("=", "==", "<>", "!=", "is", "in", "when")
 _NOW: Final = "current_timestamp"
 _CHOICES: Final = ("min", "max", "nullif")
 _UPPER_LIMITS: Final = ("<", "<=", "=", "==")
 _LOWER_LIMITS: Final = (">", ">=", "=", "==")
 
 
-@dataclass(frozen=True, slots=True)
-class TimeParameters:
-    """The placeholders of the timestamps among a statement's parameters, such as `?2`.
+class Times(NamedTuple):
+    """The timestamps that one execution of a statement can meet.
 
     Attributes:
-        instants: Those of the DateTimes.
-        texts: Those whose text SQLite reads as a timestamp, which excludes the years after 9999.
+        instants: The placeholder of each DateTime, such as `?2`, and whether SQLite has its year.
+        parameters: The placeholder and the form of each String that is a timestamp.
+        columns: Each timestamp column, with its form.
+        is_canonical: Whether Mesh wrote all columns, so that they have a `T` and no offset.
     """
 
-    instants: Container[str]
-    texts: Container[str]
+    instants: tuple[tuple[str, bool], ...]
+    parameters: tuple[tuple[str, Form], ...]
+    columns: tuple[tuple[Column, Form], ...]
+    is_canonical: bool
 
 
-def time_key(value: str) -> str:
-    """Return the SQL for the key of a timestamp: 26 characters, or NULL for any other value."""
-    is_column = "(" not in value and "?" not in value
-    return f" CASE {_USUAL_FORMS * is_column}{_ANY_FORM} END ".format(value)
-
-
-def sort_key(value: str) -> str:
-    """Return the SQL for the key of a timestamp, which leaves any other value unchanged."""
-    return f" coalesce({time_key(value)}, {value}) "
-
-
-class Editor:
-    """A statement whose operands can be replaced. `columns` has the storages of each name."""
-
-    def __init__(self, sql: str, columns: Mapping[str, set[Storage]]) -> None:
-        self._sql = sql
-        self.columns = columns
-        self.tokens = numbered_tokens(sql)
-        self.output = self.tokens.copy()
-        self.sequences = operands.parse(self.tokens)
-        self.sources = Sources(self.sequences, columns)
-
-    def sql(self) -> str:
-        """Return the statement with all replacements."""
-        return self._sql if self.output == self.tokens else "".join(self.output)
-
-    def text(self, operand: Sequence[Node]) -> str:
-        """Return the current text of an operand, which must not be empty."""
-        return "".join(self.output[operand[0].start : operand[-1].stop])
-
-    def replace(self, operand: Sequence[Node], text: str) -> None:
-        """Replace an operand. Its parts have no text afterwards."""
-        start, stop = operand[0].start, operand[-1].stop
-        self.output[start:stop] = [text, *[""] * (stop - start - 1)]
-
-    def enclose(self, before: str, operand: Sequence[Node], after: str) -> None:
-        """Insert text around an operand."""
-        self.output[operand[0].start] = before + self.output[operand[0].start]
-        self.output[operand[-1].stop - 1] += after
-
-    def is_stored_time(self, operand: Operand) -> bool:
-        """Return whether an operand can be the value of a timestamp column, and has no COLLATE."""
-        return all(node.word != "collate" for node in operand) and any(
-            Storage.TIME in self.columns.get(column_name(result), ())
-            for result in self.sources.results(operand)
-        )
-
-
-def compare_instants(editor: Editor, parameters: TimeParameters, is_canonical: bool) -> str:
-    """Return a statement that compares timestamps by their instants.
-
-    Args:
-        editor: A query, INSERT, UPDATE or DELETE.
-        parameters: Its timestamp parameters.
-        is_canonical: Whether Mesh wrote all columns, so that they have a `T` and no offset.
+def rewrite_times(sql: str, uses: Uses, times: Times) -> tuple[str, list[Column]]:
+    """Return the statement to execute, and the empty columns whose form it determines.
 
     Raises:
         ParameterTypeError: SQLite cannot compare or cast a DateTime.
     """
-    rewriter = _Rewriter(editor, parameters, is_canonical)
+    tokens = numbered_tokens(sql)
+    sequences = operands.parse(tokens)
+    rewriter = _Rewriter(tokens, Sources(sequences, uses.column_storages), uses, times)
     # An operand is copied after the comparisons inside it have been rewritten.
-    for nodes in reversed(editor.sequences):
+    for nodes in reversed(sequences):
         rewriter.rewrite_calls(nodes)
         for keyword, part in operands.split(nodes, "conflict", "do"):
             # The target of ON CONFLICT must have the text of its partial index.
             if keyword != "conflict" or [node.word for node in part[:2]] != ["(", "where"]:
                 rewriter.rewrite_comparisons(part)
-    return editor.sql()
+    chosen = rewriter.rewrite_stored_values(sequences[0])
+    return sql if rewriter.output == tokens else "".join(rewriter.output), [*chosen]
 
 
-@dataclass(slots=True)
 class _Rewriter:
-    editor: Editor
-    parameters: TimeParameters
-    is_canonical: bool
+    def __init__(self, tokens: list[str], sources: Sources, uses: Uses, times: Times) -> None:
+        self.tokens = tokens
+        self.output = tokens.copy()
+        self.sources = sources
+        self.uses = uses
+        self.instants = dict(times.instants)
+        self.parameters = dict(times.parameters) | {
+            name: ISO for name, fits in times.instants if fits
+        }
+        self.columns = dict(times.columns)
+        self.is_canonical = times.is_canonical
+
+    def rewrite_stored_values(self, nodes: list[Node]) -> dict[Column, Form]:
+        chosen: dict[Column, Form] = {}
+        columns = {(c.table.lower(), c.name.lower()): c for c in self.columns}
+        for table, name, value in operands.stored_values(nodes, self.uses.tables):
+            column = columns.get((table, name))
+            forms = [form for form in self._forms(value) if _separator(form)] if column else []
+            if column is None or not forms:
+                continue
+            separator = _separator(self.columns[column] or chosen.setdefault(column, forms[0]))
+            if separator and any(_separator(form) != separator for form in forms):
+                text = self._text(value)
+                iso = text if text in self.instants else _KEY_TO_ISO.format(_key(text))
+                stored = iso if separator == "T" else _ISO_TO_NATIVE.format(iso)
+                self._replace(value, f" coalesce({stored}, {text}) ")
+        return chosen
 
     def rewrite_calls(self, nodes: list[Node]) -> None:
-        editor = self.editor
         for name, parentheses in pairwise(nodes):
             if name.word == "cast":
                 parts = [part for _, part in operands.split(parentheses.children, "::")]
-                storage = storage_of(editor.text(parts[-1])) if parts[-1] else Storage.TEXT
-                if storage in (Storage.TIME, Storage.OTHER) and self._is_instant(parts[0]):
+                storage = storage_of(self._text(parts[-1])) if parts[-1] else Storage.TEXT
+                if storage is Storage.OTHER and self._is_instant(parts[0]):
                     raise ParameterTypeError(
                         "SQLite would cast a time to its year: remove the CAST"
                     )
             arguments = items([parentheses]) if name.word in _CHOICES else []
-            if len(arguments) > 1 and all(arguments) and (key := self._key_for(arguments)):
-                texts = [*map(editor.text, arguments)]
-                keys = [*map(key, texts)]
+            if len(arguments) > 1 and all(arguments) and (convert := self._conversion(arguments)):
+                texts = [*map(self._text, arguments)]
+                keys = [*map(convert, texts)]
                 arms = (f"WHEN {key} THEN {text}" for key, text in zip(keys, texts, strict=True))
                 choice = f" CASE {name.word}({','.join(keys)}) {' '.join(arms)} END "
-                editor.replace([name, parentheses], choice)
+                self._replace([name, parentheses], choice)
 
     def rewrite_comparisons(self, nodes: list[Node]) -> None:
-        editor = self.editor
         by_left: dict[int, list[Comparison]] = {}
         for each in filter(_compares_values, operands.comparisons(nodes)):
             by_left.setdefault(each.left[0].start, []).append(each)
-        searches: list[tuple[Sequence[Node], str]] = []
+        searches: list[tuple[Sequence[Node], str, str]] = []
         for group in by_left.values():
             left = group[0].left
-            key = self._key_for([left, *(each.right for each in group)])
-            if key is None or (key is sort_key and any(map(self._is_join, group))):
+            convert = self._conversion([left, *(each.right for each in group)])
+            if convert is None:
                 continue
-            first = key(editor.text(left))
-            if key is sort_key:
-                differs = f"(({editor.text(left)}) < '') <> (({editor.text(group[0].right)}) < '')"
-                first = f" CASE WHEN {differs} THEN {MISMATCH}() ELSE {first} END "
             for each in group:
-                searches += ((each.extent, search) for search in self._searches(each))
-                right = editor.text(each.right)
+                searches += ((each.extent, *search) for search in self._searches(each))
+                right = self._text(each.right)
                 if each.operator == "in" and not (each.is_item or each.is_part):
-                    right = f"(WITH mesh_rows (v) AS {right} SELECT {key('v')} FROM mesh_rows)"
+                    key = convert("v")
+                    right = f"(WITH mesh_rows (v) AS {right} SELECT {key} FROM mesh_rows)"
                 else:
-                    right = key(right)
-                editor.replace(each.right, right)
-            editor.replace(left, first)
-        for extent, search in searches:
-            # The comparison comes first, so that it checks every value that SQLite reads.
-            editor.enclose(" (", extent, f" AND {search}) ")
+                    right = convert(right)
+                self._replace(each.right, right)
+            self._replace(left, convert(self._text(left)))
+        for extent, before, after in searches:
+            self.output[extent[0].start] = f" ({before} AND {self.output[extent[0].start]}"
+            self.output[extent[-1].stop - 1] += f" AND {after}) "
 
-    def _key_for(self, compared: list[Operand]) -> Callable[[str], str] | None:
-        """Return the conversion for operands that are timestamps, or else None."""
+    def _conversion(self, compared: list[Operand]) -> Callable[[str], str] | None:
+        """Return the function that converts each operand, or None if SQLite can compare them."""
         if any(map(self._is_instant, compared)):
             return self._checked_key
-        # Two timestamp columns may both hold numbers.
-        is_stored = any(map(self.editor.is_stored_time, compared))
-        return sort_key if is_stored and sum(map(self._is_time, compared)) > 1 else None
+        times = [*filter(None, map(self._forms, compared))]
+        forms = {form for each in times for form in each}
+        # Beside a TEXT column or each other, Strings are text.
+        is_typed = any(self._forms(operand, with_strings=False) for operand in compared)
+        if len(times) < 2 or len(forms) < 2 or forms == {NUMBER, UNKNOWN} or not is_typed:
+            return None
+        return self._checked_key if NUMBER in forms else lambda v: f" coalesce({_key(v)}, {v}) "
 
-    def _checked_key(self, value: str) -> str:
-        # Without the check, SQLite evaluates a parameter only once.
-        if value in self.parameters.instants:
-            return time_key(value)
-        return f" coalesce({time_key(value)}, CASE WHEN ({value}) NOTNULL THEN {MISMATCH}() END) "
+    def _searches(self, comparison: Comparison) -> Iterator[tuple[str, str]]:
+        """Yield the conditions on a column that follow from a comparison, in pairs.
 
-    def _is_join(self, comparison: Comparison) -> bool:
-        """Return whether a comparison matches the values of two rows, as a foreign key does."""
-        sides = comparison.left, comparison.right
-        tables = {side[0].word if column_name(side) and side[1:] else "" for side in sides}
-        return (
-            comparison.operator in _EQUALITIES
-            and all(map(self.editor.is_stored_time, sides))
-            and (len(tables) > 1 or any(result_rows([node]) for node in comparison.extent))
-        )
+        The first one rejects most rows before their conversion. The second one can use an index,
+        and follows the comparison, which thus checks every value that SQLite reads.
+        """
+        for column, instant, is_upper in _limits(comparison):
+            if (name := column_name(column)) in ("", _NOW) or not self._forms(instant):
+                continue
+            value, time = self._text(column), self._text(instant)
+            narrow, wide = (f"{value} {_limit(time, is_upper, each)}" for each in (True, False))
+            is_stored = name not in self.sources.aliases
+            if self.is_canonical and is_stored:
+                yield "1", narrow
+                continue
+            is_text = is_stored and self.uses.column_storages.get(name) == {Storage.TEXT}
+            if not (is_upper or is_text or all(map(_separator, self._forms(column) or [UNKNOWN]))):
+                # Numbers sort before all text, and the comparison must reject them.
+                wide = f"({wide} OR unlikely({value} < ''))"
+            yield f"({narrow} OR {value} NOT GLOB '??????????T??:??:*Z')", wide
 
-    def _searches(self, comparison: Comparison) -> Iterator[str]:
-        """Yield the conditions on a column that follow from a comparison, and can use an index."""
-        editor = self.editor
-        for column, time, is_upper in _limits(comparison):
-            if (name := column_name(column)) not in ("", _NOW) and self._is_time(time):
-                is_alias, value = name in editor.sources.aliases, editor.text(column)
-                is_canonical = self.is_canonical and not is_alias
-                is_text = is_canonical or (
-                    editor.columns.get(name) == {Storage.TEXT} and not is_alias
-                )
-                numbers = "" if is_upper or is_text else OR_NUMBER.format(value)
-                yield f"({value} {text_limit(editor.text(time), is_upper, is_canonical)}{numbers})"
+    def _forms(self, operand: Operand, *, with_strings: bool = True) -> list[Form]:
+        """Return the forms of the timestamps that an operand can be."""
+        forms: list[Form] = []
+        for result in self.sources.results(operand):
+            words, name = [node.word for node in result], column_name(result)
+            if words[1:] in ([], ["("]) and (form := form_of_call(self._original(result))):
+                forms.append(form)
+            elif name:
+                forms += (form for c, form in self.columns.items() if c.name.lower() == name)
+            elif len(words) == 1 and with_strings:
+                form = self.parameters.get(words[0]) or form_of(words[0].strip("'").upper())
+                forms += [form] * bool(form)
+        return forms
 
     def _is_instant(self, operand: Operand) -> bool:
-        """Return whether an operand can be a DateTime or the current time."""
-        for result in self.editor.sources.results(operand):
+        for result in self.sources.results(operand):
             words = [node.word for node in result]
             if words == ["datetime", "("]:
                 words = [n.word.replace("'now'", _NOW) for n in result[1].children[:1]]
-            if len(words) == 1 and (words[0] == _NOW or words[0] in self.parameters.instants):
-                if words[0] != _NOW and words[0] not in self.parameters.texts:
+            if len(words) == 1 and (words[0] == _NOW or words[0] in self.instants):
+                if not self.instants.get(words[0], True):
                     raise ParameterTypeError("SQLite compares only times in the years 1 to 9999")
                 return True
         return False
 
-    def _is_time(self, operand: Operand) -> bool:
-        """Return whether an operand can be any kind of timestamp."""
-        words = (result[0].word for result in self.editor.sources.results(operand))
-        return self.editor.is_stored_time(operand) or any(
-            word in (_NOW, "datetime")
-            or word in self.parameters.texts
-            or TIMESTAMP.fullmatch(word.strip("'").upper())
-            for word in words
-        )
+    def _checked_key(self, text: str) -> str:
+        # Without the check, SQLite evaluates a parameter only once.
+        if text in self.instants:
+            return _key(text)
+        return f" coalesce({_key(text)}, CASE WHEN ({text}) NOTNULL THEN {MISMATCH}() END) "
+
+    def _original(self, operand: Operand) -> str:
+        return "".join(self.tokens[operand[0].start : operand[-1].stop])
+
+    def _text(self, operand: Operand) -> str:
+        return "".join(self.output[operand[0].start : operand[-1].stop])
+
+    def _replace(self, operand: Operand, text: str) -> None:
+        start, stop = operand[0].start, operand[-1].stop
+        self.output[start:stop] = [text, *[""] * (stop - start - 1)]
+
+
+def _key(value: str) -> str:
+    """Return the SQL for the key of a timestamp, which is NULL for any other value."""
+    is_column = "(" not in value and "?" not in value
+    return f" CASE {_USUAL_FORMS * is_column}{_ANY_FORM} END ".format(value)
+
+
+def _separator(form: Form) -> str:
+    return form[10:11]
 
 
 def _compares_values(comparison: Comparison) -> bool:
@@ -270,7 +272,7 @@ def _limits(comparison: Comparison) -> list[tuple[Operand, Operand, bool]]:
     return [each for side in sides for each in ((left, right, side), (right, left, not side))]
 
 
-def text_limit(instant: str, is_upper: bool, is_canonical: bool) -> str:
+def _limit(instant: str, is_upper: bool, is_canonical: bool) -> str:
     """Return a comparison that holds for every text that is not beyond `instant`."""
     # SQLite accepts offsets below 15 hours, and returns NULL outside the years 0 to 9999.
     margin, separator = ("2 seconds", "T") if is_canonical else ("15 hours", " ")

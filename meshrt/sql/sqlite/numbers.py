@@ -113,6 +113,7 @@ class Uses:
     `column BETWEEN ? AND ?` and `CAST(? AS type)`.
 
     Attributes:
+        names: The words of the statement, in lower case.
         column_storages: The storage of each column name, in all tables that the statement may use.
         is_plain: Whether the parameters are only inserted, or only listed in `column IN (?, ?)`.
             Such statements can be very long, and need no further analysis.
@@ -129,7 +130,8 @@ class Uses:
             if self._words[at - 2 : at] == ["?", ","]:
                 self._list_starts[at] = self._list_starts.get(at - 2, at - 2)
         self.column_storages: dict[str, set[Storage]] = {}
-        for word in dict.fromkeys(self._words):
+        self.names = dict.fromkeys(self._words)
+        for word in self.names:
             for name, storage in tables.get(word, {}).items():
                 self.column_storages.setdefault(name, set()).add(storage)
         self.is_plain = self._words.count("?") == len(self._inserted) + self._searched_count()

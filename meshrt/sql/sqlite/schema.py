@@ -7,6 +7,7 @@ import sqlite3
 from enum import Enum, auto
 
 from meshrt.sql.fragment import identifier
+from meshrt.sql.sqlite.time_columns import TimeColumns
 
 
 class Storage(Enum):
@@ -14,7 +15,6 @@ class Storage(Enum):
 
     All but `ANY` and `TEXT` convert text that spells a number. `KEY` is an integer primary key.
     `OTHER` is a type that SQLite does not know, such as DATE or UUID, which usually holds text.
-    `TIME` is such a type for timestamps.
     """
 
     TEXT = auto()
@@ -23,20 +23,18 @@ class Storage(Enum):
     NUMERIC = auto()
     KEY = auto()
     BOOLEAN = auto()
-    TIME = auto()
     OTHER = auto()
 
     @property
     def type_(self) -> str:
         """The type of the column's values: "number", "text" or "unknown"."""
-        if self in (Storage.ANY, Storage.TIME, Storage.OTHER):
+        if self in (Storage.ANY, Storage.OTHER):
             return "unknown"
         return "text" if self is Storage.TEXT else "number"
 
 
-# SQLite applies the rules from INT to REAL in this order.
+# SQLite applies the first four rules in this order.
 _DECLARATIONS = (
-    ("^DATETIME|^TIMESTAMP", Storage.TIME),
     ("INT", Storage.NUMERIC),
     ("CHAR|CLOB|TEXT", Storage.TEXT),
     ("BLOB|^$|^ANY$", Storage.ANY),
@@ -55,16 +53,15 @@ def storage_of(declared: str) -> Storage:
     return next(matches, Storage.OTHER)
 
 
-def read_tables(connection: sqlite3.Connection) -> Tables:
+def read_tables(connection: sqlite3.Connection) -> tuple[Tables, TimeColumns]:
     """Return the tables and views of all attached databases. Raises `sqlite3.Error`."""
-    names = ["json_each", "json_tree"]
+    names = [("json_each", "view"), ("json_tree", "view")]
     for _, database, _ in connection.execute("PRAGMA database_list").fetchall():
-        listing = f"SELECT name FROM {identifier(database)}.sqlite_master"
-        names += [
-            name for (name,) in connection.execute(f"{listing} WHERE type IN ('table', 'view')")
-        ]
+        listing = f"SELECT name, type FROM {identifier(database)}.sqlite_master"
+        names += connection.execute(f"{listing} WHERE type IN ('table', 'view')")
     tables: Tables = {}
-    for name in names:
+    times = TimeColumns(connection)
+    for name, kind in names:
         try:
             rows = connection.execute(f"PRAGMA table_xinfo({identifier(name)})").fetchall()
         except sqlite3.OperationalError as error:
@@ -72,6 +69,8 @@ def read_tables(connection: sqlite3.Connection) -> Tables:
             if error.sqlite_errorcode != sqlite3.SQLITE_ERROR:
                 raise
             continue
+        for _, column, declared, _, default, *_ in rows:
+            times.declare(name, column, declared, default or "", is_view=kind == "view")
         has_one_key = sum(row[5] > 0 for row in rows) == 1
         tables[name.lower()] = {
             column.lower(): (
@@ -82,4 +81,4 @@ def read_tables(connection: sqlite3.Connection) -> Tables:
             for _, column, declared, _, _, is_key, hidden in rows
             if hidden != 1
         }
-    return tables
+    return tables, times

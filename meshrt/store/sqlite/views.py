@@ -27,8 +27,7 @@ class _Sqlite(Dialect):
         "Bool": "BOOLEAN",
         "String": "TEXT",
         "Decimal": "NUMERIC",
-        # The column has text affinity, and `meshrt.sql.sqlite.time_order` sorts it by time.
-        "DateTime": "TIMESTAMP TEXT",
+        "DateTime": "TEXT",
         "Bytes": "BLOB",
     }
     HAS_TABLE = "EXISTS (SELECT 1 FROM sqlite_master WHERE name = {table})"

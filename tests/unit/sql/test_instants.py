@@ -1,13 +1,13 @@
-"""SQLite compares and sorts timestamps by time, whichever form the text has."""
+"""SQLite compares timestamps by time, and stores those of a column in one form."""
 
 from __future__ import annotations
 
 import sqlite3
 from collections.abc import Iterator
-from contextlib import closing
-from datetime import UTC, datetime, timedelta
-from itertools import combinations
-from random import Random
+from contextlib import closing, suppress
+from datetime import UTC, datetime
+from itertools import permutations
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -86,8 +86,8 @@ def test_current_time_compares_with_another_form(database: sqlite3.Connection, n
     "condition", ["at < ?1", "?1 = at", "at BETWEEN ?1 AND ?1", "(at, id) > (?1, 7)"]
 )
 def test_comparison_uses_the_index(database: sqlite3.Connection, condition: str) -> None:
-    plan = rows(database, f"EXPLAIN QUERY PLAN SELECT * FROM t WHERE {condition}", TEXTS[0])
-    assert not any(step[-1].startswith("SCAN") for step in plan)
+    (plan,) = rows(database, f"EXPLAIN QUERY PLAN SELECT * FROM t WHERE {condition}", TEXTS[0])
+    assert plan[-1].startswith("SEARCH")
 
 
 @pytest.mark.parametrize("value", [1_800_000_000, 2461042.5, "", "01/02/2027"])
@@ -112,110 +112,139 @@ def test_time_that_sqlite_would_misread_is_rejected(
         rows(database, f"DELETE FROM t WHERE at > {operand}", text)
 
 
-@pytest.mark.parametrize("value", [1_900_000_000, 2461042.5])
+def run(database: sqlite3.Connection, sql: str, *parameters: str) -> list[Any]:
+    return Binder(database, True).run(statement(sql), parameters, list)
+
+
+@pytest.mark.parametrize("declared", ["DATETIME", "INTEGER", "DATE", ""])
+@pytest.mark.parametrize("condition", ["at > ?1", "at = ?1", "at BETWEEN ?1 AND ?1"])
+def test_index_does_not_hide_a_number(
+    database: sqlite3.Connection, declared: str, condition: str
+) -> None:
+    database.execute(f"CREATE TABLE u (at {declared} UNIQUE)")
+    database.executemany("INSERT INTO u VALUES (?)", [[TEXTS[1]], [1_900_000_000]])
+    with pytest.raises(sqlite3.OperationalError, match="user-defined function"):
+        rows(database, f"SELECT * FROM u WHERE {condition}", TEXTS[0])
+
+
+def test_column_of_numbers_is_not_compared_with_a_timestamp() -> None:
+    with closing(table([1_900_000_000])) as database, pytest.raises(sqlite3.OperationalError):
+        run(database, "DELETE FROM t WHERE at < ?", TEXTS[0])
+
+
 @pytest.mark.parametrize(
-    "condition",
-    ["at > ?1", "at = ?1", "at BETWEEN ?1 AND ?1", "at > '2026-01-02' AND ?1 NOTNULL"],
+    "write",
+    [
+        "REPLACE INTO t (id, at) VALUES ({id}, {value})",
+        "INSERT OR REPLACE INTO main.t AS u VALUES ({id}, coalesce({value}, NULL), '')",
+        'REPLACE INTO "T" (id, "AT") SELECT {id}, {value} AS at WHERE true RETURNING (1)',
+        "REPLACE INTO t (id, note, at) SELECT *, {value} FROM (SELECT {id}, '')",
+        "INSERT INTO t (id) VALUES ({id}) ON CONFLICT (id) DO UPDATE SET at = {value}",
+        "UPDATE OR ABORT t SET note = '', at = {value} WHERE id = {id}",
+        "WITH p (v) AS (SELECT {value}) UPDATE t SET (note, at) = ('', v) FROM p WHERE id = {id}",
+    ],
 )
-@pytest.mark.parametrize("order", ["", "ORDER BY at LIMIT 1", "ORDER BY at DESC LIMIT 1"])
-def test_index_does_not_hide_a_number(value: float, condition: str, order: str) -> None:
-    with closing(table([value, TEXTS[0]])) as database, pytest.raises(sqlite3.OperationalError):
-        rows(database, f"SELECT * FROM t WHERE {condition} {order}", TEXTS[0])
+def test_column_sorts_by_time_whichever_value_comes_first(write: str) -> None:
+    values = [
+        ("?", [instant_parameter(parse_timestamp("2026-01-02 01:00"))]),
+        ("datetime('2026-01-02 02:00')", []),
+        ("?", ["2026-01-02T03:00:00.000Z"]),
+        ("'2026-01-02 04:00:00'", []),
+    ]
+    for order in permutations(enumerate(values, 201)):
+        with closing(table([None] * 204)) as database:
+            database.execute("DROP INDEX by_time")
+            for key, (value, parameters) in order:
+                run(database, write.format(id=key, value=value), *parameters)
+            hours = database.execute(
+                "SELECT strftime('%H', at) FROM t WHERE at NOTNULL ORDER BY at"
+            )
+            assert [hour for (hour,) in hours] == ["01", "02", "03", "04"]
 
 
-SORTING = [
-    *(
-        f"SELECT id FROM t ORDER BY at {direction}, id {limit}"
-        for direction in ("", "DESC", "ASC NULLS LAST", "DESC NULLS FIRST")
-        for limit in ("", "LIMIT 2;", "LIMIT 1 OFFSET 2", "LIMIT 2, 1", "LIMIT -1 OFFSET 1")
-    ),
-    *("SELECT * FROM t ORDER BY 2, 1", "SELECT id, at AS since FROM t ORDER BY since, id LIMIT 3"),
-    *("SELECT max(at) FROM t", "SELECT min(at) first FROM t WHERE id > 1 OR id IS NULL"),
-    *("SELECT min(DISTINCT at), max(at) FILTER (WHERE id > 1), count(*) FROM t",),
-    "SELECT id % 2 AS odd, max(at) AS at FROM t GROUP BY odd ORDER BY at, odd",
-    "SELECT id % 2, coalesce(max(at), 0) FROM t GROUP BY 1 HAVING max(at) > min(at) ORDER BY 2, 1",
-    *("SELECT -id AS at FROM t ORDER BY at", "SELECT id FROM t ORDER BY id % 2, at DESC, id"),
-    "SELECT a.* FROM t a JOIN t AS b ON b.id = a.id + 1 ORDER BY at, a.id LIMIT 3",
-    "SELECT a.id, b.id FROM t a JOIN t b ON a.at < b.at ORDER BY 1, 2",
-    "SELECT max(a.at, b.at) AS later FROM t a, t b ORDER BY a.id, b.id",
-    "SELECT rank() OVER (ORDER BY at), max(at) OVER (ORDER BY id ROWS 1 PRECEDING) FROM t ORDER BY id",
-    "SELECT id, t.at FROM t UNION ALL SELECT -id, at FROM t ORDER BY t.at DESC, 1 LIMIT 5",
-    "SELECT (SELECT id FROM t b WHERE b.at < a.at ORDER BY at DESC, id LIMIT 1) AS n FROM t a ORDER BY id",
-    "SELECT id FROM t WHERE at < (SELECT max(at) FROM t) ORDER BY id",
-    "SELECT group_concat(id) || '' AS ids FROM (SELECT * FROM t ORDER BY at, id)",
-    "WITH p (since) AS (SELECT at FROM t) SELECT * FROM p ORDER BY since LIMIT 3",
-    "SELECT id FROM (SELECT a.id, a.at x, b.at y FROM t a, t b) WHERE x = y ORDER BY id",
-    "UPDATE t SET id = -id WHERE id IN (SELECT id FROM t ORDER BY at, id LIMIT 3) RETURNING id",
-]
+def test_conversion_keeps_the_microseconds() -> None:
+    with closing(table([TEXTS[1]])) as database:
+        for text in TEXTS[1:]:
+            rows(database, "INSERT INTO t (at) VALUES (?)", text)
+        stored = run(database, "SELECT at FROM t WHERE at NOTNULL ORDER BY at")
+        assert [seconds(text) for (text,) in stored] == sorted(map(seconds, TEXTS))
 
 
-def result_of(cursor: sqlite3.Cursor) -> list[Any]:
-    """Return the names of the columns and all values, with each timestamp as a number."""
-    values = [seconds(v) if v in TEXTS else v for row in cursor for v in row]
-    return [column[0] for column in cursor.description] + values
+def test_default_determines_the_form_of_an_empty_column(database: sqlite3.Connection) -> None:
+    database.execute("CREATE TABLE u (at TEXT DEFAULT CURRENT_TIMESTAMP, note TEXT)")
+    text = "2026-01-02T03:00:00+02:00"
+    stored = run(database, "INSERT INTO u VALUES (?1, ?1) RETURNING *", text)
+    assert stored == [("2026-01-02 01:00:00", text)]
 
 
-@pytest.mark.parametrize("sql", SORTING)
-def test_timestamps_sort_like_numbers(sql: str) -> None:
-    random = Random(sql)
-    for count in [1, 2, 2, 3, 5, 13] * 2:
-        stored = random.choices(random.sample(TEXTS, count), k=6)
-        numbers = [*map(seconds, stored)]
-        with closing(table(numbers)) as reference:
-            expected = result_of(reference.execute(sql))
-        for values in (stored, numbers) if count == 13 else (stored,):
-            with closing(table(values)) as database:
-                assert Binder(database, True).run(statement(sql), [], result_of) == expected, values
+def test_form_follows_the_first_write_of_another_connection() -> None:
+    with closing(table([None] * 200)) as database:
+        database.execute("DROP INDEX by_time")
+        binder, time = Binder(database, True), [instant_parameter(0)]
+        binder.run(statement("SELECT at < ? FROM t"), time, list)
+        database.execute("INSERT INTO t (at) VALUES (?)", [TEXTS[1]])
+        stored = binder.run(statement("INSERT INTO t (at) VALUES (?) RETURNING at"), time, list)
+        assert stored == [("1970-01-01 00:00:00",)]
 
 
-@pytest.mark.parametrize("function", [min, max])
-def test_row_beyond_the_limit_can_come_first(function: Any) -> None:
-    query = statement(f"SELECT {function.__name__}(at) FROM t")
-    with closing(table([])) as database:
-        binder = Binder(database, True)
-        for pair in combinations(TEXTS, 2):
-            database.executemany("REPLACE INTO t (id, at) VALUES (?, ?)", enumerate(pair))
-            assert binder.run(query, [], result_of)[1] == function(map(seconds, pair)), pair
+@pytest.mark.parametrize("opening", ["BEGIN DEFERRED", "SELECT 1"])
+def test_first_timestamp_is_written_under_the_lock(tmp_path: Path, opening: str) -> None:
+    def compete(sql: str) -> None:
+        if sql.startswith("INSERT"):
+            with suppress(sqlite3.OperationalError):
+                second.execute("INSERT INTO t VALUES (CURRENT_TIMESTAMP)")
+
+    first, second = (sqlite3.connect(tmp_path / "db", 0, isolation_level=None) for _ in "12")
+    with closing(first), closing(second):
+        first.executescript("PRAGMA journal_mode = WAL; CREATE TABLE t (at DATETIME)")
+        first.set_trace_callback(compete)
+        binder = Binder(first, True)
+        binder.run(statement(opening), [], list)
+        binder.run(statement("INSERT INTO t VALUES (?)"), [TEXTS[4]], list)
+        assert first.execute("SELECT * FROM t").fetchall() == [(TEXTS[4],)]
+        assert first.in_transaction == opening.startswith("BEGIN")
 
 
-def test_string_is_a_time_beside_a_timestamp_column(database: sqlite3.Connection) -> None:
-    sql = "SELECT id FROM t WHERE at < ? ORDER BY id"
-    for text in TEXTS:
-        assert Binder(database, True).run(statement(sql), [text], list) == rows(database, sql, text)
-
-
-@pytest.mark.parametrize("others", [[], [TEXTS[3]]])
-def test_equal_times_keep_the_order_of_the_index(others: list[str]) -> None:
-    with closing(table([TEXTS[2]] * 3 + others)) as database:
-        assert rows(database, "SELECT id FROM t ORDER BY at DESC LIMIT 2") == [(3,), (2,)]
-
-
-def test_failed_check_does_not_repeat_a_write(database: sqlite3.Connection) -> None:
-    first = "SELECT id FROM t ORDER BY at DESC LIMIT 3"
-    assert database.in_transaction
-    rows(database, f"UPDATE t SET note = coalesce(note, '') || iif(id < 5, 'x', ({first}))")
-    assert rows(database, "SELECT DISTINCT note FROM t") == [("x",), ("12",)]
+@pytest.mark.parametrize("operator", ["<", "=", ">="])
+@pytest.mark.parametrize(
+    "operands",
+    [
+        "t.at {} u.at",
+        "t.at {} ?1",
+        "datetime(t.at) {} ?1",
+        "t.at {} strftime('%Y-%m-%dT%H:%M:%fZ', ?1)",
+    ],
+)
+def test_columns_and_strings_of_different_forms_compare_by_time(
+    operands: str, operator: str
+) -> None:
+    other = "2026-01-02T02:00:00.000Z"
+    with closing(table([f"2026-01-02 0{hour}:00:00" for hour in "123"])) as database:
+        database.execute("CREATE TABLE u (at DATETIME)")
+        database.execute("INSERT INTO u VALUES (?)", [other])
+        sql = f"SELECT id FROM t, u WHERE ?1 NOTNULL AND {operands.format(operator)} ORDER BY id"
+        assert run(database, sql, other) == run(
+            database, f"SELECT id FROM t WHERE id {operator} 2 AND id < 4"
+        )
 
 
 @pytest.mark.parametrize(
     "sql",
     [
-        "SELECT * FROM t WHERE ?1 NOTNULL ORDER BY at DESC NULLS FIRST LIMIT 5",
-        "SELECT * FROM t WHERE at > ?1 ORDER BY at, id LIMIT 5",
-        "SELECT * FROM t WHERE at < ?1 ORDER BY at DESC LIMIT 5",
-        "SELECT * FROM t WHERE at >= ?1 AND at < datetime(?1, '+3 days')",
-        "SELECT * FROM t WHERE at BETWEEN ?1 AND datetime(?1, '+3 days') ORDER BY at DESC",
-        "SELECT * FROM t WHERE at = ?1",
-        "SELECT (SELECT max(at) FROM t), ?1",
+        "SELECT * FROM t a JOIN t b ON a.at < b.at WHERE a.at = ? ORDER BY a.at",
+        "INSERT INTO t (at) VALUES (?), (CURRENT_TIMESTAMP)",
+        "SELECT * FROM t WHERE note IN (?, '2026-01-02T01:00:00Z')",
     ],
 )
-def test_cost_of_a_page_does_not_depend_on_the_table(sql: str) -> None:
-    def instructions(days: int) -> int:
-        times = [str(datetime(2026, 1, 2) + timedelta(day)) for day in range(-days, days)]
-        counted: list[None] = []
-        with closing(table(times)) as database:
-            database.set_progress_handler(lambda: counted.append(None), 10)
-            rows(database, sql, TEXTS[0])
-        return len(counted)
+def test_statement_with_one_form_is_unchanged(sql: str) -> None:
+    with closing(table([TEXTS[1]])) as database:
+        executed: list[str] = []
+        database.set_trace_callback(executed.append)
+        run(database, sql, TEXTS[1])
+        assert executed[-1] == sql.replace("?", repr(TEXTS[1]))
 
-    assert instructions(1000) < 1.2 * instructions(20)
+
+def test_query_that_creates_a_table_compares_by_time(database: sqlite3.Connection) -> None:
+    query = "SELECT id FROM t WHERE at < ? ORDER BY id"
+    rows(database, f"CREATE TABLE copied AS {query}", TEXTS[3])
+    assert rows(database, "SELECT * FROM copied") == rows(database, query, TEXTS[3])
