@@ -27,7 +27,7 @@ _WRITES: Final = ("into", "update", "delete", "create")
 
 # Unless a parameter is a timestamp, a statement can meet two forms only if it has such a part.
 _MAY_MIX_FORMS: Final = re.compile(
-    r"(?i)[<>=]\s*+[^?\d'=>]|'\d{4}-|time|\b(?:is|between|when|min|max|nullif|in\s*\((?!\?))|.select",
+    r"(?i)[<>=]\s*+[^?\d'=>]|'\d{4}-|time|\b(?:is|between|when|min|max|nullif|coalesce|ifnull|iif|in\s*\((?!\?))|.select",
     re.DOTALL,
 )
 

@@ -5,6 +5,7 @@ SQLite stores a timestamp as text in one of several forms (https://sqlite.org/la
 A statement is therefore rewritten in two ways:
 
 * A stored timestamp gets the form of its column, so that ORDER BY and UNIQUE can use the text.
+  A sorted value that combines columns of both forms gets one of them.
 * Compared timestamps of different forms become *keys*: the time in UTC, in one form. An added
   condition on the text of a column lets SQLite use the column's index.
 
@@ -17,6 +18,7 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import pairwise
 from typing import Final, NamedTuple
 
+from meshrt.sql.fragment import identifier
 from meshrt.sql.sqlite import operands
 from meshrt.sql.sqlite.numbers import Uses
 from meshrt.sql.sqlite.operands import (
@@ -33,6 +35,7 @@ from meshrt.sql.sqlite.schema import Storage, storage_of
 from meshrt.sql.sqlite.statement_scanner import numbered_tokens
 from meshrt.sql.sqlite.time_columns import (
     ISO,
+    NATIVE,
     NUMBER,
     UNKNOWN,
     Column,
@@ -55,6 +58,17 @@ _KEY_TO_ISO: Final = "replace({} || 'Z', '000Z', 'Z')"
 _ISO_TO_NATIVE: Final = " replace(rtrim(replace({}, '.000Z', ''), 'Z'), 'T', ' ') "
 
 _NOW: Final = "current_timestamp"
+_AFTER_UNNAMED: Final = (
+    ",",
+    ";",
+    "from",
+    "where",
+    "union",
+    "except",
+    "intersect",
+    "order",
+    "limit",
+)
 _CHOICES: Final = ("min", "max", "nullif")
 _UPPER_LIMITS: Final = ("<", "<=", "=", "==")
 _LOWER_LIMITS: Final = (">", ">=", "=", "==")
@@ -87,11 +101,17 @@ def rewrite_times(sql: str, uses: Uses, times: Times) -> tuple[str, list[Column]
     rewriter = _Rewriter(tokens, Sources(sequences, uses.column_storages), uses, times)
     # An operand is copied after the comparisons inside it have been rewritten.
     for nodes in reversed(sequences):
+        rewriter.rewrite_sorted_values(nodes)
         rewriter.rewrite_calls(nodes)
         for keyword, part in operands.split(nodes, "conflict", "do"):
             # The target of ON CONFLICT must have the text of its partial index.
             if keyword != "conflict" or [node.word for node in part[:2]] != ["(", "where"]:
                 rewriter.rewrite_comparisons(part)
+        # The values of an INSERT get the forms of their columns instead.
+        if uses.names.keys() & {"order", "group", "distinct", "min", "max", "union"} and all(
+            node.word != "into" for node in nodes
+        ):
+            rewriter.rewrite_merged_values(nodes)
     chosen = rewriter.rewrite_stored_values(sequences[0])
     return sql if rewriter.output == tokens else "".join(rewriter.output), [*chosen]
 
@@ -119,11 +139,39 @@ class _Rewriter:
                 continue
             separator = _separator(self.columns[column] or chosen.setdefault(column, forms[0]))
             if separator and any(_separator(form) != separator for form in forms):
-                text = self._text(value)
-                iso = text if text in self.instants else _KEY_TO_ISO.format(_key(text))
-                stored = iso if separator == "T" else _ISO_TO_NATIVE.format(iso)
-                self._replace(value, f" coalesce({stored}, {text}) ")
+                self._convert(value, separator)
         return chosen
+
+    def rewrite_merged_values(self, nodes: list[Node]) -> None:
+        """Convert the values that combine two forms, such as a `coalesce` or a UNION, to one."""
+        rows = result_rows([Node("(", 0, 0, nodes)])
+        following = {node.stop: after.word for node, after in pairwise([*nodes, Node(";", 0, 0)])}
+        groups = [[*filter(None, column)] for column in zip(*rows, strict=False)]
+        for values in (g for g in groups if g and (g[1:] or not column_name(g[0]))):
+            for value in values if self._are_mixed(values) else ():
+                self._convert(value, "T")
+                if following.get(value[-1].stop) in _AFTER_UNNAMED:
+                    name = self._original(value[-1:] if column_name(value) else value)
+                    alias = name if column_name(value) else identifier(name)
+                    self.output[value[0].start] += f"AS {alias} "
+
+    def rewrite_sorted_values(self, nodes: list[Node]) -> None:
+        for value in filter(None, operands.orderings(nodes)):
+            if value[0].word in ("min", "max") and len(items(value[1:])) == 1:
+                value = [n for n in value[1].children if n.word not in ("distinct", "all")]
+            is_call = bool(value) and value[0].word in _CHOICES
+            if not (is_call or column_name(value)) and self._are_mixed([value]):
+                self._convert(value, "T")
+
+    def _are_mixed(self, values: list[Operand]) -> bool:
+        return {_separator(form) for value in values for form in self._forms(value)} >= {"T", " "}
+
+    def _convert(self, value: Operand, separator: str) -> None:
+        self._replace(value, self._converted(self._text(value), separator))
+
+    def _converted(self, text: str, separator: str) -> str:
+        iso = text if text in self.instants else _KEY_TO_ISO.format(_key(text))
+        return f" coalesce({iso if separator == 'T' else _ISO_TO_NATIVE.format(iso)}, {text}) "
 
     def rewrite_calls(self, nodes: list[Node]) -> None:
         for name, parentheses in pairwise(nodes):
@@ -138,6 +186,8 @@ class _Rewriter:
             if len(arguments) > 1 and all(arguments) and (convert := self._conversion(arguments)):
                 texts = [*map(self._text, arguments)]
                 keys = [*map(convert, texts)]
+                if self._are_mixed(arguments):
+                    texts = [self._converted(text, "T") for text in texts]
                 arms = (f"WHEN {key} THEN {text}" for key, text in zip(keys, texts, strict=True))
                 choice = f" CASE {name.word}({','.join(keys)}) {' '.join(arms)} END "
                 self._replace([name, parentheses], choice)
@@ -150,7 +200,11 @@ class _Rewriter:
         for group in by_left.values():
             left = group[0].left
             convert = self._conversion([left, *(each.right for each in group)])
-            if convert is None:
+            # The text of a date sorts before both forms of all its times.
+            is_date = group[0].operator in ("<", ">=") and self._forms(group[0].right) == [
+                NATIVE[:10]
+            ]
+            if convert is None or (is_date and all(map(_separator, self._forms(left)))):
                 continue
             for each in group:
                 searches += ((each.extent, *search) for search in self._searches(each))

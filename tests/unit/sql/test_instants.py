@@ -232,6 +232,7 @@ def test_columns_and_strings_of_different_forms_compare_by_time(
     "sql",
     [
         "SELECT * FROM t a JOIN t b ON a.at < b.at WHERE a.at = ? ORDER BY a.at",
+        "SELECT coalesce(at, ?) FROM t WHERE at >= '2026-01-02' ORDER BY 1",
         "INSERT INTO t (at) VALUES (?), (CURRENT_TIMESTAMP)",
         "SELECT * FROM t WHERE note IN (?, '2026-01-02T01:00:00Z')",
     ],
@@ -248,3 +249,21 @@ def test_query_that_creates_a_table_compares_by_time(database: sqlite3.Connectio
     query = "SELECT id FROM t WHERE at < ? ORDER BY id"
     rows(database, f"CREATE TABLE copied AS {query}", TEXTS[3])
     assert rows(database, "SELECT * FROM copied") == rows(database, query, TEXTS[3])
+
+
+@pytest.mark.parametrize(
+    "sql",
+    [
+        "SELECT id FROM t ORDER BY coalesce(edited, at)",
+        "SELECT id FROM t ORDER BY max(ifnull(edited, at), at)",
+        "SELECT id, coalesce(edited, at) FROM t ORDER BY 2",
+        "SELECT id, CASE id WHEN 2 THEN edited ELSE at END last FROM t ORDER BY last",
+        "SELECT id, max(coalesce(edited, at)) AS last FROM t GROUP BY id ORDER BY last",
+        "SELECT id, at FROM t WHERE id % 2 UNION SELECT id, edited FROM t WHERE id = 2 ORDER BY at",
+    ],
+)
+def test_columns_of_different_forms_sort_together(sql: str) -> None:
+    with closing(table([f"2026-01-02 0{hour}:00:00" for hour in "103"])) as database:
+        database.executescript("DELETE FROM t WHERE id = 4; ALTER TABLE t ADD edited DATETIME")
+        rows(database, "UPDATE t SET edited = ? WHERE id = 2", "2026-01-02 02:00")
+        assert [row[0] for row in run(database, sql)] == [1, 2, 3]
