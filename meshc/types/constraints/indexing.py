@@ -58,7 +58,8 @@ class IndexBound(Obligation):
         if name == "Map":
             require(cx, item, term.ZERO, at)
         item = column_type(cx, item, at) if node else item
-        expect_coercible(cx, self.item, item, at, labels=self.labels(), node=node)
+        label = "" if node else "its items have type {found}"
+        expect_coercible(cx, self.item, item, at, label, self.labels(), node=node)
         # Looking up a key does not store it, so any text will do.
         accepted = STRING if (prune(key), prune(self.index)) == (JSON, STRING) else key
         at = node.index.span if node else at
@@ -74,11 +75,12 @@ class IndexBound(Obligation):
         super().attach(cx, variable, span)
 
     def default(self, cx: Context, type_: Type, span: Span) -> None:
-        """Choose an unknown type, unless the callers of the current function determine it."""
+        """Choose an unknown type, unless the callers of the current definition determine it."""
         variable, key = prune(type_), prune(self.index)
         if not isinstance(variable, TVar) or variable.level == term.GENERIC:
             return
-        params = children(prune(term.monotype(cx.owner.type)))[:-1] if cx.owner else ()
+        signatures = (term.monotype(each.type) for each in (cx.owner, *cx.group) if each)
+        params = tuple(part for each in signatures for part in children(prune(each))[:-1])
         if key != INT and not isinstance(key, TVar):
             cx.unify(variable, term.map_of(key, cx.fresh()), span)
         elif variable not in deeper(TTuple(params), 0):

@@ -151,6 +151,7 @@ def use_local(cx: Context, node: Node, type_: Scheme | Type) -> Type:
     used, mapping = cx.instance_at(node, type_)
     if mapping and isinstance(type_, Scheme) and type_ not in cx.computed_values:
         cx.uses[node], cx.typed.instances[node] = (type_, mapping), mapping
+        default_indexed(cx, mapping, node.span)
     return used
 
 

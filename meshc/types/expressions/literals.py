@@ -146,5 +146,7 @@ def _index(cx: Context, env: Env, node: tree.Index, hint: Type | None) -> Type:
     bound = IndexBound(index_type, result, span=node.span)
     resume = partial(bound.settle, cx, span=node.span, node=node)
     default = partial(bound.default, cx, object_type, node.span)
-    cx.wait(Deferred(object_type, bound.types(), resume, default), node.object.span, [result])
+    waiting = Deferred(object_type, bound.types(), resume, default)
+    waiting.is_general = lambda _: prune(index_type) != STRING
+    cx.wait(waiting, node.object.span, [result])
     return result

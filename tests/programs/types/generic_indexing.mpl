@@ -14,6 +14,23 @@ fn increment(counts, key) do
   counts.put(key, count + 1)
 end
 
+fn captured(items, key) do
+  fn get(other) = items[other]
+  get(key)
+end
+
+service Snapshot do
+  fn init(items) = items
+
+  call Read(key) do |items|
+    (items, items[key])
+  end
+end
+
+actor show(items, key) do
+  println("${items[key]}")
+end
+
 fn main() do
   println("${at(["a", "b"], 1)} ${at(%{1 => "c"}, 1)} ${at(%{"k" => 1.5}, "k")}")
   println("${first([7])} ${first(%{0 => true})}")
@@ -24,4 +41,10 @@ fn main() do
   println("${first(Json.decode("[4]").unwrap()) + 1}")
   let head = fn items -> first(items) end
   println("${head([1])} ${head(["x"])}")
+  let get = fn items, key -> items[key] end
+  println("${get([1], 0)} ${get(%{:a => 0.5}, :b)} ${captured(%{"a" => 2}, "b")}")
+  let list = Snapshot.start(["y"])
+  let map = Snapshot.start(%{"a" => true})
+  println("${Snapshot.read(list, 0)} ${Snapshot.read(map, "b")}")
+  spawn(show, %{"a" => 3}, "b")
 end
