@@ -91,7 +91,7 @@ def _affected_use(impl: ImplInfo, package: str, user: TypedModule) -> Span | Non
     declared = [*map(head_of, children(prune(impl.target)))]
     for (key, head, arguments), span in user.class_lookups.items():
         if (key, head) == (impl.trait.key, impl.head) and all(
-            impl.is_registered or expected in (None, actual) or not (actual or is_library)
+            impl.is_registered or expected in (None, actual) or actual is None
             for expected, actual in zip(declared, arguments, strict=False)
         ):
             return span

@@ -196,8 +196,10 @@ def conversion_help(expected: Type, actual: Type) -> list[str]:
             return [change("use Int conversion: `Float.to_int(x)`", "Float.to_int({})")]
         case "Pid", "Pid" if actual.args and prune(actual.args[0]) is UNINHABITED:
             return [START_HELP]
-        case "List", "Map":
-            return ["to get the entries of a map as a list, use `Map.to_list`"]
+        case "List", "Map" | "Set" | "Range":
+            return [
+                f"use `{actual.name}.to_list`, or annotate a parameter that `for` iterates over"
+            ]
         case "List", "Iter":
             return [change("collect it into a list: `List.collect(…)`", "List.collect({})")]
         case "String", "Regex":

@@ -18,7 +18,7 @@ from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import fits, impls_for, match_arguments, relate, trait_name
-from meshc.types.constraints.impl_selection import select_impl
+from meshc.types.constraints.impl_selection import covers, select_impl, when_covered
 from meshc.types.constraints.json import JSON_TRAITS, json_help, json_parts
 from meshc.types.constraints.json_mixes import report_encoded_mix
 from meshc.types.constraints.late_checks import check_later, is_pending
@@ -507,11 +507,10 @@ class _Search:
         elif isinstance(part, TTuple) and trait in _OF_PARTS:
             keys = ("Display",) if trait == TEXT else CALLED_FOR.get(trait, (trait,))
             impls = [impl for key in keys for impl in impls_for(cx, key, part)]
-            if impls and (goal.by_class or trait == KEY):
-                goal.bypassed = impls[0]
-                return False
+            goal.by_class |= trait == KEY
             self._record_lookups(goal, tuple_of(part), impls)
             self._add_parts(goal, part.items)
+            return self._apply_impls(goal, tuple_of(part), impls)
         elif isinstance(part, TTuple) and trait not in _WEAK:
             impls = impls_for(cx, trait, part)
             return bool(impls) and self._apply_impls(goal, tuple_of(part), impls)
@@ -610,24 +609,26 @@ class _Search:
         if impl.trait.key == "Ord" and impl.method("compare") is None:
             # The runtime tells equal values from greater ones with `==`.
             self.stack.append(_Goal(con, EQUALITY, goal.by_class))
-        if (impl.is_partial and not impl.is_registered) or len(impls) > 1:
-            # Formatting any list must not select an impl for a list of numbers.
-            is_needed = goal.trait not in _WEAK or con.module or con.name in BUILT_IN_SUMS
-            if self.span is not None and not impl.args and is_needed:
-                apply = partial(
-                    require_bounds_of,
-                    self.cx,
-                    type_=con,
-                    span=self.span,
-                    origin=self.origin,
-                    by_class=goal.by_class,
-                )
-                select_impl(self.cx, impl.trait.key, con, (), self.span, self.origin, apply)
-            elif len(impls) == 1 and not free_variables([con]):
-                self.add_bounds(impl, con, goal.by_class)
-        else:
+        if len(impls) == 1 and (impl.is_registered or not impl.is_partial):
+            self.add_bounds(impl, con, goal.by_class)
+        elif self.span is not None and not impl.args:
+            self._select_later(goal, con, impls, self.span)
+        elif len(impls) == 1 and not free_variables([con]):
             self.add_bounds(impl, con, goal.by_class)
         return True
+
+    def _select_later(self, goal: _Goal, con: TCon, impls: list[ImplInfo], span: Span) -> None:
+        """Require the bounds of the impl that the type arguments turn out to select."""
+
+        def apply(*selected: ImplInfo) -> None:
+            for impl in (impl for impl in selected if covers(impl, con)):
+                require_bounds_of(self.cx, impl, con, span, self.origin, by_class=goal.by_class)
+
+        is_optional = goal.trait in _WEAK or (con.built_in == "Tuple" and goal.trait in _OF_PARTS)
+        if con.module or con.name in BUILT_IN_SUMS or not is_optional:
+            select_impl(self.cx, impls[0].trait.key, con, (), span, self.origin, apply)
+        else:
+            when_covered(self.cx, impls, con, lambda: apply(*impls), span)
 
     def add_bounds(
         self, impl: ImplInfo, con: TCon, by_class: bool, args: tuple[Type, ...] = ()

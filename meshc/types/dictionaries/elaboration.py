@@ -215,13 +215,31 @@ def _impls(cx: Context, dictionary: Dictionary, span: Span) -> list[ImplInfo]:
         candidates = () if field_type(cx, type_, ref.name) else ref.traits
         return [i for method in candidates for i in matching_impls(cx, method.trait, type_, ())]
     if trait in TEXTS:
-        impls = [impl for impl in text_impls(cx, type_, trait) if covers(impl, type_)]
+        impls = [i for i in text_impls(cx, type_, trait) if _covers(cx, i, dictionary, span)]
         return [impl for impl in impls if trait != ERROR_TEXT or _applies(cx, impl, type_, span)]
     # As in inference, a built-in conversion takes priority over a generic impl.
     if trait == "From" and dictionary.args and is_built_in_conversion(dictionary.args[0], type_):
         return []
     keys = ITERATION if trait in ITERATION else ["Eq" if trait == EQUALITY else trait]
-    return [impl for key in keys for impl in matching_impls(cx, key, type_, dictionary.args)]
+    impls = [impl for key in keys for impl in matching_impls(cx, key, type_, dictionary.args)]
+    return [i for i in impls if trait not in STRUCTURAL or _covers(cx, i, dictionary, span)]
+
+
+def _covers(cx: Context, impl: ImplInfo, use: Dictionary, span: Span) -> bool:
+    """Return whether an impl applies, and report E0027 if that depends on the caller's types."""
+    if covers(impl, use.type):
+        return True
+    if use.trait != ERROR_TEXT and {*free_variables([use.type])} & {*_bound_at(cx, span)}:
+        message = f"cannot determine whether `impl {impl.title}` applies to {show(use.type)}"
+        advice = "annotate the types, or take the whole value as a parameter"
+        cx.error("E0027", message, span, label="this depends on the caller", helps=[advice])
+    return False
+
+
+def _bound_at(cx: Context, span: Span) -> list[TVar]:
+    """Return the type parameters of the definitions around `span`."""
+    types = (each.type for at, each in cx.generic_code if at.start <= span.start < at.end)
+    return [variable for type_ in types for variable in getattr(type_, "variables", ())]
 
 
 def _applies(cx: Context, impl: ImplInfo, type_: Type, span: Span) -> bool:
@@ -344,11 +362,7 @@ def _solve(
 
 def _require_known(cx: Context, node: tree.Node, dictionary: Dictionary, is_nested: bool) -> None:
     """Report a dictionary that has no default, if its type is not known here or to the callers."""
-    variables = free_variables([dictionary.type])
-    for span, subject in cx.generic_code if variables else ():
-        if span.start <= node.span.start < span.end:
-            quantified = getattr(subject.type, "variables", ())
-            variables = [variable for variable in variables if variable not in quantified]
+    variables = [v for v in free_variables([dictionary.type]) if v not in _bound_at(cx, node.span)]
     if dictionary.is_static and not isinstance(dictionary.type, TVar):
         # The impl for `List<T>` may have no use for the static methods of `T`.
         instance = cx.typed.resolved.get(dictionary)

@@ -16,6 +16,7 @@ from meshc.types.constraints.impl_lookup import (
     impls_for,
     instance,
 )
+from meshc.types.constraints.impl_selection import covers
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import ARITHMETIC, TraitBound, note_implicit, require
 from meshc.types.dictionaries.elaboration import method_arguments
@@ -68,7 +69,7 @@ def _resolve(cx: Context, node: tree.Binary | tree.Unary, trait: str) -> None:
     if isinstance(node, tree.Binary) and built_in_name(operand_type) == "Never":
         operand_type = prune(cx.types[node.right])
     impl = impl_with(cx, trait, operand_type, ())
-    if impl is None:
+    if impl is None or not covers(impl, operand_type):
         if not built_in_name(operand_type) or children(operand_type):
             note_implicit(cx, node, trait, operand_type)
         return
