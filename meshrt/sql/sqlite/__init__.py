@@ -2,6 +2,7 @@
 
 statement_scanner  splitting of statements and rewriting of placeholders
 operands           the operands of comparisons
+writes             the target and the values of an INSERT or UPDATE
 schema             the declared types of columns
 numbers            exact storage of numeric parameters
 parameter_types    the types of String parameters in comparisons

@@ -9,12 +9,11 @@ from contextlib import closing
 from functools import lru_cache, partial
 from typing import Any, Final, TypeVar
 
-from meshrt.sql.fragment import identifier
 from meshrt.sql.sqlite.instants import Times, rewrite_times
 from meshrt.sql.sqlite.numbers import Uses, as_number, exact_number
 from meshrt.sql.sqlite.parameter_types import BOOLEANS, MISMATCH, Kind, Rewriter, kind_of
 from meshrt.sql.sqlite.schema import Storage, Tables, read_tables
-from meshrt.sql.sqlite.statement_scanner import MAX_CACHED_LENGTH, Statement
+from meshrt.sql.sqlite.statement_scanner import MAX_CACHED_LENGTH, Statement, numbered_tokens
 from meshrt.sql.sqlite.time_columns import Column, TimeColumns, form_of
 from meshrt.values.sql_strings import NULL, Blob, Typed
 
@@ -23,12 +22,15 @@ T = TypeVar("T")
 _DEFINITIONS: Final = ("create", "alter", "drop", "attach", "detach")
 _QUERIES: Final = ("select", "with", "values", "insert", "replace", "update", "delete", "explain")
 _CREATE_AS: Final = re.compile(r"(?i)\s*create\s+(?:temp\w*\s+)?table\s[^(]*\bas\b")
-_WRITES: Final = ("into", "update", "delete", "create")
+_NAME: Final = r"""(?:[\w$]+|"[^"]*"|`[^`]*`|\[[^\]]*\])"""
+_TARGET: Final = re.compile(
+    rf"(?i)\b(?:into|update(?:\s+or\s+\w+)?|delete\s+from)\s+({_NAME}(?:\.{_NAME})?)"
+)
 
 # Unless a parameter is a timestamp, a statement can meet two forms only if it has such a part.
 _MAY_MIX_FORMS: Final = re.compile(
-    r"(?i)[<>=]\s*+[^?\d'=>]|'\d{4}-|time|\b(?:is|between|when|min|max|nullif|coalesce|ifnull|iif|in\s*\((?!\?))|.select",
-    re.DOTALL,
+    r"(?is)[<>=]\s*+[^?\d'=>]|'\d{4}-|time|.select|\bin\s*\((?!\?)"
+    r"|\b(?:into|is|between|when|min|max|nullif|coalesce|ifnull|iif)\b"
 )
 
 
@@ -51,6 +53,8 @@ class Binder:
         self._version: int | None = None
         # Whether `_tables` were read in a transaction, whose rollback may restore older ones.
         self._is_uncommitted = False
+        # The `total_changes` at the start of a deferred transaction, or None outside of one.
+        self._unlocked_changes: int | None = None
         self._cached_uses = lru_cache(500)(partial(Uses, self._tables))
         self._cached_rewrite = lru_cache(500)(_rewrite)
         self._cached_times = lru_cache(500)(rewrite_times)
@@ -63,20 +67,29 @@ class Binder:
         Raises `InexactNumber`, `ParameterTypeError` and `sqlite3.Error`.
         """
         connection, keyword = self._connection, statement.keyword
+        if not connection.in_transaction:
+            is_deferred = keyword in ("begin", "savepoint") and statement.text != "BEGIN IMMEDIATE"
+            self._unlocked_changes = connection.total_changes if is_deferred else None
         typed, values = self._bind_values(statement, parameters)
-        sql, empty = self._bind_times(statement, typed, parameters)
+        sql, written = self._bind_times(statement, typed, parameters)
         if keyword in _DEFINITIONS or (keyword == "rollback" and self._is_uncommitted):
             self._version = None
-        if empty and not connection.in_transaction:
-            # Two connections must not both write the first timestamp of a column.
+        if written and not connection.in_transaction:
+            # No other connection may change the form between its lookup and the write.
             connection.execute("BEGIN IMMEDIATE").close()
-            with connection:
+            try:
                 return self.run(statement, parameters, read)
-        if empty and self._time_columns.scan(empty):
-            sql, empty = self._bind_times(statement, typed, parameters)
+            finally:
+                # SQLite has undone a failed statement. If the commit fails, this rolls back.
+                with connection:
+                    pass
+        if written:
+            self._time_columns.scan(written)
+            sql, written = self._bind_times(statement, typed, parameters)
         with closing(connection.execute(sql, values)) as cursor:
             result = read(cursor)
-        self._time_columns.scan(empty)
+            if cursor.rowcount:
+                self._time_columns.scan(written)
         return result
 
     def _bind_times(
@@ -101,13 +114,22 @@ class Binder:
             columns or instants or names.keys() & {"current_timestamp", "datetime", "strftime"}
         ):
             return sql, []
-        if self._connection.in_transaction and any(word in names for word in _WRITES):
-            # A deferred transaction must take the write lock before it reads the forms.
-            for column in [column for column in columns if not column.is_view][:1]:
-                self._connection.execute(f"DELETE FROM {identifier(column.table)} WHERE 0").close()
+        if columns and self._unlocked_changes == self._connection.total_changes:
+            self._lock_target(statement)
         rewrite = self._cached_times if len(sql) <= MAX_CACHED_LENGTH else rewrite_times
         forms = tuple((column, known.form(column)) for column in columns)
         return rewrite(sql, uses, Times(tuple(instants), tuple(strings), forms, self._is_canonical))
+
+    def _lock_target(self, statement: Statement) -> None:
+        """Take the write lock for a deferred transaction, which cannot wait for it after a read."""
+        code = "".join(token for token in numbered_tokens(statement.text) if token[0] != "'")
+        if target := _TARGET.search(code):
+            try:
+                self._connection.execute(f"DELETE FROM {target[1]} WHERE 0").close()
+            except sqlite3.OperationalError as error:
+                # The target may be a view, or may not exist.
+                if error.sqlite_errorcode != sqlite3.SQLITE_ERROR:
+                    raise
 
     def _uses(self, sql: str) -> Uses:
         return self._cached_uses(sql) if len(sql) <= MAX_CACHED_LENGTH else Uses(self._tables, sql)

@@ -15,6 +15,7 @@ The conversion is SQL, because a Python function would wait for the GIL in every
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 from itertools import pairwise
 from typing import Final, NamedTuple
 
@@ -43,6 +44,7 @@ from meshrt.sql.sqlite.time_columns import (
     form_of,
     form_of_call,
 )
+from meshrt.sql.sqlite.writes import Write, write_of
 
 # The date functions round to milliseconds, so the fraction of the second is converted separately.
 _ANY_FORM: Final = (
@@ -57,18 +59,11 @@ _USUAL_FORMS: Final = (
 _KEY_TO_ISO: Final = "replace({} || 'Z', '000Z', 'Z')"
 _ISO_TO_NATIVE: Final = " replace(rtrim(replace({}, '.000Z', ''), 'Z'), 'T', ' ') "
 
+_DATE: Final = "0000-00-00"
 _NOW: Final = "current_timestamp"
-_AFTER_UNNAMED: Final = (
-    ",",
-    ";",
-    "from",
-    "where",
-    "union",
-    "except",
-    "intersect",
-    "order",
-    "limit",
-)
+_COMPOUNDS: Final = ("union", "except", "intersect")
+_SORTS: Final = frozenset((*_COMPOUNDS, "order", "group", "distinct", "min", "max"))
+_AFTER_UNNAMED: Final = (*_COMPOUNDS, ",", ";", "from", "where", "order", "limit")
 _CHOICES: Final = ("min", "max", "nullif")
 _UPPER_LIMITS: Final = ("<", "<=", "=", "==")
 _LOWER_LIMITS: Final = (">", ">=", "=", "==")
@@ -91,7 +86,7 @@ class Times(NamedTuple):
 
 
 def rewrite_times(sql: str, uses: Uses, times: Times) -> tuple[str, list[Column]]:
-    """Return the statement to execute, and the empty columns whose form it determines.
+    """Return the statement to execute, and the columns that it fills first or converts for.
 
     Raises:
         ParameterTypeError: SQLite cannot compare or cast a DateTime.
@@ -108,11 +103,10 @@ def rewrite_times(sql: str, uses: Uses, times: Times) -> tuple[str, list[Column]
             if keyword != "conflict" or [node.word for node in part[:2]] != ["(", "where"]:
                 rewriter.rewrite_comparisons(part)
         # The values of an INSERT get the forms of their columns instead.
-        if uses.names.keys() & {"order", "group", "distinct", "min", "max", "union"} and all(
-            node.word != "into" for node in nodes
-        ):
+        if uses.names.keys() & _SORTS and all(node.word != "into" for node in nodes):
             rewriter.rewrite_merged_values(nodes)
-    chosen = rewriter.rewrite_stored_values(sequences[0])
+    write = write_of(sequences[0])
+    chosen = rewriter.rewrite_write(write) if write else {}
     return sql if rewriter.output == tokens else "".join(rewriter.output), [*chosen]
 
 
@@ -128,18 +122,59 @@ class _Rewriter:
         }
         self.columns = dict(times.columns)
         self.is_canonical = times.is_canonical
+        words = (
+            token.lower().strip('"`[]') for token in tokens if token.lower() not in (" ", "as")
+        )
+        # These include each table with its alias.
+        self.neighbours = set(pairwise(words))
 
-    def rewrite_stored_values(self, nodes: list[Node]) -> dict[Column, Form]:
+    def rewrite_write(self, write: Write) -> dict[Column, Form]:
+        """Convert the stored values and defaults that would add a second form to their column."""
         chosen: dict[Column, Form] = {}
-        columns = {(c.table.lower(), c.name.lower()): c for c in self.columns}
-        for table, name, value in operands.stored_values(nodes, self.uses.tables):
-            column = columns.get((table, name))
-            forms = [form for form in self._forms(value) if _separator(form)] if column else []
-            if column is None or not forms:
-                continue
-            separator = _separator(self.columns[column] or chosen.setdefault(column, forms[0]))
-            if separator and any(_separator(form) != separator for form in forms):
-                self._convert(value, separator)
+        columns = {
+            column.name.lower(): column
+            for column in reversed(self.columns)
+            if column.table.lower() == write.table
+            and write.database in ("", column.database.lower())
+        }
+
+        def stored(column: Column, text: str, forms: list[Form]) -> str:
+            for form in filter(_separator, forms):
+                target = self.columns[column] or chosen.setdefault(column, form)
+                if _separator(target) not in ("", _separator(form)):
+                    chosen[column] = target
+                    return self._converted(text, _separator(target))
+            return text
+
+        # An UPDATE of all rows can change the form of a column.
+        is_total = not write.source and all(n.word not in ("where", "limit") for n in write.nodes)
+        for name, value in write.values(self.uses.tables.get(write.table, ())):
+            if name in columns and value and not (is_total and form_of_call(self._original(value))):
+                column, forms = columns[name], self._forms(value)
+                is_computed = not forms and (value[1:] or value[0].children or column_name(value))
+                forms = (
+                    [ISO, NATIVE]
+                    if is_computed and self.columns[column] and not is_total
+                    else forms
+                )
+                if (text := stored(column, self._text(value), forms)) != self._text(value):
+                    self._replace(value, text)
+        has_no_values = [node.word for node in write.source[:1]] == ["default"]
+        listed = [*map(column_name, write.listed)]
+        defaults = {
+            identifier(column.name): text
+            for name, column in columns.items()
+            if (listed or has_no_values) and name not in listed
+            if (text := stored(column, column.default, [form_of_call(column.default)]))
+            != column.default
+        }
+        names, values = ", ".join(defaults), ", ".join(defaults.values())
+        if defaults and has_no_values:
+            self._replace(write.source[:2], f"({names}) VALUES ({values})")
+        elif defaults and write.listed[-1]:
+            self.output[write.listed[-1][-1].stop - 1] += f", {names}"
+            for last in write.row_ends():
+                self.output[last.stop - 1] += f", {values}"
         return chosen
 
     def rewrite_merged_values(self, nodes: list[Node]) -> None:
@@ -171,7 +206,9 @@ class _Rewriter:
 
     def _converted(self, text: str, separator: str) -> str:
         iso = text if text in self.instants else _KEY_TO_ISO.format(_key(text))
-        return f" coalesce({iso if separator == 'T' else _ISO_TO_NATIVE.format(iso)}, {text}) "
+        converted = iso if separator == "T" else _ISO_TO_NATIVE.format(iso)
+        other = f"substr({text}, 11, 1) = '{' ' if separator == 'T' else 'T'}'"
+        return f" coalesce(CASE WHEN {other} THEN {converted} END, {text}) "
 
     def rewrite_calls(self, nodes: list[Node]) -> None:
         for name, parentheses in pairwise(nodes):
@@ -201,9 +238,7 @@ class _Rewriter:
             left = group[0].left
             convert = self._conversion([left, *(each.right for each in group)])
             # The text of a date sorts before both forms of all its times.
-            is_date = group[0].operator in ("<", ">=") and self._forms(group[0].right) == [
-                NATIVE[:10]
-            ]
+            is_date = group[0].operator in ("<", ">=") and self._forms(group[0].right) == [_DATE]
             if convert is None or (is_date and all(map(_separator, self._forms(left)))):
                 continue
             for each in group:
@@ -223,12 +258,20 @@ class _Rewriter:
     def _conversion(self, compared: list[Operand]) -> Callable[[str], str] | None:
         """Return the function that converts each operand, or None if SQLite can compare them."""
         if any(map(self._is_instant, compared)):
-            return self._checked_key
+            # A literal, as in `coalesce(at, 0)`, is meant to be before or after all times.
+            results = (r for each in compared for r in self.sources.results(each) if r is not each)
+            literals = [self._original(r) for r in results if r[0].word[0] in "'0" and not r[1:]]
+            return partial(self._checked_key, literals=", ".join(literals))
         times = [*filter(None, map(self._forms, compared))]
         forms = {form for each in times for form in each}
         # Beside a TEXT column or each other, Strings are text.
         is_typed = any(self._forms(operand, with_strings=False) for operand in compared)
-        if len(times) < 2 or len(forms) < 2 or forms == {NUMBER, UNKNOWN} or not is_typed:
+        if (
+            len(times) < 2
+            or len(forms) < 2
+            or not is_typed
+            or (NUMBER in forms and all({NUMBER, UNKNOWN} & {*each} for each in times))
+        ):
             return None
         return self._checked_key if NUMBER in forms else lambda v: f" coalesce({_key(v)}, {v}) "
 
@@ -261,7 +304,15 @@ class _Rewriter:
             if words[1:] in ([], ["("]) and (form := form_of_call(self._original(result))):
                 forms.append(form)
             elif name:
-                forms += (form for c, form in self.columns.items() if c.name.lower() == name)
+                named = [column for column in self.columns if column.name.lower() == name]
+                alias = column_name(result[-3:-2])
+                qualified = [
+                    column
+                    for column in named
+                    if column.table.lower() == alias
+                    or (column.table.lower(), alias) in self.neighbours
+                ]
+                forms += (self.columns[column] for column in qualified or named)
             elif len(words) == 1 and with_strings:
                 form = self.parameters.get(words[0]) or form_of(words[0].strip("'").upper())
                 forms += [form] * bool(form)
@@ -278,11 +329,12 @@ class _Rewriter:
                 return True
         return False
 
-    def _checked_key(self, text: str) -> str:
+    def _checked_key(self, text: str, literals: str = "") -> str:
         # Without the check, SQLite evaluates a parameter only once.
         if text in self.instants:
             return _key(text)
-        return f" coalesce({_key(text)}, CASE WHEN ({text}) NOTNULL THEN {MISMATCH}() END) "
+        kept = f"WHEN ({text}) IN ({literals}) THEN {text}" * bool(literals)
+        return f" coalesce({_key(text)}, CASE {kept} WHEN ({text}) NOTNULL THEN {MISMATCH}() END) "
 
     def _original(self, operand: Operand) -> str:
         return "".join(self.tokens[operand[0].start : operand[-1].stop])

@@ -7,9 +7,8 @@ an operand, and accepts invalid SQL, which SQLite rejects later.
 from __future__ import annotations
 
 import re
-from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Sequence
 from dataclasses import dataclass, field
-from itertools import repeat, takewhile
 from typing import Final, NamedTuple
 
 COMPARISONS: Final = frozenset(("=", "==", "<", "<=", ">", ">=", "<>", "!=", "is", "in", "between"))
@@ -183,39 +182,6 @@ def assignments(nodes: list[Node]) -> Iterator[tuple[str, Operand]]:
             value = operand_at(nodes, at + 1)
             if words[at + len(value) + 1] in (*_AFTER_COLUMN, "returning", ";"):
                 yield column_name(nodes[at - 1 : at]), value
-
-
-def stored_values(
-    nodes: list[Node], tables: Mapping[str, Iterable[str]]
-) -> Iterator[tuple[str, str, Operand]]:
-    """Yield the table, the column and each value that an INSERT or UPDATE stores."""
-    parts = split(nodes, "into", "update")
-    if len(parts) < 2:
-        return
-    keyword, rest = parts[1]
-    head = split(rest, "set", "values", "select", "with", "default")[0][1]
-    target = split(head, "(", "as", "indexed", "not")[0][1]
-    table = column_name(target[-1:])
-    if keyword == "into":
-        names = [*map(column_name, items(head[-1:]))] or tables.get(table, ())
-        source = split(rest[len(head) :], "conflict", "returning")[0][1]
-        for row in result_rows([Node("(", 0, 0, source)]):
-            # The number of columns of a `*` is unknown, so the values after it align with the end.
-            for step in (1, -1) if any(map(_is_star, row)) else (1,):
-                values = takewhile(lambda value: not _is_star(value), row[::step])
-                yield from zip(repeat(table), [*names][::step], values)
-    yield from ((table, name, value) for name, value in assignments(nodes))
-    for at, node in enumerate(nodes):
-        if node.word == ":=":
-            yield from zip(
-                repeat(table),
-                map(column_name, items([nodes[at - 1]])),
-                items(nodes[at + 1 : at + 2]),
-            )
-
-
-def _is_star(value: Operand) -> bool:
-    return not value or value[-1].word == "*"
 
 
 def _operand_before(nodes: list[Node], stop: int) -> Operand:

@@ -7,7 +7,7 @@ import sqlite3
 from enum import Enum, auto
 
 from meshrt.sql.fragment import identifier
-from meshrt.sql.sqlite.time_columns import TimeColumns
+from meshrt.sql.sqlite.time_columns import Column, TimeColumns
 
 
 class Storage(Enum):
@@ -44,7 +44,7 @@ _DECLARATIONS = (
 )
 
 Tables = dict[str, dict[str, Storage]]
-"""The columns of each table and view in their order, with all names in lower case."""
+"""The columns of each table and view in the order of an INSERT, with all names in lower case."""
 
 
 def storage_of(declared: str) -> Storage:
@@ -55,22 +55,28 @@ def storage_of(declared: str) -> Storage:
 
 def read_tables(connection: sqlite3.Connection) -> tuple[Tables, TimeColumns]:
     """Return the tables and views of all attached databases. Raises `sqlite3.Error`."""
-    names = [("json_each", "view"), ("json_tree", "view")]
+    names = [("main", "json_each", "view"), ("main", "json_tree", "view")]
     for _, database, _ in connection.execute("PRAGMA database_list").fetchall():
-        listing = f"SELECT name, type FROM {identifier(database)}.sqlite_master"
-        names += connection.execute(f"{listing} WHERE type IN ('table', 'view')")
+        listing = f"SELECT ?, name, type FROM {identifier(database)}.sqlite_master"
+        names += connection.execute(f"{listing} WHERE type IN ('table', 'view')", [database])
     tables: Tables = {}
     times = TimeColumns(connection)
-    for name, kind in names:
+    # A name without a database refers to the temporary table, or else to the first one.
+    for database, name, kind in sorted(names, key=lambda each: each[0] != "temp"):
         try:
-            rows = connection.execute(f"PRAGMA table_xinfo({identifier(name)})").fetchall()
+            pragma = f"PRAGMA {identifier(database)}.table_xinfo({identifier(name)})"
+            rows = connection.execute(pragma).fetchall()
         except sqlite3.OperationalError as error:
             # A view of a table that has been dropped must not fail other statements.
             if error.sqlite_errorcode != sqlite3.SQLITE_ERROR:
                 raise
             continue
         for _, column, declared, _, default, *_ in rows:
-            times.declare(name, column, declared, default or "", is_view=kind == "view")
+            times.declare(Column(database, name, column, default or "", kind == "view"), declared)
+        if name.lower() in tables:
+            continue
+        # An INSERT without a list of columns has no values for the generated ones.
+        rows.sort(key=lambda row: row[6] > 0)
         has_one_key = sum(row[5] > 0 for row in rows) == 1
         tables[name.lower()] = {
             column.lower(): (

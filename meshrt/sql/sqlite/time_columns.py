@@ -23,8 +23,8 @@ _CALL: Final = re.compile(
     r"(?i)current_timestamp$|datetime\s*\(|strftime\s*\(\s*'(?:%Y-%m-%d|%F)(?:(T)| )%(?:H:%M|T)"
 )
 _INDEXES: Final = (
-    "SELECT 1 FROM pragma_index_list(?) AS list, pragma_index_info(list.name) AS info"
-    " WHERE info.name = ? AND info.seqno = 0 AND NOT list.partial"
+    "SELECT 1 FROM pragma_index_list(?2, ?1) AS list, pragma_index_info(list.name, ?1) AS info"
+    " WHERE info.name = ?3 AND info.seqno = 0 AND NOT list.partial"
 )
 
 # The number of rows that are examined for every statement.
@@ -45,11 +45,12 @@ def form_of_call(sql: str) -> Form:
 
 
 class Column(NamedTuple):
-    """A column whose type is a timestamp, or whose `default` is the current time in some form."""
+    """A column of a table or view. `default` is SQL, or "" if it has none."""
 
+    database: str
     table: str
     name: str
-    default: Form
+    default: str
     is_view: bool
 
 
@@ -60,15 +61,14 @@ class TimeColumns:
         self._connection = connection
         self._columns: dict[str, list[Column]] = {}
         self._indexed: set[Column] = set()
-        # The forms of the columns whose first rows are NULL, which take a scan to find.
+        # The forms that can take a scan to find: in a view, or after many rows with NULL.
         self._sparse: dict[Column, Form] = {}
 
-    def declare(self, table: str, name: str, type_: str, default: str, *, is_view: bool) -> None:
-        """Record a column if it holds timestamps. `default` is SQL."""
-        column = Column(table, name, form_of_call(default), is_view)
-        if column.default or re.search("DATETIME|TIMESTAMP", type_.upper()):
-            self._columns.setdefault(table.lower(), []).append(column)
-            if self._connection.execute(_INDEXES, (table, name)).fetchall():
+    def declare(self, column: Column, type_: str) -> None:
+        """Record a column if its type is a timestamp, or its default is the current time."""
+        if form_of_call(column.default) or re.search("DATETIME|TIMESTAMP", type_.upper()):
+            self._columns.setdefault(column.table.lower(), []).append(column)
+            if self._connection.execute(_INDEXES, column[:3]).fetchall():
                 self._indexed.add(column)
 
     def of(self, tables: Iterable[str]) -> list[Column]:
@@ -76,24 +76,21 @@ class TimeColumns:
         return [column for table in tables for column in self._columns.get(table, ())]
 
     def form(self, column: Column) -> Form:
-        """Return the form of a column's first timestamp or number, or else that of its default."""
-        if form := self._first_form(column, _SAMPLE_SIZE):
+        """Return the form of a column's first timestamp or number, or `UNKNOWN` if it is empty."""
+        if not column.is_view and (form := self._first_form(column, _SAMPLE_SIZE)):
             return form
         if column not in self._sparse:
             self.scan([column])
-        return self._sparse[column] or column.default
+        return self._sparse[column]
 
-    def scan(self, columns: list[Column]) -> bool:
-        """Search all rows of columns that were empty, and return whether one has a form now."""
+    def scan(self, columns: list[Column]) -> None:
+        """Search all rows for the forms of these columns."""
         for column in columns:
             self._sparse[column] = self._first_form(column, -1)
-        return any(map(self._sparse.get, columns))
 
     def _first_form(self, column: Column, limit: int) -> Form:
-        # The first row of a view can take any time to compute.
-        if column.is_view:
-            return UNKNOWN
-        rows = f"SELECT {identifier(column.name)} AS v FROM {identifier(column.table)}"
+        table = f"{identifier(column.database)}.{identifier(column.table)}"
+        rows = f"SELECT {identifier(column.name)} AS v FROM {table}"
         if column in self._indexed:
             # Numbers come first, so this finds any number that a search of the index would skip.
             rows += f" WHERE {identifier(column.name)} NOTNULL ORDER BY 1"

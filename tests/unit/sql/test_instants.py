@@ -170,11 +170,47 @@ def test_conversion_keeps_the_microseconds() -> None:
         assert [seconds(text) for (text,) in stored] == sorted(map(seconds, TEXTS))
 
 
-def test_default_determines_the_form_of_an_empty_column(database: sqlite3.Connection) -> None:
-    database.execute("CREATE TABLE u (at TEXT DEFAULT CURRENT_TIMESTAMP, note TEXT)")
-    text = "2026-01-02T03:00:00+02:00"
-    stored = run(database, "INSERT INTO u VALUES (?1, ?1) RETURNING *", text)
-    assert stored == [("2026-01-02 01:00:00", text)]
+@pytest.mark.parametrize("first", [TEXTS[1], TEXTS[4]])
+@pytest.mark.parametrize(
+    "source",
+    [
+        *("DEFAULT VALUES", "(id) VALUES (2), (3) ON CONFLICT (id) DO NOTHING", "(id) SELECT 2 n;"),
+        "(id) SELECT id + 1 FROM t UNION SELECT 99 ORDER BY 1",
+        "VALUES (2, '2026-01-02T03:00:00+02:00'), (3, CURRENT_TIMESTAMP)",
+        """(at) SELECT value FROM json_each('["2026-01-02 01:00", "2026-01-02T01:00Z"]')""",
+    ],
+)
+def test_defaults_and_computed_values_get_the_form_of_the_first_row(
+    database: sqlite3.Connection, first: str, source: str
+) -> None:
+    database.execute(
+        "CREATE TABLE u (id UNIQUE, next AS (id + 1), at TEXT DEFAULT CURRENT_TIMESTAMP)"
+    )
+    assert run(database, "INSERT INTO u VALUES (1, ?) RETURNING at", first) == [(first,)]
+    run(database, f"INSERT INTO u {source}")
+    assert run(database, "SELECT substr(at, 11, 1), count(*) > 1 FROM u GROUP BY 1") == [
+        (first[10], 1)
+    ]
+
+
+def test_update_of_all_rows_changes_the_form() -> None:
+    with closing(table([TEXTS[3]])) as database:
+        run(database, "UPDATE t SET at = datetime(at)")
+        assert run(database, "SELECT max(at) FROM t") == [("2026-01-02 01:00:00",)]
+
+
+def test_attached_table_has_its_own_form(database: sqlite3.Connection) -> None:
+    database.executescript("ATTACH ':memory:' AS other; CREATE TABLE other.t (at DATETIME)")
+    assert run(database, "INSERT INTO other.t VALUES (?) RETURNING at", TEXTS[1]) == [(TEXTS[1],)]
+
+
+@pytest.mark.parametrize(("literal", "count"), [("0", 1), ("''", 1), ("'infinity'", 0)])
+def test_literal_for_null_is_before_or_after_all_times(literal: str, count: int) -> None:
+    with closing(table([])) as database:
+        assert (
+            len(rows(database, f"SELECT * FROM t WHERE ifnull(at, {literal}) < ?", TEXTS[0]))
+            == count
+        )
 
 
 def test_form_follows_the_first_write_of_another_connection() -> None:
