@@ -262,7 +262,8 @@ class PostgresSession:
                     self._plans.forget()
             return result
         except OperationalError as error:
-            if self._connection.status == _BAD:
+            # An incomplete pipeline would block the next statement.
+            if self._connection.status == _BAD or self._connection.pipeline_status:
                 self.close()
             return Err(f"send query: {first_line(error)}")
         except UnicodeEncodeError:

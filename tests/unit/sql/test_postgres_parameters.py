@@ -105,3 +105,12 @@ def test_connection_is_usable_after_a_description_times_out(
         return count, db.in_transaction
 
     assert in_process(main) == (Ok(1), False)
+
+
+def test_incomplete_pipeline_closes_the_connection(postgres: str, in_process: InProcess) -> None:
+    def main(me: Any) -> Any:
+        db = yield from opened(me, postgres)
+        result = yield from db.query(me, "SELECT $1", [MORNING] * 70_000)
+        return result.__class__, db.session.usable
+
+    assert in_process(main) == (Err, False)
