@@ -267,7 +267,7 @@ class _Rewriter:
         # Beside a TEXT column or each other, Strings are text.
         is_typed = any(self._forms(operand, with_strings=False) for operand in compared)
         if (
-            len(times) < 2
+            len(times) < max(2, sum(each[0].word != "null" for each in compared))
             or len(forms) < 2
             or not is_typed
             or (NUMBER in forms and all({NUMBER, UNKNOWN} & {*each} for each in times))

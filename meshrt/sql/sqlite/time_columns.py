@@ -17,7 +17,9 @@ ISO: Final = "0000-00-00T00:00:00.000Z"
 NUMBER: Final = "0"
 UNKNOWN: Final = ""
 
-_TIMESTAMP: Final = re.compile(r"(\d{4}-\d\d-\d\d(?:[T ]\d\d:[\d:.]+)?)(Z|[+-]\d\d:\d\d|)")
+_TIMESTAMP: Final = re.compile(
+    r"(\d{4}-\d\d-\d\d(?:[T ]\d\d(?::[0-5]\d){1,2}(?:\.\d+)?)?)(Z|[+-]\d\d:\d\d|)"
+)
 _ZEROS: Final = str.maketrans("123456789", "0" * 9)
 _CALL: Final = re.compile(
     r"(?i)current_timestamp$|datetime\s*\(|strftime\s*\(\s*'(?:%Y-%m-%d|%F)(?:(T)| )%(?:H:%M|T)"

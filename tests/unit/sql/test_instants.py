@@ -269,6 +269,7 @@ def test_columns_and_strings_of_different_forms_compare_by_time(
     [
         "SELECT * FROM t a JOIN t b ON a.at < b.at WHERE a.at = ? ORDER BY a.at",
         "SELECT coalesce(at, ?) FROM t WHERE at >= '2026-01-02' ORDER BY 1",
+        "SELECT ? FROM t WHERE at BETWEEN '2026-01-01' AND '2026-01-02 23:59:60'",
         "INSERT INTO t (at) VALUES (?), (CURRENT_TIMESTAMP)",
         "SELECT * FROM t WHERE note IN (?, '2026-01-02T01:00:00Z')",
     ],
