@@ -36,12 +36,7 @@ class MethodChecking(FunctionState):
     """
 
     def __init__(
-        self,
-        overload: Overload,
-        frame: Frame,
-        signature: TFun,
-        name: str,
-        impl: ImplInfo | None,
+        self, overload: Overload, frame: Frame, signature: TFun, name: str, impl: ImplInfo | None
     ) -> None:
         self.subject: Overload = overload
         self.frame = frame

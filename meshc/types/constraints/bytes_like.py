@@ -28,11 +28,9 @@ class DataBound(Obligation):
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
         return f"{subject}: Data"
 
-    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
-        if isinstance(type_, TCon) and type_.built_in in _DATA:
-            return
-        at = self.span or span or Span(0, 0)
-        cx.expect(STRING, type_, at)
+    def settle(self, cx: Context, type_: Type, span: Span) -> None:
+        if not (isinstance(type_, TCon) and type_.built_in in _DATA):
+            cx.expect(STRING, type_, self.span or span)
 
 
 def default_to_string(

@@ -237,8 +237,8 @@ class MethodBound(Obligation):
     def types(self) -> tuple[Type, ...]:
         return (*self.arguments, self.result)
 
-    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
-        at = self.span or span or Span(0, 0)
+    def settle(self, cx: Context, type_: Type, span: Span) -> None:
+        at = self.span or span
         if isinstance(type_, TCon) and fits_anything(type_):
             cx.unify(self.result, ERROR, at)
             return

@@ -58,8 +58,8 @@ class FieldBound(Obligation):
     def types(self) -> tuple[Type, ...]:
         return (self.type,)
 
-    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
-        at = self.span or span or Span(0, 0)
+    def settle(self, cx: Context, type_: Type, span: Span) -> None:
+        at = self.span or span
         declared = readable_field_type(cx, type_, self.name)
         if declared is None:
             report_no_field(cx, type_, self.name, at, self.labels())
@@ -73,10 +73,10 @@ class FieldBound(Obligation):
             label = f"field `{self.name}` has type {{expected}}"
             cx.mismatch(failure, declared, self.type, at, label, self.labels(), [])
 
-    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
+    def attach(self, cx: Context, variable: TVar, span: Span) -> None:
         for bound in variable.bounds or ():
             if isinstance(bound, FieldBound) and bound.name == self.name:
-                at = self.span or span or Span(0, 0)
+                at = self.span or span
                 label = f"field `{self.name}` has type {{expected}}, but {{found}} is needed"
                 labels = filter(None, [self.origin, bound.call_site_label(cx.source)])
                 cx.expect(bound.type, self.type, at, label, labels, [])

@@ -36,11 +36,9 @@ class IndexBound(Obligation):
     def types(self) -> tuple[Type, ...]:
         return self.index, self.item
 
-    def settle(
-        self, cx: Context, type_: Type, span: Span | None, node: Index | None = None
-    ) -> None:
+    def settle(self, cx: Context, type_: Type, span: Span, node: Index | None = None) -> None:
         """Check a known type. Only with the expression's `node` can a value be converted."""
-        name, at = term.built_in_name(type_), self.span or span or Span(0, 0)
+        name, at = term.built_in_name(type_), self.span or span
         if name not in ("List", "Map"):
             if name not in term.ANYTHING:
                 advice = "destructure the tuple with a pattern: `let (a, b) = …`"
@@ -66,11 +64,11 @@ class IndexBound(Obligation):
         if failure := coerce(cx, accepted, self.index, at, node and node.index):
             cx.mismatch(failure, key, self.index, at, "the index has type {found}", self.labels())
 
-    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
+    def attach(self, cx: Context, variable: TVar, span: Span) -> None:
         for bound in variable.bounds or ():
             if isinstance(bound, IndexBound):
                 for earlier, type_ in zip(bound.types(), self.types(), strict=True):
-                    cx.expect(earlier, type_, self.span or span or Span(0, 0))
+                    cx.expect(earlier, type_, self.span or span)
                 return
         super().attach(cx, variable, span)
 

@@ -73,8 +73,8 @@ class ItemBound(Obligation):
     def types(self) -> tuple[Type, ...]:
         return (self.item,)
 
-    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
-        at = self.span or span or Span(0, 0)
+    def settle(self, cx: Context, type_: Type, span: Span) -> None:
+        at = self.span or span
         item = item_type(cx, type_, at, by_class=self.by_class)
         if item is None:
             cx.error(
@@ -89,13 +89,12 @@ class ItemBound(Obligation):
         text = "its items have type {found}, expected {expected}"
         expect_coercible(cx, self.item, item, at, text, self.labels(), [])
 
-    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
+    def attach(self, cx: Context, variable: TVar, span: Span) -> None:
         for bound in variable.bounds or ():
             if isinstance(bound, ItemBound):
                 bound.is_written |= self.is_written
                 bound.by_class |= self.by_class
-                at = self.span or span or Span(0, 0)
                 text = "the items must have type {found} here, but {expected} elsewhere"
-                cx.expect(bound.item, self.item, at, text, helps=[])
+                cx.expect(bound.item, self.item, self.span or span, text, helps=[])
                 return
         super().attach(cx, variable, span)

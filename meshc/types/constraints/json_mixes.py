@@ -55,22 +55,23 @@ class JsonOrText(Obligation):
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
         return f"{subject}: Json or String"
 
-    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
+    def attach(self, cx: Context, variable: TVar, span: Span) -> None:
         self.variable = variable
         if not is_json_or_text(variable):
             super().attach(cx, variable, span)
 
-    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
-        at = span or self.span or Span(0, 0)
+    def settle(self, cx: Context, type_: Type, span: Span) -> None:
         if type_ == STRING:
             if not is_mixed(type_):
-                use = self.call_site_label(cx.source) or Label(at, "")
-                self.variable.ref = mixed_text((use.source or cx.source, use.span), (cx.source, at))
+                use = self.call_site_label(cx.source) or Label(span, "")
+                self.variable.ref = mixed_text(
+                    (use.source or cx.source, use.span), (cx.source, span)
+                )
                 # The other bounds were checked against a plain String.
                 if any(getattr(b, "trait", None) == "ToJson" for b in self.variable.bounds or ()):
-                    report_encoded_mix(cx, self.variable.ref, at, None)
+                    report_encoded_mix(cx, self.variable.ref, span, None)
         elif type_ != JSON and not (isinstance(type_, TCon) and fits_anything(type_)):
-            cx.mismatch(Failure("mismatch", JSON, type_), JSON, type_, at, labels=self.labels())
+            cx.mismatch(Failure("mismatch", JSON, type_), JSON, type_, span, labels=self.labels())
 
 
 def is_json_or_text(type_: Type) -> bool:

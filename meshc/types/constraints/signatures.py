@@ -58,8 +58,8 @@ class SignatureBound(Obligation):
     def types(self) -> tuple[Type, ...]:
         return (*self.args, self.use)
 
-    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
-        at = self.span or span or Span(0, 0)
+    def settle(self, cx: Context, type_: Type, span: Span) -> None:
+        at = self.span or span
         candidates = partial(matching_impls, cx, self.trait_key, type_, self.args)
         apply = partial(self._apply, cx, type_, at)
         when_decided(cx, (type_, *self.args), candidates, apply, at, (self.use,))

@@ -512,11 +512,11 @@ class Constraint(Bound):
 
     __slots__ = ()
 
-    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
+    def settle(self, cx: Context, type_: Type, span: Span) -> None:
         """Check the constraint against a known, pruned type. `span` is where it became known."""
         raise AssertionError(type(self).__name__)
 
-    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
+    def attach(self, cx: Context, variable: TVar, span: Span) -> None:
         """Attach the constraint to an unbound variable. `span` is the code that caused this."""
         for type_ in self.types():
             lower_level(type_, variable.level)
@@ -606,7 +606,7 @@ class Deferred(Constraint):
     def types(self) -> tuple[Type, ...]:
         return self.involved
 
-    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
+    def settle(self, cx: Context, type_: Type, span: Span) -> None:
         if not self.done:
             self.done = True
             self._for_owner(cx, lambda: self.resume(type_))
@@ -641,10 +641,10 @@ class Pin(Constraint):
     def is_solved(self) -> bool:
         return self._waiting.done
 
-    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
+    def settle(self, cx: Context, type_: Type, span: Span) -> None:
         pass
 
-    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
+    def attach(self, cx: Context, variable: TVar, span: Span) -> None:
         if self.blocks:
             super().attach(cx, variable, span)
 

@@ -299,8 +299,8 @@ class CallbackBound(Obligation):
     def types(self) -> tuple[Type, ...]:
         return self.options
 
-    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
-        at = self.span or span or Span(0, 0)
+    def settle(self, cx: Context, type_: Type, span: Span) -> None:
+        at = self.span or span
         if isinstance(type_, TCon) and type_.built_in in (ERROR.built_in, "Never"):
             return
         count = len(type_.params) if isinstance(type_, TFun) else -1

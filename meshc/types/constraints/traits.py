@@ -190,8 +190,8 @@ class TraitBound(Obligation):
     def types(self) -> tuple[Type, ...]:
         return (*self.args, *self.associated.values())
 
-    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
-        at = self.span or span or Span(0, 0)
+    def settle(self, cx: Context, type_: Type, span: Span) -> None:
+        at = self.span or span
         if self.trait == "From" and self.args and self._converts_built_in(cx, type_, at):
             return
         impls = impls_for(cx, self.trait, type_) if self.args or self.associated else []
@@ -231,19 +231,15 @@ class TraitBound(Obligation):
 
         select_impl(cx, self.trait, type_, self.args, span, self.origin, apply, self.types())
 
-    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
-        for bound in variable.bounds or ():
-            if (
-                isinstance(bound, TraitBound)
-                and bound.trait == self.trait
-                and (not bound.args or not self.args or self._has_arguments_of(bound))
-            ):
-                self._merge(cx, bound, variable, self.span or span or Span(0, 0))
+    def attach(self, cx: Context, variable: TVar, span: Span) -> None:
+        for bound in trait_bounds(variable) if variable.bounds else ():
+            if bound.trait == self.trait and self._has_arguments_of(bound):
+                self._merge(cx, bound, variable, self.span or span)
                 return
         super().attach(cx, variable, span)
 
     def _has_arguments_of(self, other: TraitBound) -> bool:
-        if self.is_distinct or other.is_distinct:
+        if self.args and other.args and (self.is_distinct or other.is_distinct):
             return resolve(TTuple(self.args)) == resolve(TTuple(other.args))
         return all(map(fits, other.args, self.args))
 
@@ -276,21 +272,19 @@ def trait_bound(cx: Context, variable: TVar, trait: str, span: Span) -> TraitBou
     return bound
 
 
+def trait_bounds(variable: TVar) -> list[TraitBound]:
+    """Return the trait bounds of an unbound variable."""
+    return [bound for bound in variable.bounds or () if isinstance(bound, TraitBound)]
+
+
 def has_bound(variable: TVar, trait: str) -> bool:
     """Return whether `variable` is constrained to implement the trait with key `trait`."""
-    return any(
-        isinstance(bound, TraitBound) and bound.trait == trait for bound in variable.bounds or ()
-    )
+    return any(bound.trait == trait for bound in trait_bounds(variable))
 
 
 def bound_names(variable: TVar) -> list[str]:
     """Return the names of the traits that `variable` is constrained to implement."""
-    names = [
-        trait_name(bound.trait)
-        for bound in variable.bounds or ()
-        if isinstance(bound, TraitBound) and not bound.is_weak
-    ]
-    return list(dict.fromkeys(names))
+    return [*dict.fromkeys(trait_name(b.trait) for b in trait_bounds(variable) if not b.is_weak)]
 
 
 def require(
@@ -609,11 +603,10 @@ class _Search:
         if impl.trait.key == "Ord" and impl.method("compare") is None:
             # The runtime tells equal values from greater ones with `==`.
             self.stack.append(_Goal(con, EQUALITY, goal.by_class))
-        if len(impls) == 1 and (impl.is_registered or not impl.is_partial):
-            self.add_bounds(impl, con, goal.by_class)
-        elif self.span is not None and not impl.args:
+        is_certain = len(impls) == 1 and (impl.is_registered or not impl.is_partial)
+        if not is_certain and self.span is not None and not impl.args:
             self._select_later(goal, con, impls, self.span)
-        elif len(impls) == 1 and not free_variables([con]):
+        elif is_certain or (len(impls) == 1 and not free_variables([con])):
             self.add_bounds(impl, con, goal.by_class)
         return True
 

@@ -61,8 +61,8 @@ class ComponentBound(Obligation):
     def types(self) -> tuple[Type, ...]:
         return (self.component,) if self.component is not None else ()
 
-    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
-        at = self.span or span or Span(0, 0)
+    def settle(self, cx: Context, type_: Type, span: Span) -> None:
+        at = self.span or span
         if isinstance(type_, TTuple):
             if self.component is not None:
                 self._settle_as(cx, type_, self.component, at)
@@ -73,15 +73,14 @@ class ComponentBound(Obligation):
         else:
             self._report(cx, f"expected Tuple, found {show(type_)}", "this is not a tuple", at)
 
-    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
+    def attach(self, cx: Context, variable: TVar, span: Span) -> None:
         for bound in variable.bounds or ():
             if isinstance(bound, ComponentBound):
                 if self.component is None:
                     return
                 if bound.component is not None and bound.at == self.at:
-                    at = self.span or span or Span(0, 0)
                     text = "the component must have type {found} here, but {expected} elsewhere"
-                    cx.expect(bound.component, self.component, at, text, helps=[])
+                    cx.expect(bound.component, self.component, self.span or span, text, helps=[])
                     return
         super().attach(cx, variable, span)
 

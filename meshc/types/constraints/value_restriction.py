@@ -31,10 +31,10 @@ class Stateful(Constraint):
     def general(self, source: Source | None) -> Stateful:
         return self
 
-    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
+    def settle(self, cx: Context, type_: Type, span: Span) -> None:
         mark_stateful(cx, type_)
 
-    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
+    def attach(self, cx: Context, variable: TVar, span: Span) -> None:
         if not _is_stateful(variable):
             super().attach(cx, variable, span)
 
@@ -49,7 +49,7 @@ def _is_stateful(variable: TVar) -> bool:
 def mark_stateful(cx: Context, type_: Type) -> None:
     """Put the bound `Stateful` on every variable in a type."""
     for variable in free_variables([type_]):
-        _STATEFUL.attach(cx, variable, None)
+        _STATEFUL.attach(cx, variable, Span(0, 0))
 
 
 def mark_actor_state(

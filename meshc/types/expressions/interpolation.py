@@ -7,6 +7,7 @@ which rejects functions. Its dictionary holds the impl of either trait.
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from functools import partial
 
 from meshc.syntax import tree
@@ -33,15 +34,13 @@ def _interpolation(cx: Context, env: Env, node: tree.Interpolation, hint: Type |
     return STRING
 
 
+@dataclass(eq=False)
 class TextBound(Constraint):
     """Constraint that a type has a string representation. `span` is the interpolated value."""
 
-    __slots__ = ("span",)
+    span: Span
 
-    def __init__(self, span: Span) -> None:
-        self.span = span
-
-    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
+    def settle(self, cx: Context, type_: Type, span: Span) -> None:
         pruned = prune(type_)
         if isinstance(pruned, TFun):
             helps = ["functions cannot be printed; did you mean to call it?"]

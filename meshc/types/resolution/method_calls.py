@@ -24,7 +24,7 @@ from meshc.types.constraints.json_mixes import is_json_or_text
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import library_function, library_module, trait_method
-from meshc.types.constraints.traits import TraitBound, bound_names, note_zero, require
+from meshc.types.constraints.traits import bound_names, note_zero, require, trait_bounds
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.name_priority import is_low_priority
 from meshc.types.environment.refs import DynamicMethodRef, MethodRef
@@ -293,11 +293,9 @@ class _Undecided:
 def _is_source(receiver: TVar, result: Type) -> bool:
     """Return whether the result of a conversion has a bound that converts from `receiver`."""
     return any(
-        isinstance(bound, TraitBound)
-        and bound.trait in ("From", "TryFrom")
-        and receiver in map(prune, bound.args)
+        bound.trait in ("From", "TryFrom") and receiver in map(prune, bound.args)
         for target in free_variables([result])
-        for bound in target.bounds or ()
+        for bound in trait_bounds(target)
     )
 
 

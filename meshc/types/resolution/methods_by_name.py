@@ -11,7 +11,12 @@ from meshc.syntax import tree
 from meshc.types.constraints.coercions import coerce_operands, expect_coercible
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import trait_method
-from meshc.types.constraints.traits import TraitBound, has_bound, has_implementation, import_help
+from meshc.types.constraints.traits import (
+    has_bound,
+    has_implementation,
+    import_help,
+    trait_bounds,
+)
 from meshc.types.dictionaries.passing import use_generic, use_library
 from meshc.types.environment.refs import DynamicMethodRef, LibraryRef
 from meshc.types.environment.traits import TraitInfo, head_of
@@ -67,14 +72,11 @@ def free_method(
 def method_of_parameter(
     cx: Context, node: tree.Field, variable: TVar, arity: int | None
 ) -> Type | None:
-    """Return the type of `T.method` for a type parameter `T`, or None if no bound has the
-    method.
-    """
-    for bound in variable.bounds or ():
-        if isinstance(bound, TraitBound):
-            trait = cx.world.traits.by_key.get(bound.trait)
-            if trait is not None and node.name in trait.methods:
-                return free_method(cx, node, [trait], arity, variable)
+    """Return the type of `T.method`, or None if no bound of `T` has the method."""
+    for bound in trait_bounds(variable):
+        trait = cx.world.traits.by_key.get(bound.trait)
+        if trait is not None and node.name in trait.methods:
+            return free_method(cx, node, [trait], arity, variable)
     return None
 
 

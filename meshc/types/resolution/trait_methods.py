@@ -28,6 +28,7 @@ from meshc.types.constraints.traits import (
     has_builtin_impl,
     has_implementation,
     trait_bound,
+    trait_bounds,
 )
 from meshc.types.constraints.value_restriction import mark_stateful
 from meshc.types.dictionaries.passing import use_generic
@@ -106,24 +107,20 @@ def is_ambiguous(
 
 
 def bound_trait(cx: Context, variable: TVar, name: str) -> TraitInfo | None:
-    """Return the user-defined trait among the bounds of `variable` that has method `name`, or
-    None.
-    """
-    for bound in variable.bounds or ():
-        if isinstance(bound, TraitBound):
-            trait = cx.world.traits.by_key.get(bound.trait)
-            library = trait_method(name)
-            if trait is None or trait.module is None or (library and library[0] == trait.key):
-                continue
-            method = trait.methods.get(name)
-            if method is not None and method.has_self:
-                return trait
+    """Return the user-defined trait among the bounds that has the method `name`, or None."""
+    library = trait_method(name)
+    for bound in trait_bounds(variable):
+        trait = cx.world.traits.by_key.get(bound.trait)
+        if trait is None or trait.module is None or (library and library[0] == trait.key):
+            continue
+        if name in trait.methods and trait.methods[name].has_self:
+            return trait
     return None
 
 
 def among_bounds(variable: TVar, traits: Sequence[TraitInfo]) -> list[TraitInfo]:
     """Return the `traits` that are among the bounds of `variable`."""
-    keys = {bound.trait for bound in variable.bounds or () if isinstance(bound, TraitBound)}
+    keys = {bound.trait for bound in trait_bounds(variable)}
     return [trait for trait in traits if trait.key in keys]
 
 
