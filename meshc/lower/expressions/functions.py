@@ -54,7 +54,7 @@ from meshc.types.environment.refs import (
     TraitRef,
     local_keys,
 )
-from meshc.types.terms.term import UNIT, TFun, resolve
+from meshc.types.terms.term import UNIT, TFun, monotype, resolve
 from meshc.types.typed import Actor, Function
 
 
@@ -516,7 +516,9 @@ def refers_to(
             dictionary.type,
             *dictionary.args,
         )
-        return own and not trait.methods[callee_ref.method].variables
+        # With other type arguments, the call would need other dictionaries.
+        is_same = dictionary.signature == resolve(monotype(default.type))
+        return own and (is_same or not trait.methods[callee_ref.method].variables)
     if isinstance(ref, tree.FunctionDef):
         if not isinstance(callee_ref, LocalRef):
             return False
