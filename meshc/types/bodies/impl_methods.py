@@ -86,7 +86,7 @@ def _default(cx: Context, trait: TraitInfo, name: str) -> MethodChecking:
         if not key.startswith(f"{name}:"):
             bound.associated[key] = mapping[variable]
     signature = instantiate_method(cx, method, mapping, overload.clauses[0].name_span)
-    bound.attach(cx, self_type, method.span)
+    bound.attach(cx, self_type, overload.clauses[0].name_span)
     names = {key: substitute(type_, mapping) for key, type_ in trait_params(trait).items()}
     letters = zip(method.variable_names, method.variables, strict=False)
     names.update((letter, mapping[variable]) for letter, variable in letters)

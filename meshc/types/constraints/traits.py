@@ -197,9 +197,8 @@ class TraitBound(Obligation):
         impls = impls_for(cx, self.trait, type_) if self.args or self.associated else []
         # The requirements of an impl can depend on the trait's arguments.
         is_selected = impls and self.args and not self.by_class
-        if not (
-            is_selected or require(cx, type_, self.trait, at, self.origin, by_class=self.by_class)
-        ):
+        check = partial(require, by_class=self.by_class, args=self.args)
+        if not (is_selected or check(cx, type_, self.trait, at, self.origin)):
             return
         if impls and (self.args or len(impls) > 1):
             self._select(cx, type_, at)
@@ -295,11 +294,12 @@ def require(
     origin: Label | None = None,
     *,
     by_class: bool = False,
+    args: tuple[Type, ...] = (),
 ) -> bool:
     """Require `type_` to implement `trait`, or report E0006 at `span` and return False.
 
     Type variables inside `type_` get the requirement as a bound. `by_class` means that the
-    runtime looks the implementation up (see `Obligation`).
+    runtime looks the implementation up (see `Obligation`). The trait's `args` are for the message.
     """
     missing = _Search(cx, span, origin).run(_Goal(type_, trait, by_class))
     if missing is None:
@@ -324,17 +324,10 @@ def require(
         )
         return False
     if key == "Comparison":
-        cx.error(
-            "E0001",
-            f"expected Int or Ordering, found {show(lacking)}",
-            span,
-            label=(
-                "a comparison function must return an Int (negative, zero or positive) or an "
-                "Ordering"
-            ),
-        )
+        text = "a comparison function must return an Int (negative, 0 or positive) or an Ordering"
+        cx.error("E0001", f"expected Int or Ordering, found {show(lacking)}", span, label=text)
         return False
-    name = trait_name(key)
+    name = show(TCon(trait_name(key), args if key == trait and not free_variables(args) else ()))
     helps = json_help(cx, lacking) if key in JSON_TRAITS else _help_lines(cx, lacking, name)
     if missing.holder is not None:
         helps.append(f"write `impl {name} for {missing.holder}` instead of deriving it")
@@ -788,10 +781,10 @@ def import_help(cx: Context, type_: Type, name: str) -> list[str]:
 
 def _help_lines(cx: Context, type_: Type, trait: str) -> list[str]:
     type_ = prune(type_)
-    if advice := import_help(cx, type_, trait):
+    if advice := import_help(cx, type_, trait.partition("<")[0]):
         return advice
     undeclared_by_name = {info.name: info.undeclared for info in cx.world.traits.by_key.values()}
-    if undeclared_by_name.get(trait, True) and trait not in BUILT_IN:
+    if undeclared_by_name.get(trait, "<" not in trait) and trait not in BUILT_IN:
         closest = suggest(
             trait,
             [*(n for n, undeclared in undeclared_by_name.items() if not undeclared), *BUILT_IN],

@@ -178,9 +178,7 @@ def bounded_method(
 
 def _bound_for_call(cx: Context, variable: TVar, trait: TraitInfo, span: Span) -> TraitBound:
     """Return the bound that a call uses. Among several of one trait, the types will select it."""
-    declared = [
-        b for b in variable.bounds or () if isinstance(b, TraitBound) and b.trait == trait.key
-    ]
+    declared = [bound for bound in trait_bounds(variable) if bound.trait == trait.key]
     if len(declared) < 2:
         return trait_bound(cx, variable, trait.key, span)
     used = TraitBound(trait.key, span=span)
