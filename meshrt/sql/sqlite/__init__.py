@@ -7,7 +7,9 @@ schema             the declared types of columns
 numbers            exact storage of numeric parameters
 parameter_types    the types of String parameters in comparisons
 time_columns       the form of the timestamps in each column
-instants           the comparison and storage of timestamps
+time_editor        the timestamps among the operands of a statement
+stored_times       their conversion to the form of their column
+instants           their comparison and sorting
 binding            the values to bind for parameters
 database           statements and their results, without processes
 session            a database that processes share

@@ -9,12 +9,13 @@ from contextlib import closing
 from functools import lru_cache, partial
 from typing import Any, Final, TypeVar
 
-from meshrt.sql.sqlite.instants import Times, rewrite_times
+from meshrt.sql.sqlite.instants import rewrite_times
 from meshrt.sql.sqlite.numbers import Uses, as_number, exact_number
 from meshrt.sql.sqlite.parameter_types import BOOLEANS, MISMATCH, Kind, Rewriter, kind_of
 from meshrt.sql.sqlite.schema import Storage, Tables, read_tables
 from meshrt.sql.sqlite.statement_scanner import MAX_CACHED_LENGTH, Statement, numbered_tokens
 from meshrt.sql.sqlite.time_columns import Column, TimeColumns, form_of
+from meshrt.sql.sqlite.time_editor import Times
 from meshrt.values.sql_strings import NULL, Blob, Typed
 
 T = TypeVar("T")

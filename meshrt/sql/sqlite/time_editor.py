@@ -1,0 +1,142 @@
+"""The timestamps among the operands of a SQLite statement, and the SQL that converts them."""
+
+from __future__ import annotations
+
+from itertools import pairwise
+from typing import Final, NamedTuple
+
+from meshrt.sql.sqlite.numbers import Uses
+from meshrt.sql.sqlite.operands import (
+    Operand,
+    Sources,
+    column_name,
+)
+from meshrt.sql.sqlite.parameter_types import ParameterTypeError
+from meshrt.sql.sqlite.time_columns import (
+    ISO,
+    Column,
+    Form,
+    form_of,
+    form_of_call,
+)
+
+# The date functions round to milliseconds, so the fraction of the second is converted separately.
+_ANY_FORM: Final = (
+    "WHEN ({0}) GLOB '????-*' THEN"
+    " strftime('%Y-%m-%dT%H:%M:%S', substr({0}, 1, 19) || ltrim(substr({0}, 20), '.0123456789'))"
+    " || substr(printf('%.6f', '0' || substr({0}, 20, 7)), 2)"
+)
+_USUAL_FORMS: Final = (
+    "WHEN {0} GLOB '????-??-??T??:??:??.???Z' THEN substr({0}, 1, 23) || '000' "
+    "WHEN {0} GLOB '????-??-?? ??:??:??' THEN replace({0}, ' ', 'T') || '.000000' "
+)
+_KEY_TO_ISO: Final = "replace({} || 'Z', '000Z', 'Z')"
+_ISO_TO_NATIVE: Final = " replace(rtrim(replace({}, '.000Z', ''), 'Z'), 'T', ' ') "
+
+NOW: Final = "current_timestamp"
+
+
+class Times(NamedTuple):
+    """The timestamps that one execution of a statement can meet.
+
+    Attributes:
+        instants: The placeholder of each DateTime, such as `?2`, and whether SQLite has its year.
+        parameters: The placeholder and the form of each String that is a timestamp.
+        columns: Each timestamp column, with its form.
+        is_canonical: Whether Mesh wrote all columns, so that they have a `T` and no offset.
+    """
+
+    instants: tuple[tuple[str, bool], ...]
+    parameters: tuple[tuple[str, Form], ...]
+    columns: tuple[tuple[Column, Form], ...]
+    is_canonical: bool
+
+
+class TimeEditor:
+    """A statement whose operands can be replaced. `output` has the current text of each token."""
+
+    def __init__(self, tokens: list[str], sources: Sources, uses: Uses, times: Times) -> None:
+        self.tokens = tokens
+        self.output = tokens.copy()
+        self.sources = sources
+        self.uses = uses
+        self.instants = dict(times.instants)
+        self.parameters = dict(times.parameters) | {
+            name: ISO for name, fits in times.instants if fits
+        }
+        self.columns = dict(times.columns)
+        self.is_canonical = times.is_canonical
+        words = (
+            token.lower().strip('"`[]') for token in tokens if token.lower() not in (" ", "as")
+        )
+        # These include each table with its alias.
+        self.neighbours = set(pairwise(words))
+
+    def forms(self, operand: Operand, *, with_strings: bool = True) -> list[Form]:
+        """Return the forms of the timestamps that an operand can be."""
+        forms: list[Form] = []
+        for result in self.sources.results(operand):
+            words, name = [node.word for node in result], column_name(result)
+            if words[1:] in ([], ["("]) and (form := form_of_call(self.original(result))):
+                forms.append(form)
+            elif name:
+                named = [column for column in self.columns if column.name.lower() == name]
+                alias = column_name(result[-3:-2])
+                qualified = [
+                    column
+                    for column in named
+                    if column.table.lower() == alias
+                    or (column.table.lower(), alias) in self.neighbours
+                ]
+                forms += (self.columns[column] for column in qualified or named)
+            elif len(words) == 1 and with_strings:
+                form = self.parameters.get(words[0]) or form_of(words[0].strip("'").upper())
+                forms += [form] * bool(form)
+        return forms
+
+    def is_instant(self, operand: Operand) -> bool:
+        """Return whether an operand can be a DateTime or the current time."""
+        for result in self.sources.results(operand):
+            words = [node.word for node in result]
+            if words == ["datetime", "("]:
+                words = [n.word.replace("'now'", NOW) for n in result[1].children[:1]]
+            if len(words) == 1 and (words[0] == NOW or words[0] in self.instants):
+                if not self.instants.get(words[0], True):
+                    raise ParameterTypeError("SQLite compares only times in the years 1 to 9999")
+                return True
+        return False
+
+    def are_mixed(self, values: list[Operand]) -> bool:
+        """Return whether these values have both separators."""
+        return {separator_of(form) for value in values for form in self.forms(value)} >= {"T", " "}
+
+    def converted(self, text: str, separator: str) -> str:
+        """Return the SQL that converts a timestamp with the other separator."""
+        iso = text if text in self.instants else _KEY_TO_ISO.format(time_key(text))
+        converted = iso if separator == "T" else _ISO_TO_NATIVE.format(iso)
+        other = f"substr({text}, 11, 1) = '{' ' if separator == 'T' else 'T'}'"
+        return f" coalesce(CASE WHEN {other} THEN {converted} END, {text}) "
+
+    def original(self, operand: Operand) -> str:
+        """Return the text of an operand before any replacement."""
+        return "".join(self.tokens[operand[0].start : operand[-1].stop])
+
+    def text(self, operand: Operand) -> str:
+        """Return the current text of an operand."""
+        return "".join(self.output[operand[0].start : operand[-1].stop])
+
+    def replace(self, operand: Operand, text: str) -> None:
+        """Replace an operand. Its parts have no text afterwards."""
+        start, stop = operand[0].start, operand[-1].stop
+        self.output[start:stop] = [text, *[""] * (stop - start - 1)]
+
+
+def time_key(value: str) -> str:
+    """Return the SQL for the key of a timestamp, which is NULL for any other value."""
+    is_column = "(" not in value and "?" not in value
+    return f" CASE {_USUAL_FORMS * is_column}{_ANY_FORM} END ".format(value)
+
+
+def separator_of(form: Form) -> str:
+    """Return the `T` or the space between the date and the time, or "" if there is none."""
+    return form[10:11]
