@@ -11,7 +11,7 @@ import pytest
 
 from meshc.build.pipeline import CompilationFailed, analyse_program, compile_program
 from meshc.diagnostics import render
-from meshc.discovery import ProjectError
+from meshc.discovery import InputFile, Package, ProjectError
 from tests.fuzz.soundness.cases import CORPUS_MUTANT, case_for
 from tests.fuzz.soundness.execution import execute
 from tests.properties import module_layouts as layouts
@@ -321,3 +321,13 @@ def test_impl_for_other_type_arguments_needs_no_import() -> None:
     main += HIDDEN.format("Count") + HIDDEN.format("Cents")
     main += 'impl Debug for List do\n  fn inspect(self) = ""\nend\n'
     assert behaviour({"base": base, "main": main})[0] == (0, "Some(a) Box { value: a } [1]\n")
+
+
+def test_dependency_keeps_the_behaviour_of_a_library_type() -> None:
+    main = 'import Base\nfn main() = println("${:a} ${Base.show()}")\n'
+    inputs = inputs_of({"main": main + HIDDEN.format("Atom")})
+    package = Package("base", "base")
+    package.is_direct = True
+    inputs.files.append(InputFile("base.mpl", "base.mpl", b'pub fn show() = "${:a}"\n', package))
+    (run,) = execute([compile_program(inputs)[0]], [CPU_SECONDS])
+    assert run.output == "true a\n"
