@@ -143,11 +143,12 @@ def mutated_programs(draw: st.DrawFn) -> str:
 @settings(max_examples=examples(300), suppress_health_check=list(HealthCheck))
 @given(mutated_programs())
 @example('fn main() do\n  let a = ~r/a/fn\n  println("${a}")\nend\n')
+@example("main() do\n  strcut Point do\n    x :: Int\n  end\nend\n")
 @example('impl(for n"ef")\nt')
 def test_mutated_programs_get_well_formed_diagnostics(text: str) -> None:
     source = Source("main.mpl", text)
     module, problems = parse(source)
-    module, misnamed = lift_definitions(source, module)
+    module, misnamed = lift_definitions(source, module, has_errors=bool(problems))
     problems += misnamed
     _, diagnostics = infer(ModuleScope("Main", source, module, entry=True), {})
     for diagnostic in [*problems, *diagnostics]:
