@@ -14,7 +14,7 @@ from meshc.types.constraints.traits import require
 from meshc.types.terms import term
 from meshc.types.terms.print import show
 from meshc.types.terms.schemes import deeper
-from meshc.types.terms.term import INT, JSON, STRING, TTuple, TVar, Type, children, prune
+from meshc.types.terms.term import INT, JSON, STRING, TTuple, TVar, Type, children, monotype, prune
 
 
 @dataclass(eq=False)
@@ -77,11 +77,11 @@ class IndexBound(Obligation):
         variable, key = prune(type_), prune(self.index)
         if not isinstance(variable, TVar) or variable.level == term.GENERIC:
             return
-        signatures = (term.monotype(each.type) for each in (cx.owner, *cx.group) if each)
-        params = tuple(part for each in signatures for part in children(prune(each))[:-1])
+        for each in filter(None, (cx.owner, *cx.group)) if variable not in cx.caller_types else ():
+            cx.caller_types.update(deeper(TTuple(children(prune(monotype(each.type)))[:-1]), 0))
         if key != INT and not isinstance(key, TVar):
             cx.unify(variable, term.map_of(key, cx.fresh()), span)
-        elif variable not in deeper(TTuple(params), 0):
+        elif variable not in cx.caller_types or variable.level == 0:
             cx.unify(variable, term.list_of(cx.fresh()), span)
         else:
             require(cx, self.item, term.ZERO, span)

@@ -131,6 +131,7 @@ class Context:
         has_early_use: Whether generic code has used an impl before its bounds were inferred, and
             lacks one of them.
         let_rule, other_let_rules: The rule of this check, and those that would change a type.
+        caller_types: The variables that a parameter is known to determine.
         met_goals: The trait requirements that types without arguments are known to meet.
         local_runs: Runs of adjacent functions in a block, each function as a tuple of clauses,
             keyed by the first clause of the run.
@@ -189,6 +190,7 @@ class Context:
         self.let_rule: LetRule = "built-in"
         self.other_let_rules: set[LetRule] = set()
         self.class_lookups: list[tuple[str, TCon, Span]] = []
+        self.caller_types: set[TVar] = set()
         self.met_goals: set[Hashable] = set()
         self.local_runs: dict[tree.FunctionDef, list[tuple[tree.FunctionDef, ...]]] = {}
 
