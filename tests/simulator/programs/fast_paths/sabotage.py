@@ -43,13 +43,13 @@ def negate_in_send() -> None:
 def lose_inline_rows() -> None:
     """Drop the rows of a query that runs in the scheduler's thread."""
     database = sys.modules["meshrt.sql.sqlite.database"].Database
-    rows = database._rows
+    run = database._run
 
     def read(*arguments: Any) -> Any:
-        columns, values = rows(*arguments)
-        return columns, [] if sys._getframe(1).f_code.co_name == "select_inline" else values
+        result = run(*arguments)
+        return (result[0], []) if sys._getframe(1).f_code.co_name == "select_inline" else result
 
-    database._rows = read
+    database._run = read
 
 
 def seed() -> int:
