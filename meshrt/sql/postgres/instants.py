@@ -2,8 +2,8 @@
 
 No fixed type is exact: the server converts between `timestamp` and `timestamptz` in the session's
 time zone, and compares neither with `text`. The server therefore infers the type of a DateTime.
-This module covers the two cases in which that changes the value: a `date` drops the time, and a
-repeated placeholder has the type of its first use.
+This module covers the cases in which that changes the result: a `date` drops the time, a repeated
+placeholder has the type of its first use, and parameters without any context are text.
 """
 
 from __future__ import annotations
@@ -30,6 +30,12 @@ _RIGHT_OPERAND: Final = re.compile(
 )
 _LEFT_OPERAND: Final = re.compile(r"[^-+|\s]\s*\0\s*(?:[<>=!]|(?:not\s+)?between\b)", re.IGNORECASE)
 _CONTEXT: Final = 200
+
+_COMPARED_PARAMETERS: Final = re.compile(
+    r"\$\d+[\s)]*(?:[<>]=?[\s(]*|(?:not\s+)?between\s+\$\d+\s+and\s+)\$\d+"
+    r"|\b(?:greatest|least)\s*\([\s$\d,]*\)",
+    re.IGNORECASE,
+)
 
 
 def times_of_day(sql: str, parameters: Sequence[str]) -> list[int]:
@@ -63,6 +69,23 @@ def separate_uses(sql: str, parameters: Sequence[str]) -> tuple[str, Sequence[st
     if not instants or re.search(rf"\${len(parameters) + 1}\b", sql):
         return sql, parameters
     return TOKEN.sub(renumber, sql), separated
+
+
+def align_decimals(sql: str, parameters: Sequence[str]) -> Sequence[str]:
+    """Add decimals to each DateTime that is compared with one that has microseconds.
+
+    As text, `.123Z` would follow `.123456Z`.
+    """
+    if len({len(text) for text in parameters if _is_instant(text)}) < 2:
+        return parameters
+    groups = " ".join(_COMPARED_PARAMETERS.findall(sql))
+    compared = set(re.findall(r"\d+", groups))
+    return [
+        Typed(re.sub(r"(?<=\.\d{3})Z", "000Z", text), "DateTime")
+        if str(number) in compared and _is_instant(text)
+        else text
+        for number, text in enumerate(parameters, 1)
+    ]
 
 
 def _is_instant(parameter: str) -> bool:

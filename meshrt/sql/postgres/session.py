@@ -22,7 +22,13 @@ from meshrt.process import Process, scheduler
 from meshrt.process.core.quiescence import begin_work, end_work
 from meshrt.sockets.reactor import NEVER, READ, WRITE, current_reactor
 from meshrt.sql.instrument import Steps, instrumented
-from meshrt.sql.postgres.instants import DATE, TIMESTAMP, separate_uses, times_of_day
+from meshrt.sql.postgres.instants import (
+    DATE,
+    TIMESTAMP,
+    align_decimals,
+    separate_uses,
+    times_of_day,
+)
 from meshrt.sql.postgres.prepared_statements import STALE_PLAN_ERRORS, Plans
 from meshrt.sql.postgres.results import BYTEA, count, rows
 from meshrt.sql.wait_queue import WaitQueue
@@ -222,7 +228,7 @@ class PostgresSession:
                 sql, parameters = separate_uses(sql, parameters)
             values: list[bytes | None] = []
             types = None
-            for text in parameters:
+            for text in align_decimals(sql, parameters):
                 if isinstance(text, Blob):
                     types = types or [0] * len(parameters)
                     types[len(values)] = BYTEA

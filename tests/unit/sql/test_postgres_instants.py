@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from meshrt.calendar.civil import from_microseconds
 from meshrt.sql.parameters import instant_parameter
-from meshrt.sql.postgres.instants import separate_uses, times_of_day
+from meshrt.sql.postgres.instants import align_decimals, separate_uses, times_of_day
 
 MIDNIGHT, LATER = instant_parameter(0), instant_parameter(1)
 
@@ -22,3 +23,10 @@ def test_each_comparison_gets_its_own_parameter() -> None:
 def test_missing_parameter_is_not_supplied() -> None:
     sql = "SELECT a < $1 AND b < $1 AND c < $2"
     assert separate_uses(sql, [LATER]) == (sql, [LATER])
+
+
+def test_compared_datetimes_have_the_order_of_their_text() -> None:
+    parameters = [MIDNIGHT, instant_parameter(from_microseconds(1)), MIDNIGHT]
+    first, second, stored = align_decimals("UPDATE t SET a = $3 WHERE $1 < $2", parameters)
+    assert first < second
+    assert stored == MIDNIGHT
