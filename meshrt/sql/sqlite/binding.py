@@ -5,17 +5,22 @@ from __future__ import annotations
 import re
 import sqlite3
 from collections.abc import Callable, Sequence
-from contextlib import closing
+from contextlib import ExitStack, closing
 from functools import lru_cache, partial
 from typing import Any, Final, TypeVar
 
-from meshrt.sql.sqlite.instants import rewrite_times
+from meshrt.sql.sqlite.column_search import ColumnSearch
+from meshrt.sql.sqlite.instants import Rewritten, rewrite_times
 from meshrt.sql.sqlite.numbers import Uses, as_number, exact_number
 from meshrt.sql.sqlite.parameter_types import BOOLEANS, MISMATCH, Kind, Rewriter, kind_of
-from meshrt.sql.sqlite.schema import Storage, Tables, read_tables
-from meshrt.sql.sqlite.statement_scanner import MAX_CACHED_LENGTH, Statement, numbered_tokens
-from meshrt.sql.sqlite.time_columns import Column, TimeColumns, form_of
+from meshrt.sql.sqlite.schema import Schema, Storage, read_schema
+from meshrt.sql.sqlite.scope import Scope
+from meshrt.sql.sqlite.statement_scanner import MAX_CACHED_LENGTH, Statement
+from meshrt.sql.sqlite.stored_times import NEW_LAYOUT
+from meshrt.sql.sqlite.time_columns import column_form, form_of, is_irregular
 from meshrt.sql.sqlite.time_editor import Times
+from meshrt.sql.sqlite.time_order import COLLATION, compare_times
+from meshrt.sql.sqlite.writes import target_of
 from meshrt.values.sql_strings import NULL, Blob, Typed
 
 T = TypeVar("T")
@@ -23,16 +28,18 @@ T = TypeVar("T")
 _DEFINITIONS: Final = ("create", "alter", "drop", "attach", "detach")
 _QUERIES: Final = ("select", "with", "values", "insert", "replace", "update", "delete", "explain")
 _CREATE_AS: Final = re.compile(r"(?i)\s*create\s+(?:temp\w*\s+)?table\s[^(]*\bas\b")
-_NAME: Final = r"""(?:[\w$]+|"[^"]*"|`[^`]*`|\[[^\]]*\])"""
-_TARGET: Final = re.compile(
-    rf"(?i)\b(?:into|update(?:\s+or\s+\w+)?|delete\s+from)\s+({_NAME}(?:\.{_NAME})?)"
-)
+_MAY_READ_TABLE: Final = re.compile(r"(?i)\b(?:from|into|update)\b")
+_TIME_FUNCTIONS: Final = frozenset(("current_timestamp", "datetime", "strftime"))
 
-# Unless a parameter is a timestamp, a statement can meet two forms only if it has such a part.
-_MAY_MIX_FORMS: Final = re.compile(
-    r"(?is)[<>=]\s*+[^?\d'=>]|'\d{4}-|time|.select|\bin\s*\((?!\?)"
-    r"|\b(?:into|is|between|when|min|max|nullif|coalesce|ifnull|iif)\b"
-)
+
+class _Analyses:
+    """The analyses of the last `size` statements for one version of the schema."""
+
+    def __init__(self, schema: Schema, size: int) -> None:
+        self.uses = lru_cache(size)(partial(Uses, schema.tables))
+        self.scope = lru_cache(size)(partial(Scope, schema))
+        self.with_types = lru_cache(size)(_rewrite)
+        self.with_times = lru_cache(2 * size)(rewrite_times)
 
 
 class Binder:
@@ -48,17 +55,31 @@ class Binder:
         self._connection = connection
         self._strict = strict
         connection.create_function(MISMATCH, 0, _fail)
-        self._tables: Tables = {}
-        self._time_columns = TimeColumns(connection)
-        # The `schema_version` of `_tables`, or None if they must be read again.
+        connection.create_collation(COLLATION, compare_times)
+        # The calls of `NEW_LAYOUT`. A method would create a cycle, which keeps the connection open.
+        self._new_layouts: set[bool] = set()
+        connection.create_function(NEW_LAYOUT, 0, partial(self._new_layouts.add, True))
+        self._set_schema(Schema())
+        # The `schema_version` of `_schema`, or None if it must be read again.
         self._version: int | None = None
-        # Whether `_tables` were read in a transaction, whose rollback may restore older ones.
+        # Whether `_schema` was read in a transaction, whose rollback may restore an older one.
         self._is_uncommitted = False
         # The `total_changes` at the start of a deferred transaction, or None outside of one.
         self._unlocked_changes: int | None = None
-        self._cached_uses = lru_cache(500)(partial(Uses, self._tables))
-        self._cached_rewrite = lru_cache(500)(_rewrite)
-        self._cached_times = lru_cache(500)(rewrite_times)
+
+    def _set_schema(self, schema: Schema) -> None:
+        self._schema, self._search = schema, ColumnSearch(self._connection)
+        # A statement without any of these names meets no stored or computed timestamp.
+        self._time_names = _TIME_FUNCTIONS | {
+            name
+            for name, definitions in schema.definitions.items()
+            if name in schema.time_columns or {d.kind for d in definitions} & {"view", "trigger"}
+        }
+        self._short = _Analyses(schema, 500)
+        self._long = _Analyses(schema, 1)
+
+    def _analyses(self, statement: Statement) -> _Analyses:
+        return self._short if len(statement.text) <= MAX_CACHED_LENGTH else self._long
 
     def run(
         self, statement: Statement, parameters: Sequence[str], read: Callable[[sqlite3.Cursor], T]
@@ -68,89 +89,111 @@ class Binder:
         Raises `InexactNumber`, `ParameterTypeError` and `sqlite3.Error`.
         """
         connection, keyword = self._connection, statement.keyword
-        if not connection.in_transaction:
+        if not (was_open := connection.in_transaction):
             is_deferred = keyword in ("begin", "savepoint") and statement.text != "BEGIN IMMEDIATE"
             self._unlocked_changes = connection.total_changes if is_deferred else None
+            self._search.commit()
+        elif keyword == "rollback":
+            self._search.roll_back()
+        try:
+            return self._run(statement, parameters, read)
+        except sqlite3.Error:
+            if was_open and not connection.in_transaction:
+                self._search.roll_back()
+            raise
+        finally:
+            if keyword in _DEFINITIONS or (keyword == "rollback" and self._is_uncommitted):
+                self._version = None
+            if len(statement.text) > MAX_CACHED_LENGTH:
+                self._long = _Analyses(self._schema, 1)
+
+    def _run(
+        self, statement: Statement, parameters: Sequence[str], read: Callable[[sqlite3.Cursor], T]
+    ) -> T:
+        connection = self._connection
+        if statement.keyword in ("begin", "savepoint") or _MAY_READ_TABLE.search(statement.text):
+            self._refresh()
         typed, values = self._bind_values(statement, parameters)
-        sql, written = self._bind_times(statement, typed, parameters)
-        if keyword in _DEFINITIONS or (keyword == "rollback" and self._is_uncommitted):
-            self._version = None
-        if written and not connection.in_transaction:
+        with ExitStack() as cursors:
+            sql, _, written, reformed = self._bind_times(statement, typed, parameters, cursors)
+            if not written or statement.keyword == "explain":
+                return read(cursors.enter_context(closing(connection.execute(sql, values))))
+        if not connection.in_transaction:
             # No other connection may change the form between its lookup and the write.
             connection.execute("BEGIN IMMEDIATE").close()
             try:
-                return self.run(statement, parameters, read)
+                return self._run(statement, parameters, read)
             finally:
                 # SQLite has undone a failed statement. If the commit fails, this rolls back.
                 with connection:
                     pass
-        if written:
-            self._time_columns.scan(written)
-            sql, written = self._bind_times(statement, typed, parameters)
+        changes = connection.total_changes
+        self._new_layouts.clear()
         with closing(connection.execute(sql, values)) as cursor:
             result = read(cursor)
-            if cursor.rowcount:
-                self._time_columns.scan(written)
+        if (reformed or self._new_layouts) and connection.total_changes != changes:
+            for column in {column.relation: column for column in written}.values():
+                self._search.announce(column)
         return result
 
     def _bind_times(
-        self, statement: Statement, sql: str, parameters: Sequence[str]
-    ) -> tuple[str, list[Column]]:
+        self, statement: Statement, sql: str, parameters: Sequence[str], cursors: ExitStack
+    ) -> Rewritten:
         """Apply `rewrite_times` with the forms that the columns have now."""
         if statement.keyword not in _QUERIES and not _CREATE_AS.match(sql):
-            return sql, []
+            return Rewritten(sql)
         instants, strings = [], []
         for number, text in enumerate(parameters, 1):
             if isinstance(text, Typed) and text.type_name == "DateTime":
                 instants.append((f"?{number}", bool(form_of(text))))
             elif form := form_of(text):
                 strings.append((f"?{number}", form))
-        if not (instants or strings or _MAY_MIX_FORMS.search(statement.text)):
-            return sql, []
-        self._refresh()
-        uses, known = self._uses(statement.text), self._time_columns
-        names = uses.names
-        columns = [c for c in known.of(names) if "into" in names or c.name.lower() in names]
-        if not (
-            columns or instants or names.keys() & {"current_timestamp", "datetime", "strftime"}
-        ):
-            return sql, []
-        if columns and self._unlocked_changes == self._connection.total_changes:
-            self._lock_target(statement)
-        rewrite = self._cached_times if len(sql) <= MAX_CACHED_LENGTH else rewrite_times
-        forms = tuple((column, known.form(column)) for column in columns)
-        return rewrite(sql, uses, Times(tuple(instants), tuple(strings), forms, self._is_canonical))
+        connection, search, analyses = self._connection, self._search, self._analyses(statement)
+        uses = analyses.uses(statement.text)
+        if not instants and self._time_names.isdisjoint(uses.names):
+            return Rewritten(sql)
+        scope = analyses.scope(sql, uses)
+        if scope.columns and statement.selects:
+            # An open cursor makes the searches and the query read the same snapshot.
+            cursors.enter_context(closing(connection.execute("PRAGMA schema_version")))
+        elif scope.columns and self._unlocked_changes == connection.total_changes:
+            self._lock_target(scope)
+        forms = tuple((column, column_form(search, column)) for column in scope.columns)
+        times = Times(tuple(instants), tuple(strings), forms, self._is_canonical)
+        rewritten = analyses.with_times(scope, times)
+        expires = scope.write is None or "by" in uses.names
+        irregular = frozenset(
+            column
+            for column, form in rewritten.consulted
+            if is_irregular(search, column, form, expires=expires)
+        )
+        return (
+            analyses.with_times(scope, times._replace(irregular=irregular))
+            if irregular
+            else rewritten
+        )
 
-    def _lock_target(self, statement: Statement) -> None:
+    def _lock_target(self, scope: Scope) -> None:
         """Take the write lock for a deferred transaction, which cannot wait for it after a read."""
-        code = "".join(token for token in numbered_tokens(statement.text) if token[0] != "'")
-        if target := _TARGET.search(code):
-            try:
-                self._connection.execute(f"DELETE FROM {target[1]} WHERE 0").close()
-            except sqlite3.OperationalError as error:
-                # The target may be a view, or may not exist.
-                if error.sqlite_errorcode != sqlite3.SQLITE_ERROR:
-                    raise
-
-    def _uses(self, sql: str) -> Uses:
-        return self._cached_uses(sql) if len(sql) <= MAX_CACHED_LENGTH else Uses(self._tables, sql)
+        table = "".join(scope.tokens[node.start] for node in target_of(scope.sequences[0]))
+        try:
+            self._connection.execute(f"DELETE FROM {table} WHERE 0").close()
+        except sqlite3.OperationalError as error:
+            # The target may be a view, or may not exist.
+            if error.sqlite_errorcode != sqlite3.SQLITE_ERROR:
+                raise
 
     def _bind_values(
         self, statement: Statement, parameters: Sequence[str]
     ) -> tuple[str, list[Any]]:
-        sql, keyword = statement.text, statement.keyword
-        is_missing = self._version is None and bool(parameters)
-        if is_missing or keyword in ("begin", "savepoint") or any(map(_needs_schema, parameters)):
-            self._refresh()
+        sql, analyses = statement.text, self._analyses(statement)
         if not parameters:
             return sql, []
-        is_cached = len(sql) <= MAX_CACHED_LENGTH
-        uses = self._uses(sql)
+        uses = analyses.uses(sql)
         values = [self._value(text, uses, number) for number, text in enumerate(parameters, 1)]
         if uses.is_plain and BOOLEANS.keys().isdisjoint(parameters):
             return sql, values
-        rewrite = self._cached_rewrite if is_cached else _rewrite
-        sql, indexes = rewrite(uses, tuple(map(kind_of, values)), self._strict)
+        sql, indexes = analyses.with_types(uses, tuple(map(kind_of, values)), self._strict)
         return sql, values + [BOOLEANS.get(values[at], as_number(values[at])) for at in indexes]
 
     def _refresh(self) -> None:
@@ -160,8 +203,7 @@ class Binder:
         if self._version is None or not connection.in_transaction:
             ((version,),) = connection.execute("PRAGMA schema_version").fetchall()
             if version != self._version:
-                self._tables, self._time_columns = read_tables(connection)
-                self._cached_uses = lru_cache(500)(partial(Uses, self._tables))
+                self._set_schema(read_schema(connection))
                 self._version, self._is_uncommitted = version, connection.in_transaction
 
     def _value(self, text: str, uses: Uses, number: int) -> Any:
@@ -195,12 +237,6 @@ def error_message(error: Exception) -> str:
 
 def _fail() -> None:
     raise ValueError
-
-
-def _needs_schema(text: str) -> bool:
-    """Return whether an outdated schema could change the value that a parameter has."""
-    is_int = isinstance(text, Typed) and text.type_name == "Int"
-    return not is_int and (text in BOOLEANS or as_number(text) is not None)
 
 
 def _rewrite(uses: Uses, kinds: tuple[Kind, ...], strict: bool) -> tuple[str, list[int]]:

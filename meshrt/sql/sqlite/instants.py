@@ -5,7 +5,7 @@ SQLite stores a timestamp as text in one of several forms (https://sqlite.org/la
 A statement is therefore rewritten in two ways:
 
 * A stored timestamp gets the form of its column, so that ORDER BY and UNIQUE can use the text.
-  A sorted value that combines columns of both forms gets one of them.
+  `time_order` sorts the values whose text still differs.
 * Compared timestamps of different forms become *keys*: the time in UTC, in one form. An added
   condition on the text of a column lets SQLite use the column's index.
 
@@ -17,87 +17,101 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from itertools import pairwise
-from typing import Final
+from typing import Final, NamedTuple
 
 from meshrt.sql.fragment import identifier
 from meshrt.sql.sqlite import operands
-from meshrt.sql.sqlite.numbers import Uses
+from meshrt.sql.sqlite.column_search import Column
 from meshrt.sql.sqlite.operands import (
     Comparison,
     Node,
     Operand,
-    Sources,
     column_name,
     items,
     result_rows,
 )
 from meshrt.sql.sqlite.parameter_types import MISMATCH, ParameterTypeError
 from meshrt.sql.sqlite.schema import Storage, storage_of
-from meshrt.sql.sqlite.statement_scanner import numbered_tokens
-from meshrt.sql.sqlite.stored_times import convert_stored_times
-from meshrt.sql.sqlite.time_columns import (
-    NUMBER,
-    UNKNOWN,
-    Column,
-)
-from meshrt.sql.sqlite.time_editor import NOW, TimeEditor, Times, separator_of, time_key
-from meshrt.sql.sqlite.writes import write_of
+from meshrt.sql.sqlite.scope import Scope
+from meshrt.sql.sqlite.stored_times import convert_stored_times, unconverted_columns
+from meshrt.sql.sqlite.time_columns import NATIVE, NUMBER, UNKNOWN, Form, separator_of
+from meshrt.sql.sqlite.time_editor import NOW, TimeEditor, Times, sort_key, text_limit, time_key
+from meshrt.sql.sqlite.time_order import rewrite_aggregates, rewrite_orderings
+from meshrt.sql.sqlite.time_rules import MixedForms, check_joins, check_rule
 
 _DATE: Final = "0000-00-00"
-_COMPOUNDS: Final = ("union", "except", "intersect")
-_SORTS: Final = frozenset((*_COMPOUNDS, "order", "group", "distinct", "min", "max"))
-_AFTER_UNNAMED: Final = (*_COMPOUNDS, ",", ";", "from", "where", "order", "limit")
+_AFTER_UNNAMED: Final = (*operands.COMPOUNDS, ",", ";", "from", "where", "order", "limit")
 _CHOICES: Final = ("min", "max", "nullif")
 _UPPER_LIMITS: Final = ("<", "<=", "=", "==")
 _LOWER_LIMITS: Final = (">", ">=", "=", "==")
 
 
-def rewrite_times(sql: str, uses: Uses, times: Times) -> tuple[str, list[Column]]:
-    """Return the statement to execute, and the columns of `convert_stored_times`.
+class Rewritten(NamedTuple):
+    """A statement to execute.
+
+    Attributes:
+        consulted: The columns that `Times.irregular` must be correct for, with their forms.
+        written: The columns whose forms must not change before the statement runs.
+        reformed: Those of them whose form the statement may change.
+    """
+
+    sql: str
+    consulted: Sequence[tuple[Column, Form]] = ()
+    written: Sequence[Column] = ()
+    reformed: Sequence[Column] = ()
+
+
+def rewrite_times(scope: Scope, times: Times) -> Rewritten:
+    """Rewrite a statement for these timestamps.
 
     Raises:
-        ParameterTypeError: SQLite cannot compare or cast a DateTime.
+        ParameterTypeError: SQLite cannot compare or cast a timestamp.
     """
-    tokens = numbered_tokens(sql)
-    sequences = operands.parse(tokens)
-    editor = TimeEditor(tokens, Sources(sequences, uses.column_storages), uses, times)
+    editor = TimeEditor(scope.tokens, scope.sequences, scope.uses, scope.schema, times)
+    sorts = scope.uses.names.keys() & operands.SORTS
     # An operand is copied after the comparisons inside it have been rewritten.
-    for nodes in reversed(sequences):
-        _rewrite_sorted_values(editor, nodes)
+    for nodes in reversed(scope.sequences):
+        check_joins(editor, nodes)
+        if sorts:
+            rewrite_aggregates(editor, nodes)
         _rewrite_calls(editor, nodes)
         for keyword, part in operands.split(nodes, "conflict", "do"):
             # The target of ON CONFLICT must have the text of its partial index.
             if keyword != "conflict" or [node.word for node in part[:2]] != ["(", "where"]:
                 _rewrite_comparisons(editor, part)
-        # The values of an INSERT get the forms of their columns instead.
-        if uses.names.keys() & _SORTS and all(node.word != "into" for node in nodes):
-            _rewrite_merged_values(editor, nodes)
-    write = write_of(sequences[0])
-    written = convert_stored_times(editor, write) if write else []
-    return sql if editor.output == tokens else "".join(editor.output), written
+        if sorts:
+            rewrite_orderings(editor, nodes)
+            _keep_names(editor, nodes)
+    written = convert_stored_times(editor, scope.write) if scope.write else {}
+    empty = [column for column in written if not editor.columns[column]]
+    reformed = [column for column, form in written.items() if column in empty or not form]
+    reformed += unconverted_columns(editor, scope.write, is_trigger=False) if scope.write else ()
+    try:
+        afterwards = times._replace(columns=tuple((editor.columns | written).items()))
+        for rule in scope.rules:
+            reformed += check_rule(rule, scope.schema, afterwards, editor.consulted)
+    except MixedForms as error:
+        if not (chosen := {column: NATIVE for column in error.columns if column in empty}):
+            raise
+        native = rewrite_times(scope, times._replace(columns=(*times.columns, *chosen.items())))
+        return native._replace(
+            written=[*native.written, *empty], reformed=[*native.reformed, *empty]
+        )
+    return Rewritten(
+        scope.text(editor.output), [*editor.consulted.items()], [*written, *reformed], reformed
+    )
 
 
-def _rewrite_merged_values(editor: TimeEditor, nodes: list[Node]) -> None:
-    """Convert the values that combine two forms, such as a `coalesce` or a UNION, to one."""
-    rows = result_rows([Node("(", 0, 0, nodes)])
+def _keep_names(editor: TimeEditor, nodes: list[Node]) -> None:
+    """Add an alias to each rewritten result column that has none."""
     following = {node.stop: after.word for node, after in pairwise([*nodes, Node(";", 0, 0)])}
-    groups = [[*filter(None, column)] for column in zip(*rows, strict=False)]
-    for values in (g for g in groups if g and (g[1:] or not column_name(g[0]))):
-        for value in values if editor.are_mixed(values) else ():
-            editor.replace(value, editor.converted(editor.text(value), "T"))
-            if following.get(value[-1].stop) in _AFTER_UNNAMED:
+    for row in operands.select_rows(nodes) if "into" not in following.values() else ():
+        for value in filter(operands.is_whole, row):
+            is_unnamed = following.get(value[-1].stop) in _AFTER_UNNAMED
+            if is_unnamed and editor.text(value) != editor.original(value):
                 name = editor.original(value[-1:] if column_name(value) else value)
-                alias = name if column_name(value) else identifier(name)
-                editor.output[value[0].start] += f"AS {alias} "
-
-
-def _rewrite_sorted_values(editor: TimeEditor, nodes: list[Node]) -> None:
-    for value in filter(None, operands.orderings(nodes)):
-        if value[0].word in ("min", "max") and len(items(value[1:])) == 1:
-            value = [n for n in value[1].children if n.word not in ("distinct", "all")]
-        is_call = bool(value) and value[0].word in _CHOICES
-        if not (is_call or column_name(value)) and editor.are_mixed([value]):
-            editor.replace(value, editor.converted(editor.text(value), "T"))
+                alias, after = name if column_name(value) else identifier(name), value[-1].stop
+                editor.output[after] = f" AS {alias} {editor.output[after]}"
 
 
 def _rewrite_calls(editor: TimeEditor, nodes: list[Node]) -> None:
@@ -111,8 +125,6 @@ def _rewrite_calls(editor: TimeEditor, nodes: list[Node]) -> None:
         if len(arguments) > 1 and all(arguments) and (convert := _conversion(editor, arguments)):
             texts = [*map(editor.text, arguments)]
             keys = [*map(convert, texts)]
-            if editor.are_mixed(arguments):
-                texts = [editor.converted(text, "T") for text in texts]
             arms = (f"WHEN {key} THEN {text}" for key, text in zip(keys, texts, strict=True))
             choice = f" CASE {name.word}({','.join(keys)}) {' '.join(arms)} END "
             editor.replace([name, parentheses], choice)
@@ -158,14 +170,14 @@ def _conversion(editor: TimeEditor, compared: list[Operand]) -> Callable[[str], 
     is_typed = any(editor.forms(operand, with_strings=False) for operand in compared)
     if (
         len(times) < max(2, sum(each[0].word != "null" for each in compared))
-        or len(forms) < 2
+        or (len(forms) < 2 and not editor.is_irregular(editor.origins(compared)))
         or not is_typed
         or (NUMBER in forms and all({NUMBER, UNKNOWN} & {*each} for each in times))
     ):
         return None
     if NUMBER in forms:
         return partial(_checked_key, editor)
-    return lambda value: f" coalesce({time_key(value)}, {value}) "
+    return sort_key
 
 
 def _searches(editor: TimeEditor, comparison: Comparison) -> Iterator[tuple[str, str]]:
@@ -178,8 +190,8 @@ def _searches(editor: TimeEditor, comparison: Comparison) -> Iterator[tuple[str,
         if (name := column_name(column)) in ("", NOW) or not editor.forms(instant):
             continue
         value, time = editor.text(column), editor.text(instant)
-        narrow, wide = (f"{value} {_limit(time, is_upper, each)}" for each in (True, False))
-        is_stored = name not in editor.sources.aliases
+        narrow, wide = (f"{value} {text_limit(time, is_upper, each)}" for each in (True, False))
+        is_stored = all(column_name(r) not in ("", NOW) for r in editor.sources.results(column))
         if editor.is_canonical and is_stored:
             yield "1", narrow
             continue
@@ -217,12 +229,3 @@ def _limits(comparison: Comparison) -> list[tuple[Operand, Operand, bool]]:
         operator = ">=" if right[0].start < extent[words.index("and")].start else "<="
     sides = [True] * (operator in _UPPER_LIMITS) + [False] * (operator in _LOWER_LIMITS)
     return [each for side in sides for each in ((left, right, side), (right, left, not side))]
-
-
-def _limit(instant: str, is_upper: bool, is_canonical: bool) -> str:
-    """Return a comparison that holds for every text that is not beyond `instant`."""
-    # SQLite accepts offsets below 15 hours, and returns NULL outside the years 0 to 9999.
-    margin, separator = ("2 seconds", "T") if is_canonical else ("15 hours", " ")
-    if is_upper:
-        return f"< coalesce(strftime('%Y-%m-%dT%H:%M:%S', {instant}, '+{margin}'), '~')"
-    return f">= coalesce(strftime('%Y-%m-%d{separator}%H:%M:%S', {instant}, '-{margin}'), '')"

@@ -7,11 +7,16 @@ an operand, and accepts invalid SQL, which SQLite rejects later.
 from __future__ import annotations
 
 import re
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import pairwise
 from typing import Final, NamedTuple
 
 COMPARISONS: Final = frozenset(("=", "==", "<", "<=", ">", ">=", "<>", "!=", "is", "in", "between"))
+
+COMPOUNDS: Final = ("union", "except", "intersect")
+
+SORTS: Final = frozenset((*COMPOUNDS, "by", "distinct", "min", "max"))
 
 ARITHMETIC: Final = frozenset((*"+-*/%&|~", "<<", ">>"))
 
@@ -21,7 +26,7 @@ NUMBER_WORDS: Final = ARITHMETIC | COMPARISONS | {"not", "and", "or", "like", "t
 _CHOICES: Final = {
     **dict.fromkeys(("coalesce", "ifnull", "min", "max"), slice(None)),
     **dict.fromkeys(("lag", "lead"), slice(None, None, 2)),
-    "nullif": slice(1),
+    **dict.fromkeys(("nullif", "first_value", "last_value", "nth_value"), slice(1)),
     "iif": slice(1, None),
 }
 
@@ -40,7 +45,7 @@ _SEPARATORS: Final = frozenset(
 _BEFORE_OPERAND: Final = _SEPARATORS | _OPERATORS | COMPARISONS | {"", "not", "like", "limit"}
 
 # The tokens that can follow a result column.
-_AFTER_COLUMN: Final = (",", "from", "where", "union", "except", "intersect")
+_AFTER_COLUMN: Final = (",", "from", "where", *COMPOUNDS)
 
 _AFTER_CONDITION: Final = ("", ";", "and", "or", "then", "order", "group", "limit", "returning")
 
@@ -238,6 +243,22 @@ def result_rows(operand: Operand) -> list[list[Operand]]:
     return rows
 
 
+def select_rows(nodes: list[Node]) -> list[list[Operand]]:
+    """Return the `result_rows` of the SELECT among `nodes`, which may be a part of an INSERT."""
+    start = len(split(nodes, "select")[0][1])
+    return [*filter(None, result_rows([Node("(", 0, 0, nodes[start:])]))]
+
+
+def has_star(row: list[Operand]) -> bool:
+    """Return whether a row of `result_rows` has a `*`."""
+    return any(value[-1].word == "*" for value in row if value)
+
+
+def is_whole(column: Operand) -> bool:
+    """Return whether a column of `result_rows` is one operand, and not a condition or a `*`."""
+    return bool(column) and column[-1].word != "*" and operand_at(column, 0) == column
+
+
 def _unaliased(column: list[Node]) -> Operand:
     is_condition = any(node.word in COMPARISONS | {"not", "and", "or", "like"} for node in column)
     return column if is_condition else operand_at(column, 0)
@@ -270,6 +291,28 @@ def aliases(nodes: list[Node]) -> Iterator[tuple[str, Operand]]:
     if words[1] == "values":
         for row in (items([node]) for node in nodes if node.word == "("):
             yield from ((f"column{number}", value) for number, value in enumerate(row, 1))
+
+
+def merged_aliases(nodes: list[Node]) -> Iterator[tuple[str, Operand]]:
+    """Yield each column name of a compound query with its values in the later SELECTs."""
+    rows = select_rows(nodes)
+    if len(rows) > 1:
+        names = {value[0].start: name for name, value in aliases(nodes) if name and value}
+        for first, *others in zip(*rows, strict=False):
+            if first and (name := names.get(first[0].start, column_name(first))):
+                yield from ((name, other) for other in others if other)
+
+
+def star_aliases(
+    nodes: list[Node], tables: Mapping[str, Iterable[str]]
+) -> Iterator[tuple[str, Operand]]:
+    """Yield each name of `WITH c (names) AS (SELECT * FROM table …)` with its column."""
+    for (_, before), (_, after) in pairwise(split(nodes, "as")):
+        body = next((node.children for node in after[:3] if node.children), [])
+        if [node.word for node in body[1:3]] == ["*", "from"]:
+            columns = tables.get(column_name(body[3:4]), ())
+            for name, column in zip(items(before[-1:]), columns, strict=False):
+                yield column_name(name), [Node(f'"{column}"', 0, 0)]
 
 
 class Sources:

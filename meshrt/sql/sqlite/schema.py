@@ -4,10 +4,14 @@ from __future__ import annotations
 
 import re
 import sqlite3
+from dataclasses import dataclass, field
 from enum import Enum, auto
+from functools import cached_property
 
 from meshrt.sql.fragment import identifier
-from meshrt.sql.sqlite.time_columns import Column, TimeColumns
+from meshrt.sql.sqlite.column_search import Column
+from meshrt.sql.sqlite.statement_scanner import tokens
+from meshrt.sql.sqlite.time_columns import MICROSECOND_INDEX, form_of_call
 
 
 class Storage(Enum):
@@ -53,14 +57,50 @@ def storage_of(declared: str) -> Storage:
     return next(matches, Storage.OTHER)
 
 
-def read_tables(connection: sqlite3.Connection) -> tuple[Tables, TimeColumns]:
-    """Return the tables and views of all attached databases. Raises `sqlite3.Error`."""
+@dataclass
+class Definition:
+    """The CREATE statement of an object. `kind` is "table", "view", "index" or "trigger"."""
+
+    kind: str
+    name: str
+    table: str
+    sql: str
+
+    @cached_property
+    def words(self) -> list[str]:
+        """The tokens, in lower case and without quotes."""
+        return tokens(self.sql)[0]
+
+
+@dataclass(eq=False)
+class Schema:
+    """The objects of all attached databases, by the lower-case name of their table or view.
+
+    Attributes:
+        time_columns: The columns with the type of a timestamp, or the current time as default.
+        ambiguous: The names that several databases have.
+    """
+
+    tables: Tables = field(default_factory=dict)
+    time_columns: dict[str, list[Column]] = field(default_factory=dict)
+    definitions: dict[str, list[Definition]] = field(default_factory=dict)
+    ambiguous: set[str] = field(default_factory=set)
+
+
+def read_schema(connection: sqlite3.Connection) -> Schema:
+    """Return the current schema. Raises `sqlite3.Error`."""
+    schema, indexes = Schema(), set()
     names = [("main", "json_each", "view"), ("main", "json_tree", "view")]
     for _, database, _ in connection.execute("PRAGMA database_list").fetchall():
-        listing = f"SELECT ?, name, type FROM {identifier(database)}.sqlite_master"
-        names += connection.execute(f"{listing} WHERE type IN ('table', 'view')", [database])
-    tables: Tables = {}
-    times = TimeColumns(connection)
+        listing = f"SELECT type, name, tbl_name, sql FROM {identifier(database)}.sqlite_master"
+        for row in connection.execute(f"{listing} WHERE sql NOTNULL").fetchall():
+            definition = Definition(*row)
+            schema.definitions.setdefault(definition.table.lower(), []).append(definition)
+            if definition.kind == "index":
+                indexes.add(definition.name)
+            elif definition.kind != "trigger":
+                names.append((database, definition.name, definition.kind))
+    tables = schema.tables
     # A name without a database refers to the temporary table, or else to the first one.
     for database, name, kind in sorted(names, key=lambda each: each[0] != "temp"):
         try:
@@ -72,8 +112,13 @@ def read_tables(connection: sqlite3.Connection) -> tuple[Tables, TimeColumns]:
                 raise
             continue
         for _, column, declared, _, default, *_ in rows:
-            times.declare(Column(database, name, column, default or "", kind == "view"), declared)
+            is_in_store = MICROSECOND_INDEX.format(name, column) in indexes
+            is_declared = re.search("DATETIME|TIMESTAMP", declared.upper())
+            if kind == "table" and (is_declared or is_in_store or form_of_call(default or "")):
+                found = _column(connection, (database, name, column), default or "", is_in_store)
+                schema.time_columns.setdefault(name.lower(), []).append(found)
         if name.lower() in tables:
+            schema.ambiguous.add(name.lower())
             continue
         # An INSERT without a list of columns has no values for the generated ones.
         rows.sort(key=lambda row: row[6] > 0)
@@ -87,4 +132,22 @@ def read_tables(connection: sqlite3.Connection) -> tuple[Tables, TimeColumns]:
             for _, column, declared, _, _, is_key, hidden in rows
             if hidden != 1
         }
-    return tables, times
+    return schema
+
+
+def _column(
+    connection: sqlite3.Connection, place: tuple[str, str, str], default: str, is_in_store: bool
+) -> Column:
+    """Describe the column at `place`, which is its database, its table and its name."""
+    database, table, name = place
+    keys, has_rowid, leads_index = [], True, False
+    indexes = connection.execute("SELECT * FROM pragma_index_list(?, ?)", [table, database])
+    for _, index, is_unique, origin, is_partial in indexes.fetchall():
+        listing = "SELECT cid, name, key FROM pragma_index_xinfo(?, ?)"
+        parts = connection.execute(listing, [index, database]).fetchall()
+        names = [part for _, part, is_key in parts if is_key]
+        has_rowid &= origin != "pk" or any(number == -1 for number, _, _ in parts)
+        leads_index |= names[0] == name and not is_partial
+        if is_unique and name in names:
+            keys.append(tuple(other.lower() for other in names if other not in (None, name)))
+    return Column(*place, default, tuple(keys), has_rowid, leads_index, is_in_store)

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import re
-import sqlite3
-from collections.abc import Iterable
-from typing import Final, NamedTuple
+from typing import Final
 
 from meshrt.sql.fragment import identifier
+from meshrt.sql.sqlite.column_search import Column, ColumnSearch
 
 Form = str
 """The text of a timestamp with a zero for each digit before the offset, `NUMBER` or `UNKNOWN`."""
@@ -17,6 +16,10 @@ ISO: Final = "0000-00-00T00:00:00.000Z"
 NUMBER: Final = "0"
 UNKNOWN: Final = ""
 
+HAS_MICROSECONDS: Final = "length({}) > 24"
+MICROSECOND_INDEX: Final = "{}_{}_microseconds"
+"""The condition of the partial index on a DateTime of an entity's view, and the index's name."""
+
 _TIMESTAMP: Final = re.compile(
     r"(\d{4}-\d\d-\d\d(?:[T ]\d\d(?::[0-5]\d){1,2}(?:\.\d+)?)?)(Z|[+-]\d\d:\d\d|)"
 )
@@ -24,13 +27,6 @@ _ZEROS: Final = str.maketrans("123456789", "0" * 9)
 _CALL: Final = re.compile(
     r"(?i)current_timestamp$|datetime\s*\(|strftime\s*\(\s*'(?:%Y-%m-%d|%F)(?:(T)| )%(?:H:%M|T)"
 )
-_INDEXES: Final = (
-    "SELECT 1 FROM pragma_index_list(?2, ?1) AS list, pragma_index_info(list.name, ?1) AS info"
-    " WHERE info.name = ?3 AND info.seqno = 0 AND NOT list.partial"
-)
-
-# The number of rows that are examined for every statement.
-_SAMPLE_SIZE: Final = 100
 
 
 def form_of(value: object) -> Form:
@@ -46,57 +42,40 @@ def form_of_call(sql: str) -> Form:
     return UNKNOWN if match is None else ISO if match[1] else NATIVE
 
 
-class Column(NamedTuple):
-    """A column of a table or view. `default` is SQL, or "" if it has none."""
-
-    database: str
-    table: str
-    name: str
-    default: str
-    is_view: bool
+def separator_of(form: Form) -> str:
+    """Return the `T` or the space between the date and the time, or "" if there is none."""
+    return form[10:11]
 
 
-class TimeColumns:
-    """The timestamp columns of one version of a schema. All methods raise `sqlite3.Error`."""
+def layout_of(form: Form) -> str:
+    """Return the part of a form that two timestamps must share to sort correctly as text."""
+    # Without a suffix, a text is a prefix of those with more decimals. But `Z` follows all digits.
+    return form[10:] if form[11:].strip("0:.") else separator_of(form)
 
-    def __init__(self, connection: sqlite3.Connection) -> None:
-        self._connection = connection
-        self._columns: dict[str, list[Column]] = {}
-        self._indexed: set[Column] = set()
-        # The forms that can take a scan to find: in a view, or after many rows with NULL.
-        self._sparse: dict[Column, Form] = {}
 
-    def declare(self, column: Column, type_: str) -> None:
-        """Record a column if its type is a timestamp, or its default is the current time."""
-        if form_of_call(column.default) or re.search("DATETIME|TIMESTAMP", type_.upper()):
-            self._columns.setdefault(column.table.lower(), []).append(column)
-            if self._connection.execute(_INDEXES, column[:3]).fetchall():
-                self._indexed.add(column)
+def has_other_layout(value: str, form: Form) -> str:
+    """Return the SQL condition that `value` is longer than a date, and has another layout."""
+    layout = layout_of(form)
+    if len(layout) == 1:
+        return f"rtrim(substr({value}, 11), '0123456789:.') NOT IN ('', '{layout}')"
+    suffix = layout[1:].lstrip("0:.")
+    pattern = layout.removesuffix(suffix).replace("0", "?") + suffix
+    return f"nullif(substr({value}, 11), '') NOT GLOB '{pattern}'"
 
-    def of(self, tables: Iterable[str]) -> list[Column]:
-        """Return the timestamp columns of the tables with these lower-case names."""
-        return [column for table in tables for column in self._columns.get(table, ())]
 
-    def form(self, column: Column) -> Form:
-        """Return the form of a column's first timestamp or number, or `UNKNOWN` if it is empty."""
-        if not column.is_view and (form := self._first_form(column, _SAMPLE_SIZE)):
-            return form
-        if column not in self._sparse:
-            self.scan([column])
-        return self._sparse[column]
+def column_form(search: ColumnSearch, column: Column) -> Form:
+    """Return the form of a column's first timestamp or number, or `UNKNOWN` if it is empty."""
+    if column.is_in_store:
+        return ISO
+    is_time = "v NOTNULL AND (v GLOB '????-??-???*' OR v < '')"
+    # Numbers come first, so this finds any number that a search of the index would skip.
+    start = f"WHERE {identifier(column.name)} NOTNULL ORDER BY 1 LIMIT 1"
+    first = search.first(column, is_time, start) if column.leads_index else None
+    return form_of(search.find(column, is_time) if first is None else first)
 
-    def scan(self, columns: list[Column]) -> None:
-        """Search all rows for the forms of these columns."""
-        for column in columns:
-            self._sparse[column] = self._first_form(column, -1)
 
-    def _first_form(self, column: Column, limit: int) -> Form:
-        table = f"{identifier(column.database)}.{identifier(column.table)}"
-        rows = f"SELECT {identifier(column.name)} AS v FROM {table}"
-        if column in self._indexed:
-            # Numbers come first, so this finds any number that a search of the index would skip.
-            rows += f" WHERE {identifier(column.name)} NOTNULL ORDER BY 1"
-        rows += f" LIMIT {limit}" * (limit > 0)
-        is_time = "v NOTNULL AND (v GLOB '????-??-???*' OR v < '')"
-        first = self._connection.execute(f"SELECT v FROM ({rows}) WHERE {is_time} LIMIT 1")
-        return next((form_of(value) for (value,) in first.fetchall()), UNKNOWN)
+def is_irregular(search: ColumnSearch, column: Column, form: Form, *, expires: bool) -> bool:
+    """Return whether a column with this form has a second layout. See `ColumnSearch.find`."""
+    if column.is_in_store:
+        return search.first(column, HAS_MICROSECONDS.format("v")) is not None
+    return search.find(column, has_other_layout("v", form), expires=expires) is not None

@@ -5,19 +5,24 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import Final, NamedTuple
 
+from meshrt.sql.sqlite.column_search import Column
 from meshrt.sql.sqlite.numbers import Uses
 from meshrt.sql.sqlite.operands import (
+    Node,
     Operand,
     Sources,
     column_name,
+    merged_aliases,
+    star_aliases,
 )
 from meshrt.sql.sqlite.parameter_types import ParameterTypeError
+from meshrt.sql.sqlite.schema import Schema
 from meshrt.sql.sqlite.time_columns import (
     ISO,
-    Column,
     Form,
     form_of,
     form_of_call,
+    separator_of,
 )
 
 # The date functions round to milliseconds, so the fraction of the second is converted separately.
@@ -44,28 +49,50 @@ class Times(NamedTuple):
         parameters: The placeholder and the form of each String that is a timestamp.
         columns: Each timestamp column, with its form.
         is_canonical: Whether Mesh wrote all columns, so that they have a `T` and no offset.
+        irregular: The columns that are known to have several layouts.
     """
 
     instants: tuple[tuple[str, bool], ...]
     parameters: tuple[tuple[str, Form], ...]
     columns: tuple[tuple[Column, Form], ...]
     is_canonical: bool
+    irregular: frozenset[Column] = frozenset()
 
 
 class TimeEditor:
-    """A statement whose operands can be replaced. `output` has the current text of each token."""
+    """A statement whose operands can be replaced.
 
-    def __init__(self, tokens: list[str], sources: Sources, uses: Uses, times: Times) -> None:
+    Attributes:
+        output: The current text of each token.
+        tables: The tables that the statement may use, without its views.
+        consulted: The columns for which `Times.irregular` may have affected the output.
+    """
+
+    def __init__(
+        self,
+        tokens: list[str],
+        sequences: list[list[Node]],
+        uses: Uses,
+        schema: Schema,
+        times: Times,
+    ) -> None:
         self.tokens = tokens
         self.output = tokens.copy()
-        self.sources = sources
+        self.sources = Sources(sequences, uses.column_storages)
+        for nodes in sequences if "select" in uses.names else ():
+            for name, value in (*merged_aliases(nodes), *star_aliases(nodes, uses.tables)):
+                self.sources.aliases.setdefault(name, []).append(value)
         self.uses = uses
+        definitions = (each for name in uses.names for each in schema.definitions.get(name, ()))
+        self.tables = {each.name.lower(): each for each in definitions if each.kind == "table"}
         self.instants = dict(times.instants)
         self.parameters = dict(times.parameters) | {
             name: ISO for name, fits in times.instants if fits
         }
         self.columns = dict(times.columns)
         self.is_canonical = times.is_canonical
+        self._irregular = times.irregular
+        self.consulted: dict[Column, Form] = {}
         words = (
             token.lower().strip('"`[]') for token in tokens if token.lower() not in (" ", "as")
         )
@@ -80,19 +107,29 @@ class TimeEditor:
             if words[1:] in ([], ["("]) and (form := form_of_call(self.original(result))):
                 forms.append(form)
             elif name:
-                named = [column for column in self.columns if column.name.lower() == name]
-                alias = column_name(result[-3:-2])
-                qualified = [
-                    column
-                    for column in named
-                    if column.table.lower() == alias
-                    or (column.table.lower(), alias) in self.neighbours
-                ]
-                forms += (self.columns[column] for column in qualified or named)
+                forms += (self.columns[column] for column in self._named(result))
             elif len(words) == 1 and with_strings:
                 form = self.parameters.get(words[0]) or form_of(words[0].strip("'").upper())
                 forms += [form] * bool(form)
         return forms
+
+    def _named(self, operand: Operand) -> list[Column]:
+        name, alias = column_name(operand), column_name(operand[-3:-2])
+        named = [column for column in self.columns if column.name.lower() == name]
+        if named and alias:
+            tables = [t for t in self.tables if t == alias or (t, alias) in self.neighbours]
+            return [column for column in named if column.table.lower() in tables or not tables]
+        return named
+
+    def origins(self, values: list[Operand]) -> list[Column]:
+        """Return the timestamp columns that these values can come from."""
+        results = (result for value in values for result in self.sources.results(value))
+        return [column for result in results for column in self._named(result)]
+
+    def is_irregular(self, columns: list[Column]) -> bool:
+        """Return whether the text of one of these columns may not sort by time."""
+        self.consulted |= {c: self.columns[c] for c in columns if separator_of(self.columns[c])}
+        return not self._irregular.isdisjoint(columns)
 
     def is_instant(self, operand: Operand) -> bool:
         """Return whether an operand can be a DateTime or the current time."""
@@ -105,10 +142,6 @@ class TimeEditor:
                     raise ParameterTypeError("SQLite compares only times in the years 1 to 9999")
                 return True
         return False
-
-    def are_mixed(self, values: list[Operand]) -> bool:
-        """Return whether these values have both separators."""
-        return {separator_of(form) for value in values for form in self.forms(value)} >= {"T", " "}
 
     def converted(self, text: str, separator: str) -> str:
         """Return the SQL that converts a timestamp with the other separator."""
@@ -137,6 +170,15 @@ def time_key(value: str) -> str:
     return f" CASE {_USUAL_FORMS * is_column}{_ANY_FORM} END ".format(value)
 
 
-def separator_of(form: Form) -> str:
-    """Return the `T` or the space between the date and the time, or "" if there is none."""
-    return form[10:11]
+def sort_key(value: str) -> str:
+    """Return the SQL for the key of a timestamp, which keeps any other value."""
+    return f" coalesce({time_key(value)}, {value}) "
+
+
+def text_limit(instant: str, is_upper: bool, is_canonical: bool) -> str:
+    """Return a comparison that holds for every text that is not beyond `instant`."""
+    # SQLite accepts offsets below 15 hours, and returns NULL outside the years 0 to 9999.
+    margin, separator = ("2 seconds", "T") if is_canonical else ("15 hours", " ")
+    if is_upper:
+        return f"< coalesce(strftime('%Y-%m-%dT%H:%M:%S', {instant}, '+{margin}'), '~')"
+    return f">= coalesce(strftime('%Y-%m-%d{separator}%H:%M:%S', {instant}, '-{margin}'), '')"

@@ -46,25 +46,44 @@ class Write(NamedTuple):
             elif keyword == "select":
                 yield from part[-1:]
 
-    def values(self, columns: Iterable[str]) -> Iterator[tuple[str, Operand]]:
-        """Yield each stored value with its column. `columns` are those of the table."""
+    def values(self, columns: Iterable[str]) -> Iterator[dict[str, Operand]]:
+        """Yield the values of each inserted row by column. `columns` are those of the table."""
         names = [*map(column_name, self.listed)] or [*columns]
         for row in self.rows():
-            # The number of columns of a `*` is unknown, so the values after it align with the end.
-            for step in (1, -1) if self.listed and not all(map(_is_single, row)) else (1,):
-                yield from zip(names[::step], takewhile(_is_single, row[::step]), strict=False)
+            values = dict(zip(names, takewhile(_is_single, row), strict=False))
+            if self.listed and not all(map(_is_single, row)):
+                # The width of a `*` is unknown, so the values after it align with the end.
+                values.update(zip(names[::-1], takewhile(_is_single, row[::-1]), strict=False))
+            yield values
+
+    def assignments(self) -> Iterator[tuple[str, Operand]]:
+        """Yield each column of a SET clause with its value."""
         yield from assignments(self.nodes)
         for left, node, right in zip(self.nodes, self.nodes[1:], self.nodes[2:], strict=False):
             if node.word == ":=":
                 yield from zip(map(column_name, items([left])), items([right]), strict=False)
+
+    @property
+    def is_total(self) -> bool:
+        """Whether it is an UPDATE of all rows."""
+        return not self.source and all(node.word not in ("where", "limit") for node in self.nodes)
+
+
+def target_of(nodes: list[Node]) -> Operand:
+    """Return the table that a statement changes, with its qualifier. A query has none."""
+    for keyword, rest in split(nodes, "into", "update", "delete")[1:]:
+        start = 2 if rest and rest[0].word == "or" else int(keyword == "delete")
+        is_qualified = [node.word for node in rest[start + 1 : start + 2]] == ["."]
+        return rest[start : start + (3 if is_qualified else 1)]
+    return []
 
 
 def write_of(nodes: list[Node]) -> Write | None:
     """Return the parts of a statement, or None unless it is an INSERT or UPDATE."""
     for keyword, rest in split(nodes, "into", "update")[1:]:
         head = split(rest, "set", "values", "select", "with", "default")[0][1]
-        target = split(head, "(", "as", "indexed", "not")[0][1]
-        database = column_name(target[-3:-2]) if [n.word for n in target[-2:-1]] == ["."] else ""
+        target = target_of(nodes)
+        database = column_name(target[:-2])
         source = split(rest[len(head) :], "conflict", "returning")[0][1] * (keyword == "into")
         return Write(database, column_name(target[-1:]), items(head[-1:]), source, nodes)
     return None

@@ -1,0 +1,127 @@
+"""A SQLite statement together with the views, triggers and constraints that it runs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Final
+
+from meshrt.sql.fragment import identifier
+from meshrt.sql.sqlite.numbers import Uses
+from meshrt.sql.sqlite.operands import SORTS, Node, column_name, parse, split
+from meshrt.sql.sqlite.parameter_types import ParameterTypeError
+from meshrt.sql.sqlite.schema import Definition, Schema
+from meshrt.sql.sqlite.statement_scanner import numbered_tokens
+from meshrt.sql.sqlite.writes import target_of, write_of
+
+_VERBS: Final = ("with", "select", "values", "insert", "replace", "update", "delete")
+_EVENTS: Final = {"insert": "into", "update": "update", "delete": "delete"}
+
+
+class Scope:
+    """The analysis of a statement that depends only on the schema.
+
+    Attributes:
+        tokens: The statement, with a common table expression for each view.
+        sequences: The result of `parse` for the tokens.
+        rules: The triggers, tables and partial indexes whose conditions the statement evaluates.
+        columns: The timestamp columns that all this SQL may use.
+    """
+
+    def __init__(self, schema: Schema, sql: str, uses: Uses) -> None:
+        self.sql, self.uses, self.schema = sql, uses, schema
+        self.tokens = [*numbered_tokens(sql), " "]
+        self.sequences = parse(self.tokens)
+        self._local_names = {name for nodes in self.sequences for name in _local_tables(nodes)}
+        self._views: dict[str, Definition] = {}
+        self._inlined = slice(0, 0)
+        self._add_views(name for name in uses.names if name not in self._local_names)
+        if self._views:
+            self._inline_views()
+        self.write = write_of(self.sequences[0])
+        self.rules: list[Definition] = []
+        self._add_rules(self.sequences[0])
+        names = self.uses.names | {word: None for rule in self.rules for word in rule.words}
+        is_insert = self.write is not None and bool(self.write.source)
+        has_no_list = is_insert and not (self.write and self.write.listed)
+        uses_all = (
+            has_no_list
+            or "natural" in names
+            or ("*" in names and names.keys() & {*SORTS, "with", "into"})
+        )
+        self.columns = [
+            column
+            for name in names
+            for column in schema.time_columns.get(name, ())
+            if uses_all or column.name.lower() in names or (is_insert and column.default)
+        ]
+
+    def text(self, output: list[str]) -> str:
+        """Join the rewritten `tokens`. Raises `ParameterTypeError` if a view cannot be inlined."""
+        inlined = self._inlined
+        if output == self.tokens:
+            return self.sql
+        if output[inlined] == self.tokens[inlined]:
+            return "".join(output[: inlined.start] + output[inlined.stop :])
+        shadowed = self.schema.ambiguous | (self._local_names & self.schema.tables.keys())
+        for view in self._views.values():
+            if names := shadowed.intersection(view.words):
+                raise ParameterTypeError(
+                    f"cannot compare the timestamps in the view {view.name}, because several "
+                    f"tables have the name {min(names)}: rename one"
+                )
+        for nodes in self.sequences:
+            for before, database, dot, name in zip(*(nodes[n:] for n in range(4)), strict=False):
+                is_table = before.word in ("from", "join") or database.word in ("main", "temp")
+                if is_table and dot.word == "." and column_name([name]) in self._views:
+                    output[database.start] = output[dot.start] = ""
+        return "".join(output)
+
+    def _add_views(self, names: Iterable[str]) -> None:
+        for name in names:
+            for definition in self.schema.definitions.get(name, ()):
+                if definition.kind == "view" and name not in self._views:
+                    self._views[name] = definition
+                    self._add_views(definition.words)
+
+    def _inline_views(self) -> None:
+        nodes = self.sequences[0]
+        tables = ", ".join(map(_table_expression, self._views.values()))
+        first = next((node for node in nodes if node.word in _VERBS), nodes[0])
+        start, text = first.start, f"WITH {tables} "
+        if first.word == "with":
+            start = next((node for node in nodes if node.word == "recursive"), first).stop
+            text = f" {tables}, "
+        self.tokens[start:start] = added = numbered_tokens(text)
+        self._inlined = slice(start, start + len(added))
+        self.sequences = parse(self.tokens)
+        self.uses = Uses(self.schema.tables, "".join(self.tokens))
+
+    def _add_rules(self, nodes: list[Node]) -> None:
+        words = {node.word for node in nodes}
+        for rule in self.schema.definitions.get(column_name(target_of(nodes)), ()):
+            if rule.kind == "trigger":
+                event = next(_EVENTS[word] for word in rule.words if word in _EVENTS)
+                if event in words and rule not in self.rules:
+                    self.rules.append(rule)
+                    for _, step in split(parse(numbered_tokens(rule.sql))[0], "begin", ";")[1:]:
+                        self._add_rules(step)
+            elif (
+                rule.kind != "view"
+                and "delete" not in words
+                and {*"<=>", "between"} & {*rule.words}
+            ):
+                self.rules.append(rule)
+
+
+def _local_tables(nodes: list[Node]) -> list[str]:
+    """Return the names that the WITH clauses among `nodes` define."""
+    clauses = (part for word, part in split(nodes, *_VERBS) if word == "with")
+    return [column_name(each[:1]) for part in clauses for _, each in split(part, ",", "recursive")]
+
+
+def _table_expression(view: Definition) -> str:
+    tokens = numbered_tokens(view.sql)
+    (_, head), (_, body), *_ = split(parse(tokens)[0], "as")
+    columns = "".join(tokens[head[-1].start : head[-1].stop]) if head[-1].children else ""
+    query = "".join(tokens[body[0].start :])
+    return f"{identifier(view.name)}{columns} AS NOT MATERIALIZED ({query})"

@@ -1,0 +1,232 @@
+"""SQLite sorts, groups and identifies timestamps by time if their text has several layouts."""
+
+from __future__ import annotations
+
+import sqlite3
+from collections.abc import Iterator
+from contextlib import closing
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from meshrt.sql.parameters import instant_parameter
+from meshrt.sql.sqlite.binding import Binder
+from meshrt.sql.sqlite.parameter_types import ParameterTypeError
+from meshrt.sql.sqlite.statement_scanner import statement
+from meshrt.sql.timestamps import parse_timestamp
+
+EARLY, LATE = "2026-01-02T01:00:00.123Z", "2026-01-02T01:00:00.123456Z"
+RANKS = {
+    LATE: 2,
+    "2026-01-02 02:00:00": 3,
+    EARLY: 1,
+    "2026-01-02T03:00:00+01:00": 3,
+    "2026-01-02T01:00:00Z": 0,
+    "2026-01-02 03:00:00.5": 4,
+    None: None,
+}
+NEWEST = "SELECT at FROM t ORDER BY at DESC LIMIT 1"
+
+
+class Connection(sqlite3.Connection):
+    """A connection on which `run` is a statement of Mesh, and `execute` one of another program."""
+
+    def __init__(self, path: Path | str = ":memory:") -> None:
+        super().__init__(path, isolation_level=None)
+        self.execute("PRAGMA synchronous = OFF")
+        self.binder = Binder(self, True)
+
+    def run(self, sql: str, *times: str) -> list[Any]:
+        parameters = [instant_parameter(parse_timestamp(text)) for text in times]
+        return self.binder.run(statement(sql), parameters, list)
+
+    def instructions(self, sql: str, *times: str) -> int:
+        calls: list[None] = []
+        self.set_progress_handler(lambda: calls.append(None), 10)
+        self.run(sql, *times)
+        self.set_progress_handler(None, 0)
+        return 10 * len(calls)
+
+    def fill(self, options: str = "") -> None:
+        self.executescript(f"""
+            CREATE TABLE t (id INTEGER PRIMARY KEY, at DATETIME, done DATETIME) {options};
+            WITH n (id) AS (SELECT 1 UNION ALL SELECT id + 1 FROM n LIMIT 10000)
+            INSERT INTO t (id, at) SELECT id, '{EARLY}' FROM n;
+            CREATE INDEX by_time ON t (at)""")
+
+
+@pytest.fixture
+def db(tmp_path: Path) -> Iterator[Connection]:
+    with closing(Connection(tmp_path / "db")) as connection:
+        yield connection
+
+
+@pytest.fixture
+def other(tmp_path: Path) -> Iterator[Connection]:
+    with closing(Connection(tmp_path / "db")) as connection:
+        yield connection
+
+
+@pytest.mark.parametrize(
+    "sql",
+    [
+        "SELECT id FROM t ORDER BY at DESC NULLS FIRST, id LIMIT 5",
+        "SELECT id, count(*) FROM t GROUP BY id ORDER BY t.at, id",
+        "SELECT id, at AS stamp FROM t ORDER BY stamp, 1",
+        "SELECT -id AS at FROM t ORDER BY at",
+        "SELECT * FROM t ORDER BY 2, 1",
+        "SELECT a.* FROM t a JOIN t b ON a.at < b.at ORDER BY at, id",
+        "SELECT id, max(at) FROM t",
+        "SELECT min(at), count(DISTINCT at), max(at) FILTER (WHERE id < 4) FROM t",
+        "SELECT at, count(*) FROM t GROUP BY 1 ORDER BY max(at)",
+        "SELECT DISTINCT at FROM t ORDER BY at",
+        "SELECT at FROM t UNION SELECT at FROM t ORDER BY 1",
+        "SELECT * FROM t UNION ALL SELECT * FROM t ORDER BY at, id",
+        "SELECT * FROM (SELECT NULL AS stamp UNION ALL SELECT at FROM t) ORDER BY stamp",
+        "SELECT id, rank() OVER (ORDER BY at) FROM t ORDER BY id",
+        "SELECT * FROM main.newest",
+        "WITH RECURSIVE c AS (SELECT * FROM renamed) SELECT * FROM c ORDER BY stamp, number",
+        "DELETE FROM t WHERE id NOT IN (SELECT number FROM newest) RETURNING id",
+        "INSERT INTO t SELECT 9, max(at) FROM t RETURNING at",
+        "UPDATE t SET at = (SELECT max(at) FROM t) WHERE id = 1 RETURNING at",
+    ],
+)
+def test_irregular_column_behaves_like_numbers(db: Connection, sql: str) -> None:
+    def table(cursor: sqlite3.Cursor) -> Any:
+        rows = [[ranks[parse_timestamp(v)] if isinstance(v, str) else v for v in r] for r in cursor]
+        return cursor.description, rows
+
+    ranks = {parse_timestamp(text): rank for text, rank in RANKS.items() if text}
+    with closing(Connection()) as reference:
+        for each, values in ((db, RANKS), (reference, RANKS.values())):
+            each.executescript("""
+                CREATE TABLE t (id INTEGER PRIMARY KEY, at DATETIME);
+                CREATE INDEX by_time ON t (at);
+                CREATE VIEW renamed (number, stamp) AS SELECT * FROM t;
+                CREATE VIEW newest AS SELECT * FROM renamed ORDER BY stamp DESC, 1 LIMIT 4""")
+            each.executemany("INSERT INTO t (at) VALUES (?)", zip(values))
+        assert db.binder.run(statement(sql), [], table) == table(reference.execute(sql))
+
+
+@pytest.mark.parametrize("options", ["", "WITHOUT ROWID"])
+@pytest.mark.parametrize("value", ["?", "trim(?)"])
+def test_other_connection_sees_the_second_layout(
+    db: Connection, other: Connection, options: str, value: str
+) -> None:
+    db.fill(options)
+    for time in (EARLY, LATE, EARLY, LATE):
+        other.run(f"UPDATE t SET at = {value} WHERE id = 5000", time)
+        assert db.run(NEWEST) == other.run(NEWEST) == [(time,)]
+
+
+def test_other_connection_sees_the_first_timestamp(db: Connection, other: Connection) -> None:
+    db.fill()
+    sql = "SELECT id FROM t WHERE done > at"
+    assert db.run(sql) == []
+    other.run("UPDATE t SET done = '2026-01-02 02:00:00' WHERE id = 5000")
+    assert db.run(sql) == [(5000,)]
+
+
+@pytest.mark.parametrize("write", ["REPLACE INTO t SELECT * FROM u", "DELETE FROM u"])
+def test_other_connection_sees_a_copied_layout(
+    db: Connection, other: Connection, write: str
+) -> None:
+    db.fill()
+    db.executescript(f"""
+        CREATE TABLE u (id, at DATETIME, done); INSERT INTO u VALUES (5000, '{LATE}', NULL);
+        CREATE TRIGGER move AFTER DELETE ON u
+        BEGIN UPDATE t SET at = old.at WHERE id = 5000; END""")
+    db.run(NEWEST)
+    other.run(write)
+    assert db.run(NEWEST) == [(LATE,)]
+
+
+def test_rows_of_another_program_are_found(db: Connection) -> None:
+    db.fill()
+    db.run(NEWEST)
+    db.execute("INSERT INTO t (at) VALUES (?)", [LATE])
+    assert db.run(NEWEST) == [(LATE,)]
+    db.execute("DELETE FROM t WHERE at = ?", [LATE])
+    db.run(NEWEST)
+    db.execute("UPDATE t SET at = ? WHERE id = 5000", [LATE])
+    assert [db.run(NEWEST) for _ in range(11)][-1] == [(LATE,)]
+
+
+def test_rollback_restores_the_second_layout(db: Connection) -> None:
+    db.fill()
+    db.run("UPDATE t SET at = ? WHERE id = 5000", LATE)
+    for sql in ("BEGIN", "DELETE FROM t WHERE id = 5000", NEWEST, "ROLLBACK"):
+        db.run(sql)
+    assert db.run(NEWEST) == [(LATE,)]
+
+
+def test_statements_do_not_scan_the_table_each_time(db: Connection) -> None:
+    db.fill()
+    db.run("CREATE UNIQUE INDEX by_key ON t (id, at)")
+    for sql, *times in ([NEWEST], ["REPLACE INTO t (id, at) VALUES (20000, ?)", LATE]):
+        assert [db.instructions(sql, *times) for _ in range(3)][-1] < 10_000
+
+
+@pytest.mark.parametrize("key", ["at", "device, at", "at, device"])
+@pytest.mark.parametrize(
+    "stored",
+    [
+        *("2026-01-02T01:00:00Z", "2026-01-02 01:00:00.000000", "2026-01-02T01:00:00.120000+00:00"),
+        *("2026-01-02 01:00:00.123000", "2026-01-01 23:00:00-05:00", LATE),
+    ],
+)
+def test_unique_key_has_a_time_only_once(db: Connection, key: str, stored: str) -> None:
+    db.run(f"CREATE TABLE t (device, at DATETIME, n DEFAULT 1, UNIQUE ({key}))")
+    db.execute("INSERT INTO t VALUES (1, ?, 1)", [stored])
+    for source in ("VALUES (1, ?)", "SELECT device, trim(?) FROM t WHERE true"):
+        db.run(f"INSERT INTO t (device, at) {source} ON CONFLICT DO UPDATE SET n = n + 1", stored)
+    assert db.run("SELECT at, n FROM t") == [(stored, 3)]
+    db.run("INSERT INTO t VALUES (1, ?, 0)", "2026-01-02T01:00:00.123001Z")
+    with pytest.raises(sqlite3.IntegrityError):
+        db.run("UPDATE t SET at = ? WHERE n = 0", stored)
+
+
+SESSIONS = """CREATE TABLE sessions (
+    created DATETIME DEFAULT (datetime('2026-01-02 02:00')), expires DATETIME {})"""
+
+
+def test_view_compares_by_time(db: Connection) -> None:
+    db.run(SESSIONS.format(""))
+    db.run("CREATE VIEW active AS SELECT * FROM sessions WHERE expires > created")
+    db.run("INSERT INTO sessions (expires) VALUES (?), (?)", EARLY, "2026-01-02 03:00")
+    assert db.run("SELECT count(*) FROM active") == [(1,)]
+    with pytest.raises(ParameterTypeError, match="several tables have the name sessions"):
+        db.run("WITH sessions AS (SELECT 1 AS created, 2 AS expires) SELECT * FROM active")
+
+
+def test_empty_column_gets_the_form_that_its_constraint_needs(db: Connection) -> None:
+    db.run(SESSIONS.format("CHECK (expires > created)"))
+    for _ in range(2):
+        with pytest.raises(sqlite3.IntegrityError):
+            db.run("INSERT INTO sessions (expires) VALUES (?)", EARLY)
+        db.run("INSERT INTO sessions (expires) VALUES (?)", "2026-01-02 03:00")
+
+
+def test_trigger_does_not_run_until_the_column_is_converted(db: Connection) -> None:
+    db.run(SESSIONS.format(""))
+    db.run("INSERT INTO sessions (expires) VALUES (?)", EARLY)
+    db.executescript("""CREATE TABLE ticks (n); CREATE TRIGGER purge AFTER INSERT ON ticks
+        BEGIN DELETE FROM sessions WHERE expires < created; END""")
+    db.run("DELETE FROM ticks")
+    with pytest.raises(ParameterTypeError, match="purge compares expires with created") as error:
+        db.run("INSERT INTO ticks VALUES (1)")
+    db.run(str(error.value).partition("once: ")[2])
+    db.run("INSERT INTO ticks VALUES (1)")
+    assert db.run("SELECT * FROM sessions") == []
+
+
+@pytest.mark.parametrize("join", ["a JOIN b USING (at)", "a NATURAL JOIN b"])
+def test_implicit_join_of_two_forms_is_rejected(db: Connection, join: str) -> None:
+    for name in "ab":
+        db.run(f"CREATE TABLE {name} (at DATETIME)")
+        db.run(f"INSERT INTO {name} VALUES (?)", EARLY)
+    assert db.run(f"SELECT * FROM {join}") == [(EARLY,)]
+    db.run("UPDATE a SET at = datetime(at)")
+    with pytest.raises(ParameterTypeError, match="write ON"):
+        db.run(f"SELECT * FROM {join}")
