@@ -160,6 +160,10 @@ class Dialect(ABC):
             statements.append(f"CREATE INDEX {table}_{number} ON {table} ({indexed})")
         return statements
 
+    def auxiliary_indexes(self, id: int, definition: ViewDefinition) -> list[str]:
+        """Return the idempotent statements that create the indexes that the driver needs."""
+        return []
+
     @abstractmethod
     def publication(self, id: int, definition: ViewDefinition, replaces: bool) -> list[str]:
         """Return the statements that create the relation, or replace that of another version."""

@@ -145,6 +145,7 @@ class Keeper:
             if not entry.has_table:
                 await catalogue.withdraw(store, entry, retires=True)
                 return None
+            await catalogue.add_auxiliary_indexes(store, entry, definition)
             views[name] = ViewChanges(entry.id, name, definition, ())
         return views
 

@@ -184,6 +184,13 @@ async def create(store: SqlStore, type: str, definition: ViewDefinition) -> None
     await store.change_schema_if(insertion, dialect.creation(id, definition))
 
 
+async def add_auxiliary_indexes(store: SqlStore, view: Entry, definition: ViewDefinition) -> None:
+    """Create any missing `Dialect.auxiliary_indexes`. A view of release 0.3.0 has none."""
+    if statements := store.view_dialect().auxiliary_indexes(view.id, definition):
+        is_present = f"UPDATE _mesh_store_views SET used = used WHERE id = {view.id}"
+        await store.change_schema_if(is_present, statements)
+
+
 def _swap(view: Entry, changes: str) -> str:
     return f"""
         UPDATE _mesh_store_views SET generation = generation + 1, {changes}

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import Final
 
+from meshrt.sql.sqlite.time_columns import HAS_MICROSECONDS, MICROSECOND_INDEX
 from meshrt.store import view_tables
 from meshrt.store.interface import ViewChanges, ViewDefinition
 from meshrt.store.statements import Row
@@ -44,6 +45,15 @@ class _Sqlite(Dialect):
 
     def literal(self, text: str) -> str:
         return f"CAST(x'{text.encode().hex()}' AS text)"
+
+    def auxiliary_indexes(self, id: int, definition: ViewDefinition) -> list[str]:
+        table, names = table_name(id), view_tables.column_names(definition)
+        return [
+            f"CREATE INDEX IF NOT EXISTS {quote(MICROSECOND_INDEX.format(table, name))} "
+            f"ON {table} ({quote(name)}) WHERE {HAS_MICROSECONDS.format(quote(name))}"
+            for name, column in zip(names, definition.columns, strict=True)
+            if column.type == "DateTime"
+        ]
 
     def publication(self, id: int, definition: ViewDefinition, replaces: bool) -> list[str]:
         query = f"SELECT {view_tables.selection(definition)} FROM {table_name(id)}"
