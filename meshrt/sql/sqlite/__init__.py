@@ -6,7 +6,7 @@ writes             the target and the values of an INSERT or UPDATE
 schema             the declared types of columns
 numbers            exact storage of numeric parameters
 parameter_types    the types of String parameters in comparisons
-scope              the views, triggers and constraints of a statement
+scope              the views and triggers of a statement
 column_search      repeated searches for a value in a column
 time_columns       the form of the timestamps in each column
 time_editor        the timestamps among the operands of a statement

@@ -6,7 +6,7 @@ import re
 import sqlite3
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack, closing
-from functools import lru_cache, partial
+from functools import cache, lru_cache, partial
 from typing import Any, Final, TypeVar
 
 from meshrt.sql.sqlite.column_search import ColumnSearch
@@ -17,9 +17,10 @@ from meshrt.sql.sqlite.schema import Schema, Storage, read_schema
 from meshrt.sql.sqlite.scope import Scope
 from meshrt.sql.sqlite.statement_scanner import MAX_CACHED_LENGTH, Statement
 from meshrt.sql.sqlite.stored_times import NEW_LAYOUT
-from meshrt.sql.sqlite.time_columns import column_form, form_of, is_irregular
+from meshrt.sql.sqlite.time_columns import column_form, form_of, variety_of
 from meshrt.sql.sqlite.time_editor import Times
 from meshrt.sql.sqlite.time_order import COLLATION, compare_times
+from meshrt.sql.sqlite.time_rules import links_of
 from meshrt.sql.sqlite.writes import target_of
 from meshrt.values.sql_strings import NULL, Blob, Typed
 
@@ -37,7 +38,7 @@ class _Analyses:
 
     def __init__(self, schema: Schema, size: int) -> None:
         self.uses = lru_cache(size)(partial(Uses, schema.tables))
-        self.scope = lru_cache(size)(partial(Scope, schema))
+        self.scope = lru_cache(size)(partial(Scope, schema, cache(partial(links_of, schema))))
         self.with_types = lru_cache(size)(_rewrite)
         self.with_times = lru_cache(2 * size)(rewrite_times)
 
@@ -115,7 +116,7 @@ class Binder:
             self._refresh()
         typed, values = self._bind_values(statement, parameters)
         with ExitStack() as cursors:
-            sql, _, written, reformed = self._bind_times(statement, typed, parameters, cursors)
+            sql, _, written, is_migration = self._bind_times(statement, typed, parameters, cursors)
             if not written or statement.keyword == "explain":
                 return read(cursors.enter_context(closing(connection.execute(sql, values))))
         if not connection.in_transaction:
@@ -131,9 +132,8 @@ class Binder:
         self._new_layouts.clear()
         with closing(connection.execute(sql, values)) as cursor:
             result = read(cursor)
-        if (reformed or self._new_layouts) and connection.total_changes != changes:
-            for column in {column.relation: column for column in written}.values():
-                self._search.announce(column)
+        if (is_migration or self._new_layouts) and connection.total_changes != changes:
+            self._search.announce(written[0])
         return result
 
     def _bind_times(
@@ -145,7 +145,7 @@ class Binder:
         instants, strings = [], []
         for number, text in enumerate(parameters, 1):
             if isinstance(text, Typed) and text.type_name == "DateTime":
-                instants.append((f"?{number}", bool(form_of(text))))
+                instants.append((f"?{number}", form_of(text)))
             elif form := form_of(text):
                 strings.append((f"?{number}", form))
         connection, search, analyses = self._connection, self._search, self._analyses(statement)
@@ -162,26 +162,24 @@ class Binder:
         times = Times(tuple(instants), tuple(strings), forms, self._is_canonical)
         rewritten = analyses.with_times(scope, times)
         expires = scope.write is None or "by" in uses.names
-        irregular = frozenset(
-            column
+        varieties = tuple(
+            (column, variety)
             for column, form in rewritten.consulted
-            if is_irregular(search, column, form, expires=expires)
+            if (variety := variety_of(search, column, form, expires=expires))
         )
-        return (
-            analyses.with_times(scope, times._replace(irregular=irregular))
-            if irregular
-            else rewritten
-        )
+        return analyses.with_times(scope, times._replace(varieties=varieties))
 
     def _lock_target(self, scope: Scope) -> None:
         """Take the write lock for a deferred transaction, which cannot wait for it after a read."""
-        table = "".join(scope.tokens[node.start] for node in target_of(scope.sequences[0]))
-        try:
-            self._connection.execute(f"DELETE FROM {table} WHERE 0").close()
-        except sqlite3.OperationalError as error:
-            # The target may be a view, or may not exist.
-            if error.sqlite_errorcode != sqlite3.SQLITE_ERROR:
-                raise
+        target = "".join(scope.tokens[node.start] for node in target_of(scope.sequences[0]))
+        # The target may be a view, or may not exist.
+        for table in (target, scope.columns[0].relation) if target else ():
+            try:
+                self._connection.execute(f"DELETE FROM {table} WHERE 0").close()
+                return
+            except sqlite3.OperationalError as error:
+                if error.sqlite_errorcode != sqlite3.SQLITE_ERROR:
+                    raise
 
     def _bind_values(
         self, statement: Statement, parameters: Sequence[str]

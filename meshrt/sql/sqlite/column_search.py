@@ -20,12 +20,19 @@ _SAMPLE_SIZE: Final = 100
 _ROWS_PER_SEARCH: Final = 1_000
 
 
+class Key(NamedTuple):
+    """A unique key of a column: the SQL of its other terms, and of the rows that it covers."""
+
+    terms: tuple[str, ...]
+    condition: str
+
+
 class Column(NamedTuple):
     """A column of a table.
 
     Attributes:
         default: The SQL of its default, or "".
-        keys: The other columns of each unique key that includes it, in lower case.
+        parents: The lower-case table and column of each of its foreign keys.
         leads_index: Whether it is the first column of an index of all rows.
         is_in_store: Whether it is a DateTime of an entity's view.
     """
@@ -34,7 +41,8 @@ class Column(NamedTuple):
     table: str
     name: str
     default: str
-    keys: tuple[tuple[str, ...], ...]
+    keys: tuple[Key, ...]
+    parents: tuple[tuple[str, str], ...]
     has_rowid: bool
     leads_index: bool
     is_in_store: bool
@@ -64,7 +72,7 @@ class ColumnSearch:
         self._connection = connection
         self._matches: dict[_Search, int | None] = {}
         self._misses: dict[_Search, _Miss] = {}
-        self._uncommitted: set[_Search] = set()
+        self._uncommitted: dict[_Search, None] = {}
 
     def first(self, column: Column, condition: str, clauses: str = "") -> Any:
         """Return the first value `v` that meets `condition`, or None. `clauses` select the rows."""
@@ -90,7 +98,7 @@ class ColumnSearch:
             if (value := self._match(search, "1")) is None:
                 searches = self._value(f"SELECT count(*) FROM {table}") // _ROWS_PER_SEARCH
                 self._misses[search] = _Miss(version, last_rowid, searches)
-                self._uncommitted.add(search)
+                self._uncommitted[search] = None
             return value
         if last_rowid != miss.last_rowid:
             value = self._match(search, "id > ?", miss.last_rowid or 0)
@@ -112,7 +120,7 @@ class ColumnSearch:
     def roll_back(self) -> None:
         """Forget the scans since `commit`, because a rollback may restore a match."""
         while self._uncommitted:
-            self._misses.pop(self._uncommitted.pop(), None)
+            self._misses.pop(self._uncommitted.popitem()[0], None)
 
     def _match(self, search: _Search, restriction: str, *parameters: int | None) -> Any:
         column, condition = search

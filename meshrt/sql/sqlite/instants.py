@@ -33,11 +33,11 @@ from meshrt.sql.sqlite.operands import (
 from meshrt.sql.sqlite.parameter_types import MISMATCH, ParameterTypeError
 from meshrt.sql.sqlite.schema import Storage, storage_of
 from meshrt.sql.sqlite.scope import Scope
-from meshrt.sql.sqlite.stored_times import convert_stored_times, unconverted_columns
-from meshrt.sql.sqlite.time_columns import NATIVE, NUMBER, UNKNOWN, Form, separator_of
+from meshrt.sql.sqlite.stored_times import Converter
+from meshrt.sql.sqlite.time_columns import NUMBER, UNKNOWN, Form, Variety, separator_of
 from meshrt.sql.sqlite.time_editor import NOW, TimeEditor, Times, sort_key, text_limit, time_key
 from meshrt.sql.sqlite.time_order import rewrite_aggregates, rewrite_orderings
-from meshrt.sql.sqlite.time_rules import MixedForms, check_joins, check_rule
+from meshrt.sql.sqlite.time_rules import check_joins, check_link, overwritten_columns
 
 _DATE: Final = "0000-00-00"
 _AFTER_UNNAMED: Final = (*operands.COMPOUNDS, ",", ";", "from", "where", "order", "limit")
@@ -50,15 +50,15 @@ class Rewritten(NamedTuple):
     """A statement to execute.
 
     Attributes:
-        consulted: The columns that `Times.irregular` must be correct for, with their forms.
+        consulted: The columns that `Times.varieties` must be correct for, with their forms.
         written: The columns whose forms must not change before the statement runs.
-        reformed: Those of them whose form the statement may change.
+        is_migration: As in `Converter`.
     """
 
     sql: str
     consulted: Sequence[tuple[Column, Form]] = ()
     written: Sequence[Column] = ()
-    reformed: Sequence[Column] = ()
+    is_migration: bool = False
 
 
 def rewrite_times(scope: Scope, times: Times) -> Rewritten:
@@ -67,6 +67,11 @@ def rewrite_times(scope: Scope, times: Times) -> Rewritten:
     Raises:
         ParameterTypeError: SQLite cannot compare or cast a timestamp.
     """
+    # A trigger does not announce a new layout.
+    assumed = (
+        (each, Variety.ANY) for each in overwritten_columns(dict(times.columns), scope.links)
+    )
+    times = times._replace(varieties=(*times.varieties, *assumed))
     editor = TimeEditor(scope.tokens, scope.sequences, scope.uses, scope.schema, times)
     sorts = scope.uses.names.keys() & operands.SORTS
     # An operand is copied after the comparisons inside it have been rewritten.
@@ -81,33 +86,40 @@ def rewrite_times(scope: Scope, times: Times) -> Rewritten:
                 _rewrite_comparisons(editor, part)
         if sorts:
             rewrite_orderings(editor, nodes)
-            _keep_names(editor, nodes)
-    written = convert_stored_times(editor, scope.write) if scope.write else {}
-    empty = [column for column in written if not editor.columns[column]]
-    reformed = [column for column, form in written.items() if column in empty or not form]
-    reformed += unconverted_columns(editor, scope.write, is_trigger=False) if scope.write else ()
-    try:
-        afterwards = times._replace(columns=tuple((editor.columns | written).items()))
-        for rule in scope.rules:
-            reformed += check_rule(rule, scope.schema, afterwards, editor.consulted)
-    except MixedForms as error:
-        if not (chosen := {column: NATIVE for column in error.columns if column in empty}):
-            raise
-        native = rewrite_times(scope, times._replace(columns=(*times.columns, *chosen.items())))
-        return native._replace(
-            written=[*native.written, *empty], reformed=[*native.reformed, *empty]
-        )
+        _keep_names(editor, nodes)
+    converter = Converter(editor, scope)
+    if scope.write:
+        converter.convert(scope.write)
+    if not converter.is_migration:
+        _check_links(editor, scope, converter.stored)
+    consulted = [*editor.consulted.items()]
     return Rewritten(
-        scope.text(editor.output), [*editor.consulted.items()], [*written, *reformed], reformed
+        scope.text(editor.output), consulted, converter.targets, converter.is_migration
     )
+
+
+def _check_links(editor: TimeEditor, scope: Scope, stored: dict[Column, list[Form]]) -> None:
+    """Check the comparisons of the schema that the statement evaluates."""
+    for link in scope.links:
+        written = [column for column in link.columns if column in stored]
+        if link.rule and link.rule.kind == "trigger":
+            is_evaluated = link.rule in scope.triggers
+        else:
+            # An INSERT leaves the other columns NULL.
+            has_both = "update" in scope.uses.names or link.forms or written[1:]
+            is_evaluated = bool(written and has_both)
+        if is_evaluated:
+            check_link(editor, link, [form for c in written for form in stored[c]], scope.links)
 
 
 def _keep_names(editor: TimeEditor, nodes: list[Node]) -> None:
     """Add an alias to each rewritten result column that has none."""
     following = {node.stop: after.word for node, after in pairwise([*nodes, Node(";", 0, 0)])}
     for row in operands.select_rows(nodes) if "into" not in following.values() else ():
-        for value in filter(operands.is_whole, row):
-            is_unnamed = following.get(value[-1].stop) in _AFTER_UNNAMED
+        for value in filter(None, row):
+            # A condition includes its alias.
+            has_alias = not operands.is_whole(value) and any(n for n, _ in operands.aliases(value))
+            is_unnamed = following.get(value[-1].stop) in _AFTER_UNNAMED and not has_alias
             if is_unnamed and editor.text(value) != editor.original(value):
                 name = editor.original(value[-1:] if column_name(value) else value)
                 alias, after = name if column_name(value) else identifier(name), value[-1].stop
@@ -137,7 +149,8 @@ def _rewrite_comparisons(editor: TimeEditor, nodes: list[Node]) -> None:
     searches: list[tuple[Sequence[Node], str, str]] = []
     for group in by_left.values():
         left = group[0].left
-        convert = _conversion(editor, [left, *(each.right for each in group)])
+        is_ordering = group[0].operator in operands.ORDERINGS
+        convert = _conversion(editor, [left, *(each.right for each in group)], is_ordering)
         # The text of a date sorts before both forms of all its times.
         is_date = group[0].operator in ("<", ">=") and editor.forms(group[0].right) == [_DATE]
         if convert is None or (is_date and all(map(separator_of, editor.forms(left)))):
@@ -157,7 +170,9 @@ def _rewrite_comparisons(editor: TimeEditor, nodes: list[Node]) -> None:
         editor.output[extent[-1].stop - 1] += f" AND {after}) "
 
 
-def _conversion(editor: TimeEditor, compared: list[Operand]) -> Callable[[str], str] | None:
+def _conversion(
+    editor: TimeEditor, compared: list[Operand], is_ordering: bool = True
+) -> Callable[[str], str] | None:
     """Return the function that converts each operand, or None if SQLite can compare them."""
     if any(map(editor.is_instant, compared)):
         # A literal, as in `coalesce(at, 0)`, is meant to be before or after all times.
@@ -170,7 +185,7 @@ def _conversion(editor: TimeEditor, compared: list[Operand]) -> Callable[[str], 
     is_typed = any(editor.forms(operand, with_strings=False) for operand in compared)
     if (
         len(times) < max(2, sum(each[0].word != "null" for each in compared))
-        or (len(forms) < 2 and not editor.is_irregular(editor.origins(compared)))
+        or (len(forms) < 2 and _is_regular(editor, compared, is_ordering))
         or not is_typed
         or (NUMBER in forms and all({NUMBER, UNKNOWN} & {*each} for each in times))
     ):
@@ -178,6 +193,14 @@ def _conversion(editor: TimeEditor, compared: list[Operand]) -> Callable[[str], 
     if NUMBER in forms:
         return partial(_checked_key, editor)
     return sort_key
+
+
+def _is_regular(editor: TimeEditor, compared: list[Operand], is_ordering: bool) -> bool:
+    # The new row of an upsert is not in the column yet.
+    results = (result for each in compared for result in editor.sources.results(each))
+    if any(column_name(result[:1]) == "excluded" for result in results):
+        return False
+    return editor.variety(editor.origins(compared)).can_compare(is_ordering=is_ordering)
 
 
 def _searches(editor: TimeEditor, comparison: Comparison) -> Iterator[tuple[str, str]]:

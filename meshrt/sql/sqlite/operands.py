@@ -14,6 +14,8 @@ from typing import Final, NamedTuple
 
 COMPARISONS: Final = frozenset(("=", "==", "<", "<=", ">", ">=", "<>", "!=", "is", "in", "between"))
 
+ORDERINGS: Final = frozenset(("<", "<=", ">", ">=", "between"))
+
 COMPOUNDS: Final = ("union", "except", "intersect")
 
 SORTS: Final = frozenset((*COMPOUNDS, "by", "distinct", "min", "max"))
@@ -249,6 +251,17 @@ def select_rows(nodes: list[Node]) -> list[list[Operand]]:
     return [*filter(None, result_rows([Node("(", 0, 0, nodes[start:])]))]
 
 
+def selects(nodes: list[Node]) -> Iterator[tuple[range, list[str]]]:
+    """Yield the positions of each SELECT among `nodes`, and the names in its FROM clause."""
+    # The ORDER BY of a compound query belongs to none of its parts.
+    ends = ("conflict", "returning", ";", *["order"] * any(n.word in COMPOUNDS for n in nodes))
+    for keyword, part in split(nodes, "select", *ends):
+        if keyword == "select" and part:
+            clauses = (each for word, each in split(part, "from", "where", "by") if word == "from")
+            names = [column_name([node]) for clause in clauses for node in clause]
+            yield range(part[0].start, part[-1].stop), names
+
+
 def has_star(row: list[Operand]) -> bool:
     """Return whether a row of `result_rows` has a `*`."""
     return any(value[-1].word == "*" for value in row if value)
@@ -281,26 +294,28 @@ def aliases(nodes: list[Node]) -> Iterator[tuple[str, Operand]]:
             # This may be the list of columns in `WITH name (…) AS (…)`.
             body = [other for other in nodes[at + 2 : at + 5] if other.word == "("][:1]
             for row in filter(None, result_rows(body)):
-                for position, name in enumerate(items([node])):
-                    yield column_name(name), row[min(position, len(row) - 1)]
+                for position, item in enumerate(items([node])):
+                    yield column_name(item), row[min(position, len(row) - 1)]
         elif before == "as" or (after in ("", *_AFTER_COLUMN) and before not in _BEFORE_OPERAND):
             value = _operand_before(nodes, stop := at - (before == "as"))
             start = stop - len(value)
             is_condition = words[start] in ("and", "or", "not")
-            yield column_name([node]), nodes[start - is_condition : stop]
+            is_quoted = node.word[0] == "'" and (before == "as" or column_name(value))
+            name = node.word[1:-1] if is_quoted else column_name([node])
+            yield name, nodes[start - is_condition : stop]
     if words[1] == "values":
         for row in (items([node]) for node in nodes if node.word == "("):
             yield from ((f"column{number}", value) for number, value in enumerate(row, 1))
 
 
 def merged_aliases(nodes: list[Node]) -> Iterator[tuple[str, Operand]]:
-    """Yield each column name of a compound query with its values in the later SELECTs."""
+    """Yield each column name of a compound query with its values in all SELECTs."""
     rows = select_rows(nodes)
     if len(rows) > 1:
         names = {value[0].start: name for name, value in aliases(nodes) if name and value}
         for first, *others in zip(*rows, strict=False):
             if first and (name := names.get(first[0].start, column_name(first))):
-                yield from ((name, other) for other in others if other)
+                yield from ((name, other) for other in (first, *others) if other)
 
 
 def star_aliases(

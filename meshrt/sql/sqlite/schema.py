@@ -9,8 +9,9 @@ from enum import Enum, auto
 from functools import cached_property
 
 from meshrt.sql.fragment import identifier
-from meshrt.sql.sqlite.column_search import Column
-from meshrt.sql.sqlite.statement_scanner import tokens
+from meshrt.sql.sqlite.column_search import Column, Key
+from meshrt.sql.sqlite.operands import items, parse, split
+from meshrt.sql.sqlite.statement_scanner import numbered_tokens, tokens
 from meshrt.sql.sqlite.time_columns import MICROSECOND_INDEX, form_of_call
 
 
@@ -47,6 +48,11 @@ _DECLARATIONS = (
     ("NUM|DEC|SERIAL", Storage.NUMERIC),
 )
 
+_PARENTS = """
+SELECT lower(list.`table`), lower(coalesce(list.`to`, (
+    SELECT name FROM pragma_table_info(list.`table`, ?1) WHERE pk = list.seq + 1)))
+FROM pragma_foreign_key_list(?2, ?1) AS list WHERE list.`from` = ?3"""
+
 Tables = dict[str, dict[str, Storage]]
 """The columns of each table and view in the order of an INSERT, with all names in lower case."""
 
@@ -78,18 +84,21 @@ class Schema:
 
     Attributes:
         time_columns: The columns with the type of a timestamp, or the current time as default.
+        defaults: By `Column.relation`, the default of each column that is not generated.
         ambiguous: The names that several databases have.
     """
 
     tables: Tables = field(default_factory=dict)
     time_columns: dict[str, list[Column]] = field(default_factory=dict)
     definitions: dict[str, list[Definition]] = field(default_factory=dict)
+    defaults: dict[str, dict[str, str | None]] = field(default_factory=dict)
     ambiguous: set[str] = field(default_factory=set)
 
 
 def read_schema(connection: sqlite3.Connection) -> Schema:
     """Return the current schema. Raises `sqlite3.Error`."""
-    schema, indexes = Schema(), set()
+    schema = Schema()
+    indexes: dict[str, dict[str, str]] = {}
     names = [("main", "json_each", "view"), ("main", "json_tree", "view")]
     for _, database, _ in connection.execute("PRAGMA database_list").fetchall():
         listing = f"SELECT type, name, tbl_name, sql FROM {identifier(database)}.sqlite_master"
@@ -97,7 +106,7 @@ def read_schema(connection: sqlite3.Connection) -> Schema:
             definition = Definition(*row)
             schema.definitions.setdefault(definition.table.lower(), []).append(definition)
             if definition.kind == "index":
-                indexes.add(definition.name)
+                indexes.setdefault(database, {})[definition.name] = definition.sql
             elif definition.kind != "trigger":
                 names.append((database, definition.name, definition.kind))
     tables = schema.tables
@@ -111,12 +120,17 @@ def read_schema(connection: sqlite3.Connection) -> Schema:
             if error.sqlite_errorcode != sqlite3.SQLITE_ERROR:
                 raise
             continue
-        for _, column, declared, _, default, *_ in rows:
-            is_in_store = MICROSECOND_INDEX.format(name, column) in indexes
-            is_declared = re.search("DATETIME|TIMESTAMP", declared.upper())
-            if kind == "table" and (is_declared or is_in_store or form_of_call(default or "")):
-                found = _column(connection, (database, name, column), default or "", is_in_store)
-                schema.time_columns.setdefault(name.lower(), []).append(found)
+        times = {
+            column: default or ""
+            for _, column, declared, _, default, *_ in rows
+            if re.search("DATETIME|TIMESTAMP", declared.upper())
+            or form_of_call(default or "")
+            or MICROSECOND_INDEX.format(name, column) in indexes.get(database, ())
+        }
+        for column in times if kind == "table" else ():
+            found = _column(connection, (database, name, column), times, indexes.get(database, {}))
+            schema.time_columns.setdefault(name.lower(), []).append(found)
+            schema.defaults[found.relation] = {row[1]: row[4] for row in rows if not row[6]}
         if name.lower() in tables:
             schema.ambiguous.add(name.lower())
             continue
@@ -136,18 +150,42 @@ def read_schema(connection: sqlite3.Connection) -> Schema:
 
 
 def _column(
-    connection: sqlite3.Connection, place: tuple[str, str, str], default: str, is_in_store: bool
+    connection: sqlite3.Connection,
+    place: tuple[str, str, str],
+    times: dict[str, str],
+    indexes: dict[str, str],
 ) -> Column:
-    """Describe the column at `place`, which is its database, its table and its name."""
+    """Describe the column at `place`, which is its database, its table and its name.
+
+    `times` has the default of each timestamp in the table, and `indexes` the SQL of each index.
+    """
     database, table, name = place
     keys, has_rowid, leads_index = [], True, False
-    indexes = connection.execute("SELECT * FROM pragma_index_list(?, ?)", [table, database])
-    for _, index, is_unique, origin, is_partial in indexes.fetchall():
-        listing = "SELECT cid, name, key FROM pragma_index_xinfo(?, ?)"
+    listed = connection.execute("SELECT * FROM pragma_index_list(?, ?)", [table, database])
+    for _, index, is_unique, origin, is_partial in listed.fetchall():
+        listing = "SELECT cid, name, coll, key FROM pragma_index_xinfo(?, ?)"
         parts = connection.execute(listing, [index, database]).fetchall()
-        names = [part for _, part, is_key in parts if is_key]
-        has_rowid &= origin != "pk" or any(number == -1 for number, _, _ in parts)
+        names = [part for _, part, _, is_key in parts if is_key]
+        has_rowid &= origin != "pk" or any(number == -1 for number, *_ in parts)
         leads_index |= names[0] == name and not is_partial
         if is_unique and name in names:
-            keys.append(tuple(other.lower() for other in names if other not in (None, name)))
-    return Column(*place, default, tuple(keys), has_rowid, leads_index, is_in_store)
+            expressions, condition = _index_parts(indexes.get(index, ""))
+            # The text of a later timestamp is not known until that of this one has been found.
+            terms = (
+                f"({identifier(part) if part else expressions[at]}) COLLATE {identifier(collation)}"
+                for at, (_, part, collation, _) in enumerate(parts[: len(names)])
+                if part not in times or at < names.index(name)
+            )
+            keys.append(Key(tuple(terms), condition))
+    parents = tuple(connection.execute(_PARENTS, place))
+    is_in_store = MICROSECOND_INDEX.format(table, name) in indexes
+    return Column(*place, times[name], tuple(keys), parents, has_rowid, leads_index, is_in_store)
+
+
+def _index_parts(sql: str) -> tuple[list[str], str]:
+    """Return the indexed expressions of a CREATE INDEX, and its condition."""
+    texts = numbered_tokens(sql)
+    (_, head), *clauses = split(parse(texts)[0], "where")
+    listed = (split(item, "asc", "desc")[0][1] or item for item in items(head[-1:]))
+    terms = ["".join(texts[item[0].start : item[-1].stop]) for item in listed]
+    return terms, "".join(texts[clauses[0][1][0].start :]) if clauses else "1"

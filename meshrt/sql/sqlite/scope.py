@@ -1,8 +1,8 @@
-"""A SQLite statement together with the views, triggers and constraints that it runs."""
+"""A SQLite statement together with the views and triggers that it runs."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import Final
 
 from meshrt.sql.fragment import identifier
@@ -11,6 +11,7 @@ from meshrt.sql.sqlite.operands import SORTS, Node, column_name, parse, split
 from meshrt.sql.sqlite.parameter_types import ParameterTypeError
 from meshrt.sql.sqlite.schema import Definition, Schema
 from meshrt.sql.sqlite.statement_scanner import numbered_tokens
+from meshrt.sql.sqlite.time_rules import Link, linked_group
 from meshrt.sql.sqlite.writes import target_of, write_of
 
 _VERBS: Final = ("with", "select", "values", "insert", "replace", "update", "delete")
@@ -23,11 +24,14 @@ class Scope:
     Attributes:
         tokens: The statement, with a common table expression for each view.
         sequences: The result of `parse` for the tokens.
-        rules: The triggers, tables and partial indexes whose conditions the statement evaluates.
+        triggers: Those that it may run, also through other triggers.
+        links: All links of the schema, unless the statement needs none.
         columns: The timestamp columns that all this SQL may use.
     """
 
-    def __init__(self, schema: Schema, sql: str, uses: Uses) -> None:
+    def __init__(
+        self, schema: Schema, links: Callable[[], list[Link]], sql: str, uses: Uses
+    ) -> None:
         self.sql, self.uses, self.schema = sql, uses, schema
         self.tokens = [*numbered_tokens(sql), " "]
         self.sequences = parse(self.tokens)
@@ -38,22 +42,24 @@ class Scope:
         if self._views:
             self._inline_views()
         self.write = write_of(self.sequences[0])
-        self.rules: list[Definition] = []
-        self._add_rules(self.sequences[0])
-        names = self.uses.names | {word: None for rule in self.rules for word in rule.words}
-        is_insert = self.write is not None and bool(self.write.source)
-        has_no_list = is_insert and not (self.write and self.write.listed)
-        uses_all = (
-            has_no_list
-            or "natural" in names
-            or ("*" in names and names.keys() & {*SORTS, "with", "into"})
-        )
+        self.triggers: list[Definition] = []
+        self._add_triggers(self.sequences[0])
+        names, write = self.uses.names, self.write
+        is_insert = bool(write and write.source)
+        has_no_list = is_insert and not (write and write.listed)
+        has_star = "*" in names and names.keys() & {*SORTS, "with"}
+        uses_all = has_no_list or has_star or "natural" in names
         self.columns = [
             column
             for name in names
             for column in schema.time_columns.get(name, ())
             if uses_all or column.name.lower() in names or (is_insert and column.default)
         ]
+        self.links = links() if self.columns or self.triggers else []
+        compared = (c for link in self.links if link.rule in self.triggers for c in link.columns)
+        if write or self.triggers:
+            columns = dict.fromkeys([*self.columns, *compared])
+            self.columns = linked_group(columns, self.links).columns
 
     def text(self, output: list[str]) -> str:
         """Join the rewritten `tokens`. Raises `ParameterTypeError` if a view cannot be inlined."""
@@ -96,21 +102,21 @@ class Scope:
         self.sequences = parse(self.tokens)
         self.uses = Uses(self.schema.tables, "".join(self.tokens))
 
-    def _add_rules(self, nodes: list[Node]) -> None:
-        words = {node.word for node in nodes}
-        for rule in self.schema.definitions.get(column_name(target_of(nodes)), ()):
-            if rule.kind == "trigger":
-                event = next(_EVENTS[word] for word in rule.words if word in _EVENTS)
-                if event in words and rule not in self.rules:
-                    self.rules.append(rule)
-                    for _, step in split(parse(numbered_tokens(rule.sql))[0], "begin", ";")[1:]:
-                        self._add_rules(step)
-            elif (
-                rule.kind != "view"
-                and "delete" not in words
-                and {*"<=>", "between"} & {*rule.words}
-            ):
-                self.rules.append(rule)
+    def _add_triggers(self, nodes: list[Node]) -> None:
+        words, write = {node.word for node in nodes}, write_of(nodes)
+        for trigger in self.schema.definitions.get(column_name(target_of(nodes)), ()):
+            if trigger.kind != "trigger" or trigger in self.triggers:
+                continue
+            (_, head), *steps = split(parse(numbered_tokens(trigger.sql))[0], "begin", ";")
+            for event, listed in split(head, *_EVENTS, "on")[1:2]:
+                # The list is that of UPDATE OF.
+                names = {column_name([node]) for node in listed}
+                if _EVENTS.get(event) in words and (
+                    not names or (write and names & write.assigned())
+                ):
+                    self.triggers.append(trigger)
+                    for _, step in steps:
+                        self._add_triggers(step)
 
 
 def _local_tables(nodes: list[Node]) -> list[str]:

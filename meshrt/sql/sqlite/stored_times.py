@@ -1,7 +1,7 @@
 """The conversion of stored timestamps to the form of their SQLite column.
 
-Only a value that would add a second form changes. A program that writes one form to each column
-therefore reads back its own text, on which its constraints and keys may depend.
+A value changes only if its column, or a timestamp that the schema links to it, has another form.
+Otherwise a program reads back its own text, on which its constraints and keys may depend.
 """
 
 from __future__ import annotations
@@ -9,198 +9,216 @@ from __future__ import annotations
 from typing import Final
 
 from meshrt.sql.fragment import identifier
-from meshrt.sql.sqlite.column_search import Column
-from meshrt.sql.sqlite.operands import Operand, column_name, has_star, is_whole, result_rows
+from meshrt.sql.sqlite.column_search import Column, Key
+from meshrt.sql.sqlite.operands import Operand, column_name, has_star, parse
+from meshrt.sql.sqlite.scope import Scope
+from meshrt.sql.sqlite.statement_scanner import numbered_tokens, tokens
 from meshrt.sql.sqlite.time_columns import (
+    DATETIME_FORMS,
+    NATIVE,
     UNKNOWN,
     Form,
+    Variety,
+    exceeds,
     form_of_call,
-    has_other_layout,
     layout_of,
     separator_of,
 )
 from meshrt.sql.sqlite.time_editor import TimeEditor, text_limit, time_key
+from meshrt.sql.sqlite.time_rules import linked_group
 from meshrt.sql.sqlite.writes import Write
 
 NEW_LAYOUT: Final = "mesh_new_layout"
-"""The SQL function that a statement calls if it makes a column irregular. It returns NULL."""
-
-# With these words, an expression would be invalid in a subquery, or have another value there.
-_IMMOVABLE: Final = frozenset(
-    ("min", "max", "count", "sum", "total", "avg", "group_concat", "over", "random", "randomblob")
-)
+"""The SQL function that a statement calls if it adds a layout to a column. It returns NULL."""
 
 
-def convert_stored_times(editor: TimeEditor, write: Write) -> dict[Column, Form]:
-    """Convert the values and defaults, and return the columns whose forms must be current.
+class Converter:
+    """The conversion of the timestamps that one statement stores.
 
-    Each one has its form after the write, which is `UNKNOWN` if the statement computes it.
+    Attributes:
+        stored: The forms that each written column receives, as far as they are known.
+        targets: The columns whose forms must not change before the statement runs.
+        is_migration: Whether it computes a column in all rows, which may get any form.
     """
-    converter = _Converter(editor, write)
-    converter.convert_values()
-    converter.add_defaults()
-    return converter.targets
 
+    def __init__(self, editor: TimeEditor, scope: Scope) -> None:
+        self._editor, self._scope = editor, scope
+        self.stored: dict[Column, list[Form]] = {}
+        self.targets: list[Column] = []
+        self.is_migration = False
 
-def unconverted_columns(editor: TimeEditor, write: Write, *, is_trigger: bool) -> list[Column]:
-    """Return the columns to which a `*`, or a statement of a trigger, may add a layout."""
-    columns = _columns_of(editor, write)
-    stored: list[tuple[Column, list[Form], list[Column]]] = []
-    if any(map(has_star, write.rows())):
-        others = [each for each in editor.columns if each not in columns.values()]
-        for name, column in columns.items():
-            copied = [each for each in others if each.name.lower() == name] or others
-            stored.append((column, [editor.columns[each] for each in copied], copied))
-    if is_trigger:
-        for row in (
-            *write.values(editor.uses.tables.get(write.table, ())),
-            dict(write.assignments()),
-        ):
-            for name in row.keys() & columns:
-                stored.append((columns[name], editor.forms(row[name]), editor.origins([row[name]])))
-    return [
-        column
-        for column, forms, copied in stored
-        if not editor.is_irregular([column])
-        if {*map(layout_of, forms)} - {"", layout_of(editor.columns[column])}
-        or editor.is_irregular(copied)
-    ]
-
-
-def _columns_of(editor: TimeEditor, write: Write) -> dict[str, Column]:
-    return {
-        column.name.lower(): column
-        for column in reversed(editor.columns)
-        if column.table.lower() == write.table and write.database in ("", column.database.lower())
-    }
-
-
-class _Converter:
-    def __init__(self, editor: TimeEditor, write: Write) -> None:
-        self._editor = editor
-        self._write = write
-        self._columns = _columns_of(editor, write)
-        self.targets: dict[Column, Form] = {}
-
-    def convert_values(self) -> None:
-        editor, write = self._editor, self._write
-        names = editor.uses.tables.get(write.table, ())
-        for row in write.values(names):
-            self._convert_row([*row.items()], {})
-        has_one_table = all(node.word != "from" for node in write.nodes)
-        unchanged = {name: identifier(name) for name in names if has_one_table}
-        self._convert_row([*write.assignments()], unchanged)
-
-    def _convert_row(self, row: list[tuple[str, Operand]], unchanged: dict[str, str]) -> None:
-        editor = self._editor
-        for name, value in row:
-            if name in self._columns and is_whole(value):
-                column = self._columns[name]
-                others = {
-                    n: editor.text(v)
-                    for n, v in row
-                    if column.keys and is_whole(v) and _is_movable(v)
-                }
-                self._convert(column, value, unchanged | others)
-
-    def _convert(self, column: Column, value: Operand, row: dict[str, str]) -> None:
-        editor, write = self._editor, self._write
-        forms, target = editor.forms(value), editor.columns[column]
-        # An UPDATE of all rows may compute another form.
-        if write.is_total and (not forms or form_of_call(editor.original(value))):
-            self.targets[column] = UNKNOWN
-            return
-        is_movable = _is_movable(value)
-        has_key = column.keys and is_movable and separator_of(target) and (forms or write.source)
-        is_compound = bool(value[1:] or value[0].children)
-        copied = [each for each in editor.origins([value]) if each != column]
-        if (is_compound or column_name(value)) and (not forms or editor.is_irregular(copied)):
-            forms = [UNKNOWN]
-        # SQLite limits the nesting of an expression, and would evaluate each copy.
-        is_named = is_movable and is_compound and not column_name(value)
-        source = "mesh_value" if is_named else editor.text(value)
-        text = self._converted(column, source, forms) or source
-        if has_key and forms and ({*forms} != {target} or editor.is_irregular([column])):
-            self.targets[column] = target
-            text = f" coalesce({_stored_texts(column, target, source, row)}, {text}) "
-        if text != source:
-            named = f"(SELECT {text} FROM (SELECT {editor.text(value)} AS {source}))"
-            editor.replace(value, named if is_named else text)
-
-    def add_defaults(self) -> None:
-        editor, write = self._editor, self._write
-        has_no_values = [node.word for node in write.source[:2]] == ["default", "values"]
-        listed = [*map(column_name, write.listed)]
-        defaults = {
-            identifier(column.name): text
-            for name, column in self._columns.items()
-            if (listed or has_no_values) and name not in listed and form_of_call(column.default)
-            if (text := self._converted(column, column.default, [form_of_call(column.default)]))
+    def convert(self, write: Write) -> None:
+        """Rewrite the values and defaults of an INSERT or UPDATE."""
+        columns = {
+            column.name.lower(): column
+            for column in reversed(self._editor.columns)
+            if column.table.lower() == write.table
+            and write.database in ("", column.database.lower())
         }
-        names, values = ", ".join(defaults), ", ".join(defaults.values())
-        if defaults and has_no_values:
-            editor.replace(write.source[:2], f"({names}) VALUES ({values})")
-        elif defaults and write.listed[-1]:
-            editor.output[write.listed[-1][-1].stop - 1] += f", {names}"
-            for last in write.row_ends():
-                editor.output[last.stop - 1] += f", {values}"
+        if columns and write.source:
+            self._convert_source(write, columns)
+        self._convert_assignments(write, columns)
 
-    def _converted(self, column: Column, text: str, forms: list[Form]) -> str | None:
-        """Return the conversion of a value that has one of `forms`, or None if it needs none."""
-        editor, known = self._editor, self._editor.columns[column]
-        forms = [form for form in forms if separator_of(form) or not form]
-        if forms and not known and not self.targets.get(column):
-            self.targets[column] = forms[0]
-        target = known or self.targets.get(column, UNKNOWN)
-        separator, layout = separator_of(target), layout_of(target)
-        forms = [form for form in forms if layout_of(form) != layout]
-        if not (separator and forms):
+    def _convert_source(self, write: Write, columns: dict[str, Column]) -> None:
+        """Pass the inserted rows through one common table expression for each conversion."""
+        editor, rows = self._editor, write.rows()
+        defaults = self._scope.schema.defaults[next(iter(columns.values())).relation]
+        quoted = {name.lower(): identifier(name) for name in defaults}
+        has_values = write.source[0].word != "default"
+        named = [editor.original(item).strip("'\"`[]").lower() for item in write.listed if item]
+        listed = named or [*quoted] * has_values
+        generated = editor.uses.tables[write.table].keys() - quoted.keys()
+        if write.source[0].word == "values" and any(len(row) != len(listed) for row in rows[:1]):
+            # SQLite reports the error with the table's name.
+            return
+        conversions = {}
+        # In a key with two timestamps, the lookup of the second needs the text of the first.
+        for name, column in sorted(
+            columns.items(), key=lambda c: [len(k.terms) for k in c[1].keys]
+        ):
+            if name in listed:
+                at = listed.index(name)
+                values = [
+                    [] if has_star(row[: at + 1]) or not row[at:] else row[at] for row in rows
+                ]
+                forms = self._forms(values)
+            else:
+                values, forms = [], [*filter(None, [form_of_call(column.default)])]
+            if text := self._conversion(column, identifier(column.name), values, forms, generated):
+                conversions[name] = text
+        if not conversions:
+            return
+        used = {word for text in conversions.values() for word in tokens(text)[0]} - {*listed}
+        omitted = {name.lower(): sql for name, sql in defaults.items() if name.lower() in used}
+        names = {name: quoted.get(name, identifier(name)) for name in (*listed, *omitted)}
+        selected = ", ".join(["*"] * has_values + [*map(_default_value, omitted.values())])
+        query = f"SELECT {selected}" + f" FROM ({editor.text(write.source)})" * has_values
+        header = ", ".join(names.values())
+        # Without MATERIALIZED, SQLite would evaluate a value for each of its uses.
+        tables = [f"mesh_rows0 ({header}) AS MATERIALIZED ({query})"]
+        for number, (name, text) in enumerate(conversions.items()):
+            query = f"SELECT {', '.join((names | {name: text}).values())} FROM mesh_rows{number}"
+            tables.append(f"mesh_rows{number + 1} ({header}) AS ({query})")
+        query = f"WITH {', '.join(tables)} SELECT * FROM mesh_rows{len(conversions)} WHERE 1"
+        column_list = [node for node in write.nodes if node.stop <= write.source[0].start][-1:]
+        editor.replace(column_list * bool(write.listed) + write.source, f" ({header}) {query} ")
+
+    def _convert_assignments(self, write: Write, columns: dict[str, Column]) -> None:
+        editor = self._editor
+        assignments = [(name, value) for name, value in write.assignments() if value]
+        texts = {name: editor.text(value) for name, value in assignments}
+        # With FROM, the name of an unchanged column may be ambiguous.
+        has_from = not write.source and any(node.word == "from" for node in write.nodes)
+        unknown = {*editor.uses.tables.get(write.table, ())} - {*texts} if has_from else set()
+        for name, value in assignments:
+            if (column := columns.get(name)) is None:
+                continue
+            is_computed = not editor.forms(value)
+            if write.is_total and (is_computed or form_of_call(editor.original(value))):
+                self.targets.append(column)
+                self.is_migration = True
+                continue
+            # SQLite would evaluate a subquery without a column only once.
+            is_inline = "random" in editor.uses.names
+            source = editor.text(value) if is_inline else "mesh_value"
+            forms = self._forms([value])
+            if text := self._conversion(column, source, [value], forms, unknown):
+                used = tokens(text)[0]
+                row = (
+                    f", {sql} AS {identifier(n)}"
+                    for n, sql in texts.items()
+                    if n != name and n in used
+                )
+                query = f"SELECT {editor.text(value)} AS {source}{''.join(row)}"
+                editor.replace(value, text if is_inline else f"(SELECT {text} FROM ({query}))")
+
+    def _forms(self, values: list[Operand]) -> list[Form]:
+        """Return the forms of the values, with `UNKNOWN` for any that is computed or copied."""
+        editor, forms = self._editor, [UNKNOWN] * (not all(values))
+        for result in (each for value in values for each in editor.sources.results(value)):
+            if len(result) > 1 or column_name(result):
+                forms += [UNKNOWN] * (not form_of_call(editor.original(result)))
+            forms += filter(separator_of, editor.own_forms(result))
+        return [*dict.fromkeys(forms)]
+
+    def _target(self, column: Column, values: list[Operand], forms: list[Form]) -> Form:
+        """Return the form of a column, or choose that of an empty one."""
+        editor, group = self._editor, linked_group([column], self._scope.links)
+        existing = [editor.columns[each] for each in group.columns]
+        chosen = [form for each in group.columns for form in self.stored.get(each, ())]
+        defaults = [form_of_call(each.default) for each in group.columns if group.is_ordering]
+        # Only this form orders all DateTimes.
+        sortable = [NATIVE] * (group.is_ordering and any(map(editor.is_instant, values)))
+        candidates = (*existing, *chosen, *group.forms, *defaults, *sortable, *forms)
+        return next(filter(None, candidates), UNKNOWN)
+
+    def _conversion(
+        self,
+        column: Column,
+        value: str,
+        values: list[Operand],
+        forms: list[Form],
+        unknown: set[str],
+    ) -> str | None:
+        """Return the SQL that converts `value`, which is one of `values`, or None if it can stay.
+
+        `unknown` has the columns whose new values this SQL cannot refer to.
+        """
+        editor, known, text = self._editor, self._editor.columns[column], value
+        if not forms or (known and not separator_of(known)):
             return None
-        self.targets[column] = target
-        if any(separator_of(form) != separator for form in forms):
-            text = editor.converted(text, separator)
-        fits = layout == " " and all(separator_of(form) == "T" for form in forms)
-        if fits or not known or editor.is_irregular([column]):
-            return text
-        report = f"CASE WHEN {has_other_layout(text, target)} THEN {NEW_LAYOUT}() END"
-        return f" coalesce({report}, {text}) "
+        target = self._target(column, values, forms)
+        separator = separator_of(target)
+        stored = [_converted_form(form, separator) for form in forms]
+        self.stored.setdefault(column, []).extend(stored)
+        if separator and any(separator_of(form) != separator for form in forms):
+            text = editor.converted(value, separator)
+        is_new = ""
+        if not known:
+            is_new = f"{value} GLOB '????-??-?????:??*'"
+        elif {*map(layout_of, stored)} != {layout_of(known)}:
+            variety = editor.variety([column])
+            is_new = exceeds(text, known, variety) * (variety < Variety.ANY)
+        # SQLite evaluates the subquery, and so calls Python, at most once.
+        choices = [f"CASE WHEN {is_new} THEN (SELECT {NEW_LAYOUT}()) END"] * bool(is_new)
+        if known and column.keys and (forms != [known] or editor.variety([column]) is Variety.ANY):
+            choices[:0] = (_text_in_key(column, key, known, value, unknown) for key in column.keys)
+        text = f" coalesce({', '.join(choices)}, {text}) " if choices else text
+        if text != value:
+            self.targets.append(column)
+        return None if text == value else text
 
 
-def _is_movable(nodes: Operand) -> bool:
-    """Return whether an expression has the same value in a subquery."""
-    pending = [nodes]
-    while pending:
-        nodes = pending.pop()
-        if any(node.word in _IMMOVABLE for node in nodes[:-1]):
-            return False
-        pending += (node.children for node in nodes if node.children and not result_rows([node]))
-    return True
+def _converted_form(form: Form, separator: str) -> Form:
+    """Return a form with the layout that `TimeEditor.converted` results in."""
+    if separator_of(form) in ("", separator) or not separator:
+        return form
+    return NATIVE if separator == " " else DATETIME_FORMS[".0000" in form]
 
 
-def _stored_texts(column: Column, form: Form, value: str, row: dict[str, str]) -> str:
-    """Return a subquery for each unique key, which finds the text of the same time in that key.
+def _default_value(sql: str | None) -> str:
+    """Return the expression for a default, in which SQLite reads a name as a string."""
+    nodes = parse(numbered_tokens(sql := sql or "NULL"))[0]
+    if len(nodes) == 1 and column_name(nodes) and not sql.lower().startswith("current_"):
+        return "'" + sql.strip('"`[]').replace("'", "''") + "'"
+    return sql
 
-    `row` has the SQL for the other columns of the new row.
-    """
+
+def _text_in_key(column: Column, key: Key, form: Form, value: str, unknown: set[str]) -> str:
+    """Return the subquery for the text that a unique key has for the time `value`."""
+    name = identifier(column.name)
     if form[-6] in "+-" and not form.endswith("00:00"):
-        limits = [text_limit(value, is_upper, False) for is_upper in (False, True)]
+        limits = [text_limit("mesh_key", is_upper, False) for is_upper in (False, True)]
     else:
         start = "replace(rtrim(rtrim(mesh_key, '0'), '.'), 'T', mesh_separator)"
         limits = [f">= {start}", f"< {start} || '~'"]
-    # LIMIT keeps SQLite from copying the key's expression to each of its uses.
-    times = f"""SELECT {time_key(value)} AS mesh_key, mesh_separator
-        FROM (SELECT 'T' AS mesh_separator UNION ALL SELECT ' ') LIMIT 2"""
-    queries = []
-    for key in column.keys:
-        # The new names cannot hide those that the values use.
-        names = {f"mesh_{number}": name for number, name in enumerate(key) if name in row}
-        conditions = [f"{alias} = ({row[name]})" for alias, name in names.items()]
-        conditions += (f"mesh_text {limit}" for limit in limits)
-        names["mesh_text"] = column.name
-        selection = ", ".join(f"{identifier(name)} AS {alias}" for alias, name in names.items())
-        queries.append(
-            f"""(SELECT mesh_text FROM ({times})
-            CROSS JOIN (SELECT {selection} FROM {column.relation})
-            WHERE {" AND ".join(conditions)} AND {time_key("(mesh_text)")} = mesh_key)"""
-        )
-    return ", ".join(queries)
+    terms = [*enumerate(term for term in key.terms if unknown.isdisjoint(tokens(term)[0]))]
+    # The inner query evaluates the terms for the new row, and its LIMIT prevents flattening.
+    return f"""(
+        SELECT {name} FROM (
+            SELECT {"".join(f"{term} AS mesh_{number}, " for number, term in terms)}
+                {time_key(value)} AS mesh_key, mesh_separator
+            FROM (SELECT 'T' AS mesh_separator UNION ALL SELECT ' ') LIMIT 2
+        ) CROSS JOIN {column.relation}
+        WHERE {"".join(f"{term} = +mesh_{number} AND " for number, term in terms)} ({key.condition})
+            AND {name} {limits[0]} AND {name} {limits[1]} AND {time_key(name)} = mesh_key)"""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from enum import IntEnum
 from typing import Final
 
 from meshrt.sql.fragment import identifier
@@ -13,6 +14,7 @@ Form = str
 
 NATIVE: Final = "0000-00-00 00:00:00"
 ISO: Final = "0000-00-00T00:00:00.000Z"
+DATETIME_FORMS: Final = (ISO, "0000-00-00T00:00:00.000000Z")
 NUMBER: Final = "0"
 UNKNOWN: Final = ""
 
@@ -24,9 +26,22 @@ _TIMESTAMP: Final = re.compile(
     r"(\d{4}-\d\d-\d\d(?:[T ]\d\d(?::[0-5]\d){1,2}(?:\.\d+)?)?)(Z|[+-]\d\d:\d\d|)"
 )
 _ZEROS: Final = str.maketrans("123456789", "0" * 9)
-_CALL: Final = re.compile(
-    r"(?i)current_timestamp$|datetime\s*\(|strftime\s*\(\s*'(?:%Y-%m-%d|%F)(?:(T)| )%(?:H:%M|T)"
-)
+_CALL: Final = re.compile(r"(?i)current_timestamp$|datetime\s*\(|strftime\s*\(\s*'([^']*)'")
+_FIELDS: Final = {"F": "0000-00-00", "T": "00:00:00", "Y": "0000", "f": "00.000"}
+
+
+class Variety(IntEnum):
+    """The extent to which the texts in a column differ."""
+
+    REGULAR = 0
+    """They have one layout, and so sort by time."""
+    DATETIMES = 1
+    """They are those of DateTimes, with three or six decimals. Equal times have equal texts."""
+    ANY = 2
+
+    def can_compare(self, *, is_ordering: bool) -> bool:
+        """Return whether the texts have the order, or else the equality, of their times."""
+        return self <= (Variety.REGULAR if is_ordering else Variety.DATETIMES)
 
 
 def form_of(value: object) -> Form:
@@ -39,7 +54,10 @@ def form_of(value: object) -> Form:
 def form_of_call(sql: str) -> Form:
     """Return the form of `CURRENT_TIMESTAMP` or the call of a date function, or else `UNKNOWN`."""
     match = _CALL.match(sql)
-    return UNKNOWN if match is None else ISO if match[1] else NATIVE
+    if match is None or match[1] is None:
+        return NATIVE if match else UNKNOWN
+    form = form_of(re.sub("%(.)", lambda field: _FIELDS.get(field[1], "00"), match[1]))
+    return form if separator_of(form) else UNKNOWN
 
 
 def separator_of(form: Form) -> str:
@@ -49,18 +67,20 @@ def separator_of(form: Form) -> str:
 
 def layout_of(form: Form) -> str:
     """Return the part of a form that two timestamps must share to sort correctly as text."""
-    # Without a suffix, a text is a prefix of those with more decimals. But `Z` follows all digits.
-    return form[10:] if form[11:].strip("0:.") else separator_of(form)
+    # Further decimals sort after the sign of an offset and the end of the text, but before `Z`.
+    return form[10:] if form.endswith("Z") else separator_of(form) + form[11:].lstrip("0:.")
 
 
-def has_other_layout(value: str, form: Form) -> str:
-    """Return the SQL condition that `value` is longer than a date, and has another layout."""
-    layout = layout_of(form)
+def exceeds(value: str, form: Form, variety: Variety) -> str:
+    """Return the SQL condition that `value` increases the variety of a column with this form."""
+    layout, time = layout_of(form), f"nullif(substr({value}, 11), '')"
+    if variety:
+        has_three = f"{time} GLOB 'T??:??:??.???Z'"
+        return f"NOT ({has_three} OR {time} GLOB 'T??:??:??.??????Z' AND {time} NOT GLOB '*000Z')"
     if len(layout) == 1:
-        return f"rtrim(substr({value}, 11), '0123456789:.') NOT IN ('', '{layout}')"
-    suffix = layout[1:].lstrip("0:.")
-    pattern = layout.removesuffix(suffix).replace("0", "?") + suffix
-    return f"nullif(substr({value}, 11), '') NOT GLOB '{pattern}'"
+        return f"rtrim({time}, '0123456789:.') <> '{layout}'"
+    pattern = layout.replace("0", "?") if form.endswith("Z") else f"{layout[0]}*{layout[1:]}"
+    return f"{time} NOT GLOB '{pattern}'"
 
 
 def column_form(search: ColumnSearch, column: Column) -> Form:
@@ -74,8 +94,11 @@ def column_form(search: ColumnSearch, column: Column) -> Form:
     return form_of(search.find(column, is_time) if first is None else first)
 
 
-def is_irregular(search: ColumnSearch, column: Column, form: Form, *, expires: bool) -> bool:
-    """Return whether a column with this form has a second layout. See `ColumnSearch.find`."""
+def variety_of(search: ColumnSearch, column: Column, form: Form, *, expires: bool) -> Variety:
+    """Return the variety of a column with this form. See `ColumnSearch.find` for `expires`."""
     if column.is_in_store:
-        return search.first(column, HAS_MICROSECONDS.format("v")) is not None
-    return search.find(column, has_other_layout("v", form), expires=expires) is not None
+        return Variety(search.first(column, HAS_MICROSECONDS.format("v")) is not None)
+    for variety in (Variety.REGULAR, Variety.DATETIMES)[: 1 + (form in DATETIME_FORMS)]:
+        if search.find(column, exceeds("v", form, variety), expires=expires) is None:
+            return variety
+    return Variety.ANY

@@ -13,13 +13,14 @@ from meshrt.sql.sqlite.operands import (
     Sources,
     column_name,
     merged_aliases,
+    selects,
     star_aliases,
 )
 from meshrt.sql.sqlite.parameter_types import ParameterTypeError
 from meshrt.sql.sqlite.schema import Schema
 from meshrt.sql.sqlite.time_columns import (
-    ISO,
     Form,
+    Variety,
     form_of,
     form_of_call,
     separator_of,
@@ -45,18 +46,19 @@ class Times(NamedTuple):
     """The timestamps that one execution of a statement can meet.
 
     Attributes:
-        instants: The placeholder of each DateTime, such as `?2`, and whether SQLite has its year.
+        instants: The placeholder of each DateTime, such as `?2`, and its form. That is
+            `UNKNOWN` outside the years of SQLite.
         parameters: The placeholder and the form of each String that is a timestamp.
         columns: Each timestamp column, with its form.
         is_canonical: Whether Mesh wrote all columns, so that they have a `T` and no offset.
-        irregular: The columns that are known to have several layouts.
+        varieties: The columns that are known to have several layouts.
     """
 
-    instants: tuple[tuple[str, bool], ...]
+    instants: tuple[tuple[str, Form], ...]
     parameters: tuple[tuple[str, Form], ...]
     columns: tuple[tuple[Column, Form], ...]
     is_canonical: bool
-    irregular: frozenset[Column] = frozenset()
+    varieties: tuple[tuple[Column, Variety], ...] = ()
 
 
 class TimeEditor:
@@ -65,7 +67,7 @@ class TimeEditor:
     Attributes:
         output: The current text of each token.
         tables: The tables that the statement may use, without its views.
-        consulted: The columns for which `Times.irregular` may have affected the output.
+        consulted: The columns for which `Times.varieties` may have affected the output.
     """
 
     def __init__(
@@ -86,12 +88,11 @@ class TimeEditor:
         definitions = (each for name in uses.names for each in schema.definitions.get(name, ()))
         self.tables = {each.name.lower(): each for each in definitions if each.kind == "table"}
         self.instants = dict(times.instants)
-        self.parameters = dict(times.parameters) | {
-            name: ISO for name, fits in times.instants if fits
-        }
+        self.parameters = dict(times.parameters) | self.instants
         self.columns = dict(times.columns)
         self.is_canonical = times.is_canonical
-        self._irregular = times.irregular
+        self._varieties = dict(times.varieties)
+        self._selects = [each for nodes in reversed(sequences) for each in selects(nodes)]
         self.consulted: dict[Column, Form] = {}
         words = (
             token.lower().strip('"`[]') for token in tokens if token.lower() not in (" ", "as")
@@ -101,35 +102,46 @@ class TimeEditor:
 
     def forms(self, operand: Operand, *, with_strings: bool = True) -> list[Form]:
         """Return the forms of the timestamps that an operand can be."""
-        forms: list[Form] = []
-        for result in self.sources.results(operand):
-            words, name = [node.word for node in result], column_name(result)
-            if words[1:] in ([], ["("]) and (form := form_of_call(self.original(result))):
-                forms.append(form)
-            elif name:
-                forms += (self.columns[column] for column in self._named(result))
-            elif len(words) == 1 and with_strings:
-                form = self.parameters.get(words[0]) or form_of(words[0].strip("'").upper())
-                forms += [form] * bool(form)
-        return forms
+        results = self.sources.results(operand)
+        return [
+            form for each in results for form in self.own_forms(each, with_strings=with_strings)
+        ]
 
-    def _named(self, operand: Operand) -> list[Column]:
+    def own_forms(self, result: Operand, *, with_strings: bool = True) -> list[Form]:
+        """Return the forms of one of the `Sources.results` of an operand."""
+        words = [node.word for node in result]
+        if words[1:] in ([], ["("]) and (form := form_of_call(self.original(result))):
+            return [form]
+        if column_name(result) or len(words) > 1 or not with_strings:
+            return [self.columns[column] for column in self.named(result)]
+        form = self.parameters.get(words[0]) or form_of(words[0].strip("'").upper())
+        return [form] if form else []
+
+    def named(self, operand: Operand) -> list[Column]:
+        """Return the timestamp columns that a name may refer to."""
         name, alias = column_name(operand), column_name(operand[-3:-2])
         named = [column for column in self.columns if column.name.lower() == name]
         if named and alias:
             tables = [t for t in self.tables if t == alias or (t, alias) in self.neighbours]
             return [column for column in named if column.table.lower() in tables or not tables]
-        return named
+        return self.local_columns(operand) or named
+
+    def local_columns(self, operand: Operand) -> list[Column]:
+        """Return the timestamp columns with an unqualified name in the tables of its SELECT."""
+        if len(operand) != 1 or not (name := column_name(operand)):
+            return []
+        tables = next((names for span, names in self._selects if operand[0].start in span), [])
+        return [c for c in self.columns if c.name.lower() == name and c.table.lower() in tables]
 
     def origins(self, values: list[Operand]) -> list[Column]:
         """Return the timestamp columns that these values can come from."""
         results = (result for value in values for result in self.sources.results(value))
-        return [column for result in results for column in self._named(result)]
+        return [column for result in results for column in self.named(result)]
 
-    def is_irregular(self, columns: list[Column]) -> bool:
-        """Return whether the text of one of these columns may not sort by time."""
+    def variety(self, columns: list[Column]) -> Variety:
+        """Return the greatest variety of these columns."""
         self.consulted |= {c: self.columns[c] for c in columns if separator_of(self.columns[c])}
-        return not self._irregular.isdisjoint(columns)
+        return max([Variety.REGULAR, *(self._varieties.get(c, Variety.REGULAR) for c in columns)])
 
     def is_instant(self, operand: Operand) -> bool:
         """Return whether an operand can be a DateTime or the current time."""

@@ -15,7 +15,7 @@ from meshrt.sql.sqlite import operands
 from meshrt.sql.sqlite.operands import COMPOUNDS, Node, Operand, column_name, items, select_rows
 from meshrt.sql.sqlite.parameter_types import ParameterTypeError
 from meshrt.sql.sqlite.schema import Storage
-from meshrt.sql.sqlite.time_columns import NUMBER, form_of, layout_of
+from meshrt.sql.sqlite.time_columns import NUMBER, Variety, form_of, layout_of
 from meshrt.sql.sqlite.time_editor import TimeEditor, sort_key
 from meshrt.sql.timestamps import parse_timestamp, timestamp_text
 
@@ -70,7 +70,9 @@ def rewrite_orderings(editor: TimeEditor, nodes: list[Node]) -> None:
         word, name = (term[0].word, column_name(term)) if len(term) == 1 else ("", "")
         value = aliases.get(name, term) if is_order else term
         if word.isascii() and word.isdigit():
-            earlier = [row for row in rows if row[0] and row[0][0].start < term[0].start] or [[]]
+            earlier = [
+                row for row in rows if any(v[0].start < term[0].start for v in row if v)
+            ] or [[]]
             listed = earlier[0 if is_order else -1][: int(word[:9])]
             if operands.has_star(listed):
                 _collate_position(editor, term)
@@ -91,13 +93,26 @@ def rewrite_orderings(editor: TimeEditor, nodes: list[Node]) -> None:
     ):
         for column in zip(*rows, strict=False):
             values = [*filter(operands.is_whole, column)]
-            for value in values if _is_unordered(editor, values) else ():
-                _collate(editor, value)
+            if _is_unordered(editor, values):
+                _merge(editor, values)
+
+
+def _merge(editor: TimeEditor, values: list[Operand]) -> None:
+    """Make the values of a result column comparable, if possible without the collation."""
+    native = {layout for layout in _layouts(editor, values) if layout[0] == " "}
+    is_convertible = native == {" "} and editor.variety(editor.origins(values)) < Variety.ANY
+    for value in values:
+        if is_convertible:
+            editor.replace(value, editor.converted(editor.text(value), " "))
+        else:
+            _collate(editor, value)
 
 
 def _collate_position(editor: TimeEditor, position: Operand) -> None:
     """Add the collation to a position in a `*`, which may be that of any column."""
-    if editor.is_irregular([*editor.columns]):
+    layouts = {*map(layout_of, editor.columns.values())} - {""}
+    is_mixed = len(layouts) > 1 and (editor.sources.aliases or editor.uses.names.keys() & COMPOUNDS)
+    if is_mixed or editor.variety([*editor.columns]):
         if any("collate" in table.words for table in editor.tables.values()):
             raise ParameterTypeError(
                 "cannot sort a * by position, because its timestamps have several forms: "
@@ -117,13 +132,27 @@ def _terms(nodes: list[Node]) -> Iterator[tuple[bool, Operand]]:
 
 def _is_unordered(editor: TimeEditor, values: list[Operand]) -> bool:
     """Return whether the text of these values may not sort by time."""
-    layouts = {layout_of(form) for value in values for form in editor.forms(value)} - {""}
+    if len(values) == 1 and (columns := editor.local_columns(values[0])):
+        return bool(editor.variety(columns))
+    return len(_layouts(editor, values)) > 1 or bool(editor.variety(editor.origins(values)))
+
+
+def _layouts(editor: TimeEditor, values: list[Operand]) -> set[str]:
+    """Return the layouts of these values, unless all are Strings."""
+    if not any(editor.forms(v, with_strings=False) or editor.is_instant(v) for v in values):
+        return set()
     results = [result for value in values for result in editor.sources.results(value)]
     # A single name refers to one table, unless a compound query merges several.
-    is_merged = len(results) > 1 or not editor.uses.names.keys().isdisjoint(COMPOUNDS)
-    is_typed = any(editor.forms(v, with_strings=False) or editor.is_instant(v) for v in values)
-    is_mixed = is_merged and is_typed and len(layouts) > 1
-    return is_mixed or editor.is_irregular(editor.origins(values))
+    if len(results) == 1 and editor.uses.names.keys().isdisjoint(COMPOUNDS):
+        return set()
+    # An alias hides the columns that have its name in other SELECTs.
+    visible = [
+        result
+        for result in results
+        if column_name(result) not in editor.sources.aliases or len(editor.named(result)) < 2
+    ]
+    forms = (form for result in visible or results for form in editor.own_forms(result))
+    return {*map(layout_of, forms)} - {""}
 
 
 def _is_text(editor: TimeEditor, value: Operand) -> bool:

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
-from itertools import takewhile
+from collections.abc import Iterator
+from itertools import pairwise
 from typing import NamedTuple
 
 from meshrt.sql.sqlite.operands import (
@@ -37,24 +37,10 @@ class Write(NamedTuple):
         """Return each row of VALUES, and the columns of each SELECT."""
         return result_rows([Node("(", 0, 0, self.source)])
 
-    def row_ends(self) -> Iterator[Node]:
-        """Yield the last node of each of the `rows`."""
-        clauses = ("from", "where", "union", "except", "intersect", "order", "limit", "on", ";")
-        for keyword, part in split(self.source, "values", "select", *clauses):
-            if keyword == "values":
-                yield from (node.children[-1] for node in part if node.children)
-            elif keyword == "select":
-                yield from part[-1:]
-
-    def values(self, columns: Iterable[str]) -> Iterator[dict[str, Operand]]:
-        """Yield the values of each inserted row by column. `columns` are those of the table."""
-        names = [*map(column_name, self.listed)] or [*columns]
-        for row in self.rows():
-            values = dict(zip(names, takewhile(_is_single, row), strict=False))
-            if self.listed and not all(map(_is_single, row)):
-                # The width of a `*` is unknown, so the values after it align with the end.
-                values.update(zip(names[::-1], takewhile(_is_single, row[::-1]), strict=False))
-            yield values
+    def assigned(self) -> set[str]:
+        """Return the columns of the SET clauses."""
+        targets = ([left] for left, node in pairwise(self.nodes) if node.word == ":=")
+        return {column_name(each) for target in targets for each in items(target) or [target]}
 
     def assignments(self) -> Iterator[tuple[str, Operand]]:
         """Yield each column of a SET clause with its value."""
@@ -84,10 +70,9 @@ def write_of(nodes: list[Node]) -> Write | None:
         head = split(rest, "set", "values", "select", "with", "default")[0][1]
         target = target_of(nodes)
         database = column_name(target[:-2])
-        source = split(rest[len(head) :], "conflict", "returning")[0][1] * (keyword == "into")
+        source = split(rest[len(head) :], "returning", ";")[0][1] * (keyword == "into")
+        pairs = [*pairwise(node.word for node in source)]
+        if ("on", "conflict") in pairs:
+            del source[pairs.index(("on", "conflict")) :]
         return Write(database, column_name(target[-1:]), items(head[-1:]), source, nodes)
     return None
-
-
-def _is_single(value: Operand) -> bool:
-    return bool(value) and value[-1].word != "*"

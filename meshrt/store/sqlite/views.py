@@ -47,7 +47,8 @@ class _Sqlite(Dialect):
         return f"CAST(x'{text.encode().hex()}' AS text)"
 
     def auxiliary_indexes(self, id: int, definition: ViewDefinition) -> list[str]:
-        table, names = table_name(id), view_tables.column_names(definition)
+        table = table_name(id)
+        names = view_tables.column_names(definition)
         return [
             f"CREATE INDEX IF NOT EXISTS {quote(MICROSECOND_INDEX.format(table, name))} "
             f"ON {table} ({quote(name)}) WHERE {HAS_MICROSECONDS.format(quote(name))}"

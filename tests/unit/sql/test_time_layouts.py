@@ -52,7 +52,8 @@ class Connection(sqlite3.Connection):
         self.executescript(f"""
             CREATE TABLE t (id INTEGER PRIMARY KEY, at DATETIME, done DATETIME) {options};
             WITH n (id) AS (SELECT 1 UNION ALL SELECT id + 1 FROM n LIMIT 10000)
-            INSERT INTO t (id, at) SELECT id, '{EARLY}' FROM n;
+            INSERT INTO t (id, at)
+            SELECT id, iif(id = 7000, '{EARLY}', '2025-01-01T00:00:00.000Z') FROM n;
             CREATE INDEX by_time ON t (at)""")
 
 
@@ -128,18 +129,28 @@ def test_other_connection_sees_the_first_timestamp(db: Connection, other: Connec
     assert db.run(sql) == [(5000,)]
 
 
-@pytest.mark.parametrize("write", ["REPLACE INTO t SELECT * FROM u", "DELETE FROM u"])
-def test_other_connection_sees_a_copied_layout(
-    db: Connection, other: Connection, write: str
-) -> None:
+def test_other_connection_sees_a_copied_layout(db: Connection, other: Connection) -> None:
     db.fill()
-    db.executescript(f"""
-        CREATE TABLE u (id, at DATETIME, done); INSERT INTO u VALUES (5000, '{LATE}', NULL);
-        CREATE TRIGGER move AFTER DELETE ON u
-        BEGIN UPDATE t SET at = old.at WHERE id = 5000; END""")
     db.run(NEWEST)
-    other.run(write)
+    other.run("REPLACE INTO t SELECT * FROM (SELECT 5000, ?, NULL)", LATE)
     assert db.run(NEWEST) == [(LATE,)]
+
+
+def test_layout_of_a_trigger_is_expected(db: Connection) -> None:
+    db.fill()
+    db.run("""CREATE TRIGGER touch AFTER DELETE ON t
+        BEGIN UPDATE t SET at = datetime('2026-01-02 02:00') WHERE id = 5000; END""")
+    db.run(NEWEST)
+    db.run("DELETE FROM t WHERE id = 1")
+    assert db.run(NEWEST) == [("2026-01-02 02:00:00",)]
+
+
+def test_write_without_a_new_layout_keeps_the_schema_version(db: Connection) -> None:
+    db.fill()
+    version = db.run("PRAGMA schema_version")
+    db.run("UPDATE t SET done = coalesce(NULL, done), at = coalesce(at, ?) WHERE id = 1", LATE)
+    db.run("REPLACE INTO t SELECT * FROM t WHERE id = 1")
+    assert db.run("PRAGMA schema_version") == version
 
 
 def test_rows_of_another_program_are_found(db: Connection) -> None:
@@ -211,14 +222,58 @@ def test_empty_column_gets_the_form_that_its_constraint_needs(db: Connection) ->
 def test_trigger_does_not_run_until_the_column_is_converted(db: Connection) -> None:
     db.run(SESSIONS.format(""))
     db.run("INSERT INTO sessions (expires) VALUES (?)", EARLY)
-    db.executescript("""CREATE TABLE ticks (n); CREATE TRIGGER purge AFTER INSERT ON ticks
+    db.executescript("""CREATE TABLE ticks (n, note);
+        CREATE TRIGGER purge AFTER UPDATE OF n ON ticks
         BEGIN DELETE FROM sessions WHERE expires < created; END""")
-    db.run("DELETE FROM ticks")
-    with pytest.raises(ParameterTypeError, match="purge compares expires with created") as error:
-        db.run("INSERT INTO ticks VALUES (1)")
+    db.run("INSERT INTO ticks VALUES (1, '')")
+    db.run("UPDATE ticks SET note = 'unrelated'")
+    with pytest.raises(ParameterTypeError, match="purge compares expires and created") as error:
+        db.run("UPDATE ticks SET n = 2")
     db.run(str(error.value).partition("once: ")[2])
-    db.run("INSERT INTO ticks VALUES (1)")
+    db.run("UPDATE ticks SET n = 2")
     assert db.run("SELECT * FROM sessions") == []
+
+
+def test_constraint_and_foreign_key_compare_microseconds(db: Connection) -> None:
+    db.executescript("""PRAGMA foreign_keys = ON;
+        CREATE TABLE t (a DATETIME PRIMARY KEY, b DATETIME CHECK (a < b));
+        CREATE TABLE u (a DATETIME REFERENCES t)""")
+    db.run("INSERT INTO t VALUES (?, ?)", EARLY, LATE)
+    db.run("INSERT INTO u VALUES (?)", EARLY)
+    with pytest.raises(sqlite3.IntegrityError):
+        db.run("INSERT INTO t VALUES (?, ?)", LATE, EARLY)
+
+
+def test_constraint_rejects_only_the_writes_that_it_cannot_compare(db: Connection) -> None:
+    db.executescript(f"""CREATE TABLE t (a DATETIME, b DATETIME CHECK (a <= b), note);
+        INSERT INTO t VALUES ('{EARLY}', '{EARLY}', '')""")
+    with pytest.raises(ParameterTypeError, match="table t compares a and b"):
+        db.run("INSERT INTO t (a, b) VALUES (?, ?)", LATE, EARLY)
+    db.run("INSERT INTO t (a) VALUES (?)", LATE)
+    db.run("UPDATE t SET note = 'unrelated'")
+
+
+@pytest.mark.parametrize("update", ["max(at, excluded.at)", "excluded.at WHERE excluded.at > at"])
+@pytest.mark.parametrize("times", [(EARLY, LATE), (LATE, EARLY)])
+def test_upsert_keeps_the_later_time(db: Connection, update: str, times: tuple[str, str]) -> None:
+    db.run("CREATE TABLE t (id PRIMARY KEY, at DATETIME)")
+    for time in times:
+        db.run(f"INSERT INTO t VALUES (1, ?) ON CONFLICT DO UPDATE SET at = {update}", time)
+    assert db.run(NEWEST) == [(LATE,)]
+
+
+@pytest.mark.parametrize(
+    "key",
+    ["(lower(name) DESC, at)", "(name COLLATE NOCASE, at) WHERE n > 0", "(n, name, done, at)"],
+)
+def test_lookup_uses_any_unique_index(db: Connection, key: str) -> None:
+    db.fill()
+    db.executescript(f"""CREATE TABLE u (name TEXT, n DEFAULT 1, at DATETIME, done DATETIME);
+        INSERT INTO u SELECT id, 1, '2026-01-02T00:00:00Z', '2026-01-02T00:00:00Z' FROM t;
+        CREATE UNIQUE INDEX by_key ON u {key}""")
+    sql = "INSERT OR IGNORE INTO u (name, at, done) VALUES (9999, ?1, ?1)"
+    assert [db.instructions(sql, "2026-01-02") for _ in range(2)][-1] < 10_000
+    assert db.run("SELECT count(*) FROM u") == [(10_000,)]
 
 
 @pytest.mark.parametrize("join", ["a JOIN b USING (at)", "a NATURAL JOIN b"])
