@@ -172,8 +172,11 @@ class Binder:
     def _lock_target(self, scope: Scope) -> None:
         """Take the write lock for a deferred transaction, which cannot wait for it after a read."""
         target = "".join(scope.tokens[node.start] for node in target_of(scope.sequences[0]))
+        # The DELETE would reset `changes()`.
+        if not target or "changes()" in scope.sql.lower():
+            return
         # The target may be a view, or may not exist.
-        for table in (target, scope.columns[0].relation) if target else ():
+        for table in (target, scope.columns[0].relation):
             try:
                 self._connection.execute(f"DELETE FROM {table} WHERE 0").close()
                 return
@@ -198,7 +201,8 @@ class Binder:
         connection = self._connection
         # A deferred transaction that has read cannot wait for the write lock, so the schema is
         # read before BEGIN instead.
-        if self._version is None or not connection.in_transaction:
+        is_deferred = connection.in_transaction and self._unlocked_changes is not None
+        if self._version is None or not is_deferred:
             ((version,),) = connection.execute("PRAGMA schema_version").fetchall()
             if version != self._version:
                 self._set_schema(read_schema(connection))

@@ -1,6 +1,6 @@
 """Repeated searches for a value in a SQLite column, without a scan for each one.
 
-A match is verified by its rowid. After a scan without a match, a search reads only the first rows
+A match is verified by its key. After a scan without a match, a search reads only the first rows
 and the appended ones. A writer that stores the first match changes the version of the schema,
 which makes every connection scan again. Other programs do not, so a scan can also expire.
 """
@@ -12,6 +12,8 @@ from dataclasses import dataclass
 from typing import Any, Final, NamedTuple
 
 from meshrt.sql.fragment import identifier
+
+ROWID: Final = ("_rowid_",)
 
 # The number of rows that every search reads.
 _SAMPLE_SIZE: Final = 100
@@ -33,6 +35,8 @@ class Column(NamedTuple):
     Attributes:
         default: The SQL of its default, or "".
         parents: The lower-case table and column of each of its foreign keys.
+        is_required: Whether it is NOT NULL.
+        row_key: `ROWID`, or the quoted primary key of a table without one.
         leads_index: Whether it is the first column of an index of all rows.
         is_in_store: Whether it is a DateTime of an entity's view.
     """
@@ -43,7 +47,8 @@ class Column(NamedTuple):
     default: str
     keys: tuple[Key, ...]
     parents: tuple[tuple[str, str], ...]
-    has_rowid: bool
+    is_required: bool
+    row_key: tuple[str, ...]
     leads_index: bool
     is_in_store: bool
 
@@ -70,7 +75,7 @@ class ColumnSearch:
 
     def __init__(self, connection: sqlite3.Connection) -> None:
         self._connection = connection
-        self._matches: dict[_Search, int | None] = {}
+        self._matches: dict[_Search, list[Any]] = {}
         self._misses: dict[_Search, _Miss] = {}
         self._uncommitted: dict[_Search, None] = {}
 
@@ -88,11 +93,13 @@ class ColumnSearch:
             return value
         search, table = _Search(column, condition), column.relation
         if search in self._matches:
-            value = self._match(search, "id = ?", self._matches.pop(search))
+            has_key = " AND ".join(f"{name} = ?" for name in column.row_key)
+            value = self._match(search, has_key, *self._matches.pop(search))
             if value is not None:
                 return value
         version = self._value(f"PRAGMA {identifier(column.database)}.schema_version")
-        last_rowid = self._value(f"SELECT max(_rowid_) FROM {table}") if column.has_rowid else None
+        has_rowid = column.row_key == ROWID
+        last_rowid = self._value(f"SELECT max(_rowid_) FROM {table}") if has_rowid else None
         miss = self._misses.get(search)
         if miss is None or miss.schema_version != version or miss.remaining_searches < expires:
             if (value := self._match(search, "1")) is None:
@@ -101,7 +108,7 @@ class ColumnSearch:
                 self._uncommitted[search] = None
             return value
         if last_rowid != miss.last_rowid:
-            value = self._match(search, "id > ?", miss.last_rowid or 0)
+            value = self._match(search, "_rowid_ > ?", miss.last_rowid or 0)
         miss.last_rowid = last_rowid
         miss.remaining_searches -= expires
         return value
@@ -122,16 +129,16 @@ class ColumnSearch:
         while self._uncommitted:
             self._misses.pop(self._uncommitted.popitem()[0], None)
 
-    def _match(self, search: _Search, restriction: str, *parameters: int | None) -> Any:
+    def _match(self, search: _Search, restriction: str, *parameters: Any) -> Any:
         column, condition = search
-        rowid = "_rowid_" if column.has_rowid else "NULL"
-        rows = f"SELECT {rowid} AS id, {identifier(column.name)} AS v FROM {column.relation}"
-        sql = f"SELECT id, v FROM ({rows}) WHERE {restriction} AND {condition} LIMIT 1"
+        key = ", ".join(f"{name} AS key{number}" for number, name in enumerate(column.row_key))
+        rows = f"SELECT {identifier(column.name)} AS v, {key} FROM {column.relation}"
+        sql = f"SELECT * FROM ({rows} WHERE {restriction}) WHERE {condition} LIMIT 1"
         found = self._connection.execute(sql, parameters).fetchall()
         if not found:
             return None
         self._misses.pop(search, None)
-        self._matches[search], value = found[0]
+        value, *self._matches[search] = found[0]
         return value
 
     def _value(self, sql: str) -> Any:

@@ -34,10 +34,15 @@ from meshrt.sql.sqlite.parameter_types import MISMATCH, ParameterTypeError
 from meshrt.sql.sqlite.schema import Storage, storage_of
 from meshrt.sql.sqlite.scope import Scope
 from meshrt.sql.sqlite.stored_times import Converter
-from meshrt.sql.sqlite.time_columns import NUMBER, UNKNOWN, Form, Variety, separator_of
+from meshrt.sql.sqlite.time_columns import NUMBER, UNKNOWN, Form, separator_of
 from meshrt.sql.sqlite.time_editor import NOW, TimeEditor, Times, sort_key, text_limit, time_key
 from meshrt.sql.sqlite.time_order import rewrite_aggregates, rewrite_orderings
-from meshrt.sql.sqlite.time_rules import check_joins, check_link, overwritten_columns
+from meshrt.sql.sqlite.time_rules import (
+    assume_trigger_writes,
+    check_joins,
+    check_link,
+    check_view_write,
+)
 
 _DATE: Final = "0000-00-00"
 _AFTER_UNNAMED: Final = (*operands.COMPOUNDS, ",", ";", "from", "where", "order", "limit")
@@ -67,12 +72,8 @@ def rewrite_times(scope: Scope, times: Times) -> Rewritten:
     Raises:
         ParameterTypeError: SQLite cannot compare or cast a timestamp.
     """
-    # A trigger does not announce a new layout.
-    assumed = (
-        (each, Variety.ANY) for each in overwritten_columns(dict(times.columns), scope.links)
-    )
-    times = times._replace(varieties=(*times.varieties, *assumed))
     editor = TimeEditor(scope.tokens, scope.sequences, scope.uses, scope.schema, times)
+    assume_trigger_writes(editor, scope.links)
     sorts = scope.uses.names.keys() & operands.SORTS
     # An operand is copied after the comparisons inside it have been rewritten.
     for nodes in reversed(scope.sequences):
@@ -109,7 +110,10 @@ def _check_links(editor: TimeEditor, scope: Scope, stored: dict[Column, list[For
             has_both = "update" in scope.uses.names or link.forms or written[1:]
             is_evaluated = bool(written and has_both)
         if is_evaluated:
-            check_link(editor, link, [form for c in written for form in stored[c]], scope.links)
+            added = [form for column in written for form in stored[column]]
+            check_link(editor, link, added, scope.links)
+            if scope.write and scope.write.table not in editor.tables:
+                check_view_write(editor, link)
 
 
 def _keep_names(editor: TimeEditor, nodes: list[Node]) -> None:

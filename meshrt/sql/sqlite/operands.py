@@ -91,6 +91,8 @@ def parse(tokens: list[str]) -> list[list[Node]]:
     for at, token in enumerate(tokens):
         word, siblings = token.lower(), stack[-1].children
         last = siblings[-1] if siblings else Node("", 0, 0)
+        if _is_name(word, last.word):
+            word = f'"{word}"'
         if (stack[-1].word, word) in (("(", ")"), ("case", "end")):
             stack.pop().stop = at + 1
         elif last.stop == at and _is_one_token(last.word, word):
@@ -105,6 +107,14 @@ def parse(tokens: list[str]) -> list[list[Node]]:
                 stack.append(node)
                 sequences.append(node.children)
     return sequences
+
+
+def _is_name(word: str, before: str) -> bool:
+    """Return whether a keyword that SQLite does not reserve is the name of a column."""
+    if word == "by":
+        return before not in ("order", "group", "partition", "indexed")
+    is_keyword = word in ("begin", "end", "filter", "over")
+    return is_keyword and (before in _BEFORE_OPERAND or before in ("set", "of", "as"))
 
 
 def _last_words(nodes: list[Node]) -> list[str]:
@@ -187,7 +197,14 @@ def assignments(nodes: list[Node]) -> Iterator[tuple[str, Operand]]:
     for at, word in enumerate(words):
         if word == ":=":
             value = operand_at(nodes, at + 1)
-            if words[at + len(value) + 1] in (*_AFTER_COLUMN, "returning", ";"):
+            if words[at + len(value) + 1] in (
+                *_AFTER_COLUMN,
+                "returning",
+                "order",
+                "limit",
+                "on",
+                ";",
+            ):
                 yield column_name(nodes[at - 1 : at]), value
 
 
@@ -204,9 +221,7 @@ def operand_at(nodes: list[Node], start: int) -> Operand:
     """Return the operand that begins at `start`, up to the next comparison or keyword."""
     stop, needs_term = start, True
     while stop < len(nodes) and (word := nodes[stop].word) not in _SEPARATORS:
-        # A column can have the name `filter` or `over`.
-        is_name = needs_term and word.isalpha()
-        is_operator = not is_name and (word in _OPERATORS or word.startswith("->"))
+        is_operator = word in _OPERATORS or word.startswith("->")
         if not (needs_term or is_operator or word == "("):
             break
         stop, needs_term = stop + 1, is_operator

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import re
 import sqlite3
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from enum import Enum, auto
 from functools import cached_property
 
 from meshrt.sql.fragment import identifier
-from meshrt.sql.sqlite.column_search import Column, Key
+from meshrt.sql.sqlite.column_search import ROWID, Column, Key
 from meshrt.sql.sqlite.operands import items, parse, split
 from meshrt.sql.sqlite.statement_scanner import numbered_tokens, tokens
 from meshrt.sql.sqlite.time_columns import MICROSECOND_INDEX, form_of_call
@@ -85,6 +86,7 @@ class Schema:
     Attributes:
         time_columns: The columns with the type of a timestamp, or the current time as default.
         defaults: By `Column.relation`, the default of each column that is not generated.
+        databases: The database that each name refers to without a qualifier.
         ambiguous: The names that several databases have.
     """
 
@@ -92,7 +94,18 @@ class Schema:
     time_columns: dict[str, list[Column]] = field(default_factory=dict)
     definitions: dict[str, list[Definition]] = field(default_factory=dict)
     defaults: dict[str, dict[str, str | None]] = field(default_factory=dict)
+    databases: dict[str, str] = field(default_factory=dict)
     ambiguous: set[str] = field(default_factory=set)
+
+    def views(self, names: Iterable[str]) -> dict[str, Definition]:
+        """Return the views with these names, and the views that they read."""
+        pending, views = [*names], dict[str, Definition]()
+        for name in pending:
+            for definition in self.definitions.get(name, ()):
+                if definition.kind == "view" and name not in views:
+                    views[name] = definition
+                    pending.extend(definition.words)
+        return views
 
 
 def read_schema(connection: sqlite3.Connection) -> Schema:
@@ -134,6 +147,7 @@ def read_schema(connection: sqlite3.Connection) -> Schema:
         if name.lower() in tables:
             schema.ambiguous.add(name.lower())
             continue
+        schema.databases[name.lower()] = database.lower()
         # An INSERT without a list of columns has no values for the generated ones.
         rows.sort(key=lambda row: row[6] > 0)
         has_one_key = sum(row[5] > 0 for row in rows) == 1
@@ -160,13 +174,15 @@ def _column(
     `times` has the default of each timestamp in the table, and `indexes` the SQL of each index.
     """
     database, table, name = place
-    keys, has_rowid, leads_index = [], True, False
+    keys, leads_index = [], False
+    row_key: tuple[str, ...] = ROWID
     listed = connection.execute("SELECT * FROM pragma_index_list(?, ?)", [table, database])
     for _, index, is_unique, origin, is_partial in listed.fetchall():
         listing = "SELECT cid, name, coll, key FROM pragma_index_xinfo(?, ?)"
         parts = connection.execute(listing, [index, database]).fetchall()
         names = [part for _, part, _, is_key in parts if is_key]
-        has_rowid &= origin != "pk" or any(number == -1 for number, *_ in parts)
+        if origin == "pk" and all(number != -1 for number, *_ in parts):
+            row_key = tuple(map(identifier, names))
         leads_index |= names[0] == name and not is_partial
         if is_unique and name in names:
             expressions, condition = _index_parts(indexes.get(index, ""))
@@ -177,9 +193,13 @@ def _column(
                 if part not in times or at < names.index(name)
             )
             keys.append(Key(tuple(terms), condition))
+    listing = "SELECT 1 FROM pragma_table_xinfo(?2, ?1) WHERE name = ?3 AND `notnull`"
+    is_required = bool(connection.execute(listing, place).fetchall())
     parents = tuple(connection.execute(_PARENTS, place))
     is_in_store = MICROSECOND_INDEX.format(table, name) in indexes
-    return Column(*place, times[name], tuple(keys), parents, has_rowid, leads_index, is_in_store)
+    return Column(
+        *place, times[name], tuple(keys), parents, is_required, row_key, leads_index, is_in_store
+    )
 
 
 def _index_parts(sql: str) -> tuple[list[str], str]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from typing import Final
 
 from meshrt.sql.fragment import identifier
@@ -36,9 +36,8 @@ class Scope:
         self.tokens = [*numbered_tokens(sql), " "]
         self.sequences = parse(self.tokens)
         self._local_names = {name for nodes in self.sequences for name in _local_tables(nodes)}
-        self._views: dict[str, Definition] = {}
         self._inlined = slice(0, 0)
-        self._add_views(name for name in uses.names if name not in self._local_names)
+        self._views = schema.views(name for name in uses.names if name not in self._local_names)
         if self._views:
             self._inline_views()
         self.write = write_of(self.sequences[0])
@@ -47,7 +46,7 @@ class Scope:
         names, write = self.uses.names, self.write
         is_insert = bool(write and write.source)
         has_no_list = is_insert and not (write and write.listed)
-        has_star = "*" in names and names.keys() & {*SORTS, "with"}
+        has_star = "*" in names and names.keys() & {*SORTS, "with", "into"}
         uses_all = has_no_list or has_star or "natural" in names
         self.columns = [
             column
@@ -57,9 +56,7 @@ class Scope:
         ]
         self.links = links() if self.columns or self.triggers else []
         compared = (c for link in self.links if link.rule in self.triggers for c in link.columns)
-        if write or self.triggers:
-            columns = dict.fromkeys([*self.columns, *compared])
-            self.columns = linked_group(columns, self.links).columns
+        self.columns = linked_group(dict.fromkeys([*self.columns, *compared]), self.links).columns
 
     def text(self, output: list[str]) -> str:
         """Join the rewritten `tokens`. Raises `ParameterTypeError` if a view cannot be inlined."""
@@ -70,10 +67,10 @@ class Scope:
             return "".join(output[: inlined.start] + output[inlined.stop :])
         shadowed = self.schema.ambiguous | (self._local_names & self.schema.tables.keys())
         for view in self._views.values():
-            if names := shadowed.intersection(view.words):
+            if hidden := shadowed.intersection(view.words):
                 raise ParameterTypeError(
                     f"cannot compare the timestamps in the view {view.name}, because several "
-                    f"tables have the name {min(names)}: rename one"
+                    f"tables have the name {min(hidden)}: rename one"
                 )
         for nodes in self.sequences:
             for before, database, dot, name in zip(*(nodes[n:] for n in range(4)), strict=False):
@@ -81,13 +78,6 @@ class Scope:
                 if is_table and dot.word == "." and column_name([name]) in self._views:
                     output[database.start] = output[dot.start] = ""
         return "".join(output)
-
-    def _add_views(self, names: Iterable[str]) -> None:
-        for name in names:
-            for definition in self.schema.definitions.get(name, ()):
-                if definition.kind == "view" and name not in self._views:
-                    self._views[name] = definition
-                    self._add_views(definition.words)
 
     def _inline_views(self) -> None:
         nodes = self.sequences[0]
@@ -110,9 +100,9 @@ class Scope:
             (_, head), *steps = split(parse(numbered_tokens(trigger.sql))[0], "begin", ";")
             for event, listed in split(head, *_EVENTS, "on")[1:2]:
                 # The list is that of UPDATE OF.
-                names = {column_name([node]) for node in listed}
+                watched = {column_name([node]) for node in listed}
                 if _EVENTS.get(event) in words and (
-                    not names or (write and names & write.assigned())
+                    not watched or (write and watched & write.assigned())
                 ):
                     self.triggers.append(trigger)
                     for _, step in steps:

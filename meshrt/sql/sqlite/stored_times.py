@@ -6,11 +6,13 @@ Otherwise a program reads back its own text, on which its constraints and keys m
 
 from __future__ import annotations
 
+from itertools import pairwise
 from typing import Final
 
 from meshrt.sql.fragment import identifier
 from meshrt.sql.sqlite.column_search import Column, Key
 from meshrt.sql.sqlite.operands import Operand, column_name, has_star, parse
+from meshrt.sql.sqlite.parameter_types import ParameterTypeError
 from meshrt.sql.sqlite.scope import Scope
 from meshrt.sql.sqlite.statement_scanner import numbered_tokens, tokens
 from meshrt.sql.sqlite.time_columns import (
@@ -20,6 +22,7 @@ from meshrt.sql.sqlite.time_columns import (
     Form,
     Variety,
     exceeds,
+    form_of,
     form_of_call,
     layout_of,
     separator_of,
@@ -38,36 +41,38 @@ class Converter:
     Attributes:
         stored: The forms that each written column receives, as far as they are known.
         targets: The columns whose forms must not change before the statement runs.
-        is_migration: Whether it computes a column in all rows, which may get any form.
+        is_migration: Whether it computes a column from itself in all rows, with any form.
     """
 
     def __init__(self, editor: TimeEditor, scope: Scope) -> None:
         self._editor, self._scope = editor, scope
         self.stored: dict[Column, list[Form]] = {}
+        words = pairwise(node.word for node in scope.sequences[0])
+        self._replaces = any(word == "replace" and after != "(" for word, after in words)
         self.targets: list[Column] = []
         self.is_migration = False
 
     def convert(self, write: Write) -> None:
         """Rewrite the values and defaults of an INSERT or UPDATE."""
+        database = write.database or self._scope.schema.databases.get(write.table)
         columns = {
             column.name.lower(): column
-            for column in reversed(self._editor.columns)
-            if column.table.lower() == write.table
-            and write.database in ("", column.database.lower())
+            for column in self._editor.columns
+            if (column.database.lower(), column.table.lower()) == (database, write.table)
         }
         if columns and write.source:
             self._convert_source(write, columns)
         self._convert_assignments(write, columns)
 
     def _convert_source(self, write: Write, columns: dict[str, Column]) -> None:
-        """Pass the inserted rows through one common table expression for each conversion."""
+        """Convert the inserted rows, and the defaults of the columns that they omit."""
         editor, rows = self._editor, write.rows()
         defaults = self._scope.schema.defaults[next(iter(columns.values())).relation]
-        quoted = {name.lower(): identifier(name) for name in defaults}
+        names = [name.lower() for name in defaults]
         has_values = write.source[0].word != "default"
         named = [editor.original(item).strip("'\"`[]").lower() for item in write.listed if item]
-        listed = named or [*quoted] * has_values
-        generated = editor.uses.tables[write.table].keys() - quoted.keys()
+        listed = named or names * has_values
+        generated = editor.uses.tables[write.table].keys() - names
         if write.source[0].word == "values" and any(len(row) != len(listed) for row in rows[:1]):
             # SQLite reports the error with the table's name.
             return
@@ -82,26 +87,20 @@ class Converter:
                     [] if has_star(row[: at + 1]) or not row[at:] else row[at] for row in rows
                 ]
                 forms = self._forms(values)
+                if not all(values):
+                    # A `*` usually copies the column of the same name.
+                    forms += (
+                        f
+                        for c, f in editor.columns.items()
+                        if c.name == column.name and separator_of(f)
+                    )
             else:
-                values, forms = [], [*filter(None, [form_of_call(column.default)])]
+                form = form_of_call(column.default) or form_of(column.default.strip("'"))
+                values, forms = [], [form] * bool(separator_of(form))
             if text := self._conversion(column, identifier(column.name), values, forms, generated):
                 conversions[name] = text
-        if not conversions:
-            return
-        used = {word for text in conversions.values() for word in tokens(text)[0]} - {*listed}
-        omitted = {name.lower(): sql for name, sql in defaults.items() if name.lower() in used}
-        names = {name: quoted.get(name, identifier(name)) for name in (*listed, *omitted)}
-        selected = ", ".join(["*"] * has_values + [*map(_default_value, omitted.values())])
-        query = f"SELECT {selected}" + f" FROM ({editor.text(write.source)})" * has_values
-        header = ", ".join(names.values())
-        # Without MATERIALIZED, SQLite would evaluate a value for each of its uses.
-        tables = [f"mesh_rows0 ({header}) AS MATERIALIZED ({query})"]
-        for number, (name, text) in enumerate(conversions.items()):
-            query = f"SELECT {', '.join((names | {name: text}).values())} FROM mesh_rows{number}"
-            tables.append(f"mesh_rows{number + 1} ({header}) AS ({query})")
-        query = f"WITH {', '.join(tables)} SELECT * FROM mesh_rows{len(conversions)} WHERE 1"
-        column_list = [node for node in write.nodes if node.stop <= write.source[0].start][-1:]
-        editor.replace(column_list * bool(write.listed) + write.source, f" ({header}) {query} ")
+        if conversions:
+            _wrap_source(editor, write, listed, defaults, conversions)
 
     def _convert_assignments(self, write: Write, columns: dict[str, Column]) -> None:
         editor = self._editor
@@ -113,13 +112,13 @@ class Converter:
         for name, value in assignments:
             if (column := columns.get(name)) is None:
                 continue
-            is_computed = not editor.forms(value)
-            if write.is_total and (is_computed or form_of_call(editor.original(value))):
+            is_computed = not editor.forms(value) or form_of_call(editor.original(value))
+            if write.is_total and is_computed and name in tokens(editor.original(value))[0]:
                 self.targets.append(column)
                 self.is_migration = True
                 continue
-            # SQLite would evaluate a subquery without a column only once.
-            is_inline = "random" in editor.uses.names
+            # A subquery would change a random value, a window function or an aggregate.
+            is_inline = editor.uses.names.keys() & {"random", "over"} or value[0] not in write.nodes
             source = editor.text(value) if is_inline else "mesh_value"
             forms = self._forms([value])
             if text := self._conversion(column, source, [value], forms, unknown):
@@ -148,9 +147,18 @@ class Converter:
         chosen = [form for each in group.columns for form in self.stored.get(each, ())]
         defaults = [form_of_call(each.default) for each in group.columns if group.is_ordering]
         # Only this form orders all DateTimes.
-        sortable = [NATIVE] * (group.is_ordering and any(map(editor.is_instant, values)))
-        candidates = (*existing, *chosen, *group.forms, *defaults, *sortable, *forms)
+        sortable = [NATIVE] * (
+            group.is_ordering and not any(existing) and self._has_datetimes(values)
+        )
+        candidates = (*existing, *chosen, *group.forms, *sortable, *defaults, *forms)
         return next(filter(None, candidates), UNKNOWN)
+
+    def _has_datetimes(self, values: list[Operand]) -> bool:
+        """Return whether the statement has a DateTime, or `values` may copy microseconds."""
+        editor = self._editor
+        copied = editor.origins(values) if all(values) else [*editor.columns]
+        has_microseconds = any(editor.columns[each] == DATETIME_FORMS[1] for each in copied)
+        return bool(editor.instants or has_microseconds or editor.variety(copied))
 
     def _conversion(
         self,
@@ -164,7 +172,11 @@ class Converter:
 
         `unknown` has the columns whose new values this SQL cannot refer to.
         """
-        editor, known, text = self._editor, self._editor.columns[column], value
+        editor, known = self._editor, self._editor.columns[column]
+        if self._replaces and column.is_required and (default := form_of_call(column.default)):
+            # REPLACE stores the default instead of NULL.
+            value, forms = f"ifnull({value}, {column.default})", [*forms, default]
+        text = value
         if not forms or (known and not separator_of(known)):
             return None
         target = self._target(column, values, forms)
@@ -189,6 +201,58 @@ class Converter:
         return None if text == value else text
 
 
+def _wrap_source(
+    editor: TimeEditor,
+    write: Write,
+    listed: list[str],
+    defaults: dict[str, str | None],
+    conversions: dict[str, str],
+) -> None:
+    """Pass the inserted rows through one common table expression for each conversion."""
+    used = {word for text in conversions.values() for word in tokens(text)[0]} - {*listed}
+    omitted = {name.lower(): sql for name, sql in defaults.items() if name.lower() in used}
+    declared = {name.lower(): name for name in defaults}
+    names = {name: identifier(declared.get(name, name)) for name in (*listed, *omitted)}
+    if names.keys() & {"true", "false"}:
+        raise ParameterTypeError(
+            "cannot convert the timestamps beside a column named true or false: rename it"
+        )
+    if "last_insert_rowid" in editor.uses.names and write.rows()[1:]:
+        raise ParameterTypeError(
+            "cannot convert the timestamps of several rows that use last_insert_rowid(): "
+            "pass the id as a parameter"
+        )
+    # A column of a subquery has an affinity, which would change values. `+` removes it.
+    selected = [*(f"+{names[name]}" for name in listed), *map(_default_value, omitted.values())]
+    query, tables = f"SELECT {', '.join(selected)}", []
+    if listed:
+        _remove_affinities(editor, write, len(listed))
+        columns = ", ".join(names[name] for name in listed)
+        tables.append(f"mesh_source ({columns}) AS ({editor.text(write.source)})")
+        query += " FROM mesh_source"
+    header = ", ".join(names.values())
+    # Without MATERIALIZED, SQLite would evaluate a value for each of its uses.
+    tables.append(f"mesh_rows0 ({header}) AS MATERIALIZED ({query})")
+    for number, (name, text) in enumerate(conversions.items()):
+        query = f"SELECT {', '.join((names | {name: text}).values())} FROM mesh_rows{number}"
+        tables.append(f"mesh_rows{number + 1} ({header}) AS ({query})")
+    stored = ", ".join(sql for name, sql in names.items() if name in listed or name in conversions)
+    query = f"WITH {', '.join(tables)} SELECT {stored} FROM mesh_rows{len(conversions)} WHERE 1"
+    column_list = [node for node in write.nodes if node.stop <= write.source[0].start][-1:]
+    editor.replace(column_list * bool(write.listed) + write.source, f" ({stored}) {query} ")
+
+
+def _remove_affinities(editor: TimeEditor, write: Write, width: int) -> None:
+    """Keep the first row of a source from passing its affinities to the others."""
+    first = next((node for node in write.source if node.word in ("select", "values")), None)
+    if first and first.word == "values":
+        for value in (value for row in write.rows()[:1] for value in row if value):
+            editor.replace(value, f"+({editor.text(value)})")
+    elif first and write.rows()[1:]:
+        blobs = ", ".join(["CAST(NULL AS BLOB)"] * width)
+        editor.replace([first], f"SELECT {blobs} WHERE 0 UNION ALL SELECT")
+
+
 def _converted_form(form: Form, separator: str) -> Form:
     """Return a form with the layout that `TimeEditor.converted` results in."""
     if separator_of(form) in ("", separator) or not separator:
@@ -198,8 +262,9 @@ def _converted_form(form: Form, separator: str) -> Form:
 
 def _default_value(sql: str | None) -> str:
     """Return the expression for a default, in which SQLite reads a name as a string."""
-    nodes = parse(numbered_tokens(sql := sql or "NULL"))[0]
-    if len(nodes) == 1 and column_name(nodes) and not sql.lower().startswith("current_"):
+    sql = "".join(texts := numbered_tokens(sql or "NULL"))
+    is_call = sql.lower() in ("current_date", "current_time", "current_timestamp")
+    if column_name(parse(texts)[0]) and not is_call:
         return "'" + sql.strip('"`[]').replace("'", "''") + "'"
     return sql
 

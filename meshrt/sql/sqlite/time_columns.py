@@ -31,16 +31,16 @@ _FIELDS: Final = {"F": "0000-00-00", "T": "00:00:00", "Y": "0000", "f": "00.000"
 
 
 class Variety(IntEnum):
-    """The extent to which the texts in a column differ."""
+    """The extent to which the strings in a column differ."""
 
     REGULAR = 0
-    """They have one layout, and so sort by time."""
+    """They have one *layout* (`layout_of`), and so sort by time."""
     DATETIMES = 1
-    """They are those of DateTimes, with three or six decimals. Equal times have equal texts."""
+    """They are those of DateTimes, with three or six decimals. Equal times have equal strings."""
     ANY = 2
 
     def can_compare(self, *, is_ordering: bool) -> bool:
-        """Return whether the texts have the order, or else the equality, of their times."""
+        """Return whether the strings have the order, or else the equality, of their times."""
         return self <= (Variety.REGULAR if is_ordering else Variety.DATETIMES)
 
 

@@ -67,6 +67,8 @@ class TimeEditor:
     Attributes:
         output: The current text of each token.
         tables: The tables that the statement may use, without its views.
+        visible: The `columns` of the tables that the statement names.
+        copies: The columns whose values a trigger copies to each column.
         consulted: The columns for which `Times.varieties` may have affected the output.
     """
 
@@ -90,9 +92,11 @@ class TimeEditor:
         self.instants = dict(times.instants)
         self.parameters = dict(times.parameters) | self.instants
         self.columns = dict(times.columns)
+        self.visible = [column for column in self.columns if column.table.lower() in uses.names]
         self.is_canonical = times.is_canonical
-        self._varieties = dict(times.varieties)
+        self.varieties = dict(times.varieties)
         self._selects = [each for nodes in reversed(sequences) for each in selects(nodes)]
+        self.copies: dict[Column, list[Column]] = {}
         self.consulted: dict[Column, Form] = {}
         words = (
             token.lower().strip('"`[]') for token in tokens if token.lower() not in (" ", "as")
@@ -120,7 +124,7 @@ class TimeEditor:
     def named(self, operand: Operand) -> list[Column]:
         """Return the timestamp columns that a name may refer to."""
         name, alias = column_name(operand), column_name(operand[-3:-2])
-        named = [column for column in self.columns if column.name.lower() == name]
+        named = [column for column in self.visible if column.name.lower() == name]
         if named and alias:
             tables = [t for t in self.tables if t == alias or (t, alias) in self.neighbours]
             return [column for column in named if column.table.lower() in tables or not tables]
@@ -140,8 +144,9 @@ class TimeEditor:
 
     def variety(self, columns: list[Column]) -> Variety:
         """Return the greatest variety of these columns."""
+        columns = [*columns, *(each for c in columns for each in self.copies.get(c, ()))]
         self.consulted |= {c: self.columns[c] for c in columns if separator_of(self.columns[c])}
-        return max([Variety.REGULAR, *(self._varieties.get(c, Variety.REGULAR) for c in columns)])
+        return max([Variety.REGULAR, *(self.varieties.get(c, Variety.REGULAR) for c in columns)])
 
     def is_instant(self, operand: Operand) -> bool:
         """Return whether an operand can be a DateTime or the current time."""

@@ -26,7 +26,7 @@ _AFTER_TERM: Final = ("asc", "desc", "nulls", "rows", "range", "groups")
 
 
 def compare_times(first: str, second: str) -> int:
-    """Return -1, 0 or 1 for the order of two texts, in which timestamps sort by time."""
+    """Return -1, 0 or 1 for the order of two strings, in which timestamps sort by time."""
     first, second = _collation_key(first), _collation_key(second)
     return (first > second) - (first < second)
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import pairwise
+from itertools import pairwise, takewhile
 from typing import NamedTuple
 
 from meshrt.sql.sqlite.operands import (
@@ -11,6 +11,7 @@ from meshrt.sql.sqlite.operands import (
     Operand,
     assignments,
     column_name,
+    has_star,
     items,
     result_rows,
     split,
@@ -47,7 +48,9 @@ class Write(NamedTuple):
         yield from assignments(self.nodes)
         for left, node, right in zip(self.nodes, self.nodes[1:], self.nodes[2:], strict=False):
             if node.word == ":=":
-                yield from zip(map(column_name, items([left])), items([right]), strict=False)
+                for row in result_rows([right]) or [items([right])]:
+                    names = map(column_name, items([left]))
+                    yield from zip(names, takewhile(lambda v: not has_star([v]), row), strict=False)
 
     @property
     def is_total(self) -> bool:

@@ -172,8 +172,9 @@ def test_rollback_restores_the_second_layout(db: Connection) -> None:
     assert db.run(NEWEST) == [(LATE,)]
 
 
-def test_statements_do_not_scan_the_table_each_time(db: Connection) -> None:
-    db.fill()
+@pytest.mark.parametrize("options", ["", "WITHOUT ROWID"])
+def test_statements_do_not_scan_the_table_each_time(db: Connection, options: str) -> None:
+    db.fill(options)
     db.run("CREATE UNIQUE INDEX by_key ON t (id, at)")
     for sql, *times in ([NEWEST], ["REPLACE INTO t (id, at) VALUES (20000, ?)", LATE]):
         assert [db.instructions(sql, *times) for _ in range(3)][-1] < 10_000
@@ -285,3 +286,94 @@ def test_implicit_join_of_two_forms_is_rejected(db: Connection, join: str) -> No
     db.run("UPDATE a SET at = datetime(at)")
     with pytest.raises(ParameterTypeError, match="write ON"):
         db.run(f"SELECT * FROM {join}")
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        "SELECT number FROM s UNION ALL SELECT '007' UNION ALL SELECT 9007199254740993",
+        "VALUES ((SELECT number FROM s)), ('007'), (9007199254740993)",
+        "SELECT * FROM (SELECT CAST(1 AS INTEGER) UNION ALL SELECT '007')",
+    ],
+)
+def test_conversion_changes_no_other_column(db: Connection, source: str) -> None:
+    db.executescript(f"""CREATE TABLE s (number REAL); INSERT INTO s VALUES (1.5);
+        CREATE TABLE t (code, at DEFAULT CURRENT_TIMESTAMP);
+        CREATE TABLE plain (code); INSERT INTO plain {source}""")
+    db.run(f"INSERT INTO t (code) {source}")
+    assert db.run("SELECT quote(code) FROM t") == db.run("SELECT quote(code) FROM plain")
+
+
+def test_hidden_table_does_not_affect_an_insert(db: Connection) -> None:
+    db.executescript("CREATE TABLE t (a DATETIME, b); CREATE TEMP TABLE t (b, a)")
+    assert db.run("INSERT INTO t VALUES (?, 1) RETURNING b", EARLY) == [(EARLY,)]
+
+
+@pytest.mark.parametrize(
+    "step",
+    [
+        "UPDATE latest SET at = max(ifnull(at, NEW.end), NEW.end)",
+        "UPDATE latest SET at = CASE WHEN NEW.end < at THEN at ELSE NEW.end END",
+        "UPDATE latest SET at = (SELECT * FROM newest)",
+        "INSERT INTO latest VALUES (1, NEW.end) ON CONFLICT DO UPDATE SET at = excluded.at"
+        " WHERE at ISNULL OR excluded.at > at",
+    ],
+)
+def test_trigger_orders_datetimes(db: Connection, step: str) -> None:
+    db.executescript(f"""CREATE TABLE t (end DATETIME);
+        CREATE TABLE latest (id UNIQUE, at DATETIME);
+        CREATE VIEW newest AS SELECT end FROM t ORDER BY end DESC;
+        CREATE TRIGGER record AFTER INSERT ON t BEGIN {step}; END;
+        INSERT INTO latest VALUES (1, NULL)""")
+    db.run("INSERT INTO t VALUES (?), (?)", LATE, EARLY)
+    assert db.run("SELECT at = ? FROM latest", LATE) == [(1,)]
+
+
+@pytest.mark.parametrize(
+    "assignment", ["(by, b) = (SELECT 1, ?)", "by = 1, b = ?", "b = strftime('%Y-%m-%dT%H:%MZ', ?)"]
+)
+def test_each_assignment_is_converted(db: Connection, assignment: str) -> None:
+    db.run("CREATE TABLE t (by, a DATETIME, b DATETIME CHECK (a < b))")
+    db.run("INSERT INTO t (a) VALUES (?)", LATE)
+    with pytest.raises(sqlite3.IntegrityError):
+        db.run(f"UPDATE t SET {assignment}", EARLY)
+
+
+def test_default_that_replaces_null_is_converted(db: Connection) -> None:
+    db.run("CREATE TABLE t (at DATETIME NOT NULL DEFAULT CURRENT_TIMESTAMP)")
+    db.run("INSERT INTO t VALUES (?)", EARLY)
+    assert db.run("REPLACE INTO t VALUES (NULL) RETURNING substr(at, 11, 1)") == [("T",)]
+
+
+@pytest.mark.parametrize(
+    ("sql", "remedy"),
+    [
+        ("INSERT INTO v VALUES (?)", "write to the table"),
+        ("INSERT INTO t (at, n) VALUES (?, 1), (NULL, last_insert_rowid())", "pass the id"),
+        ("INSERT INTO t (at, `true`) VALUES (?, 1)", "rename it"),
+    ],
+)
+def test_write_that_cannot_be_converted_is_rejected(db: Connection, sql: str, remedy: str) -> None:
+    db.executescript("""CREATE TABLE t (at DATETIME UNIQUE, n, `true`);
+        INSERT INTO t (at) VALUES (CURRENT_TIMESTAMP); CREATE VIEW v AS SELECT at FROM t;
+        CREATE TRIGGER pass INSTEAD OF INSERT ON v
+        BEGIN INSERT INTO t (at) VALUES (NEW.at); END""")
+    with pytest.raises(ParameterTypeError, match=remedy):
+        db.run(sql, EARLY)
+
+
+def test_layout_that_a_trigger_copies_is_expected(db: Connection) -> None:
+    db.fill()
+    db.executescript("""CREATE TABLE u (at DATETIME); CREATE TRIGGER copy AFTER INSERT ON u
+        BEGIN UPDATE t SET at = NEW.at WHERE id = 5000; END""")
+    for time in (EARLY, LATE):
+        db.run("INSERT INTO u VALUES (?)", time)
+        assert db.run(NEWEST) == [(time,)]
+
+
+def test_column_gets_the_form_of_the_literal_in_its_index(db: Connection) -> None:
+    db.run("CREATE TABLE t (id, until DATETIME)")
+    db.run("CREATE UNIQUE INDEX open ON t (id) WHERE until = '9999-12-31 23:59:59'")
+    db.run("INSERT INTO t VALUES (1, ?), (1, '9999-12-31 23:59:59')", EARLY)
+    with pytest.raises(sqlite3.IntegrityError):
+        db.run("INSERT INTO t VALUES (1, '9999-12-31 23:59:59')")
