@@ -250,7 +250,7 @@ def test_changes_of_the_schema_take_effect(tmp_path: Path) -> None:
 
     assert small_rows(first, typed, "CREATE VIEW broken AS SELECT * FROM missing") == []
     assert small_rows(second, "DROP TABLE t", untyped) == []
-    assert small_rows(first, "BEGIN", "SAVEPOINT s", "DROP TABLE t", typed) == []
+    assert small_rows(first, "BEGIN DEFERRED", "SAVEPOINT s", "DROP TABLE t", typed) == []
     assert small_rows(first, "ROLLBACK TO s") == []
     first.close()
     second.close()
