@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from functools import partial
 
 from meshc.syntax.tree import Span
@@ -33,6 +33,8 @@ from meshc.types.terms.term import (
     substitute,
 )
 
+_Solved = dict[Hashable, tuple[Type, Type]]
+
 
 def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
     """Resolve a trait name, or return None.
@@ -46,8 +48,7 @@ def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
         module = cx.scope.module_of(path[-2], name)
         if module is not None and module in world.others:
             return world.others[module].traits.get(name)
-    local_trait = world.current.traits.get(name)
-    if local_trait is not None:
+    if (local_trait := world.current.traits.get(name)) is not None:
         return local_trait
     imported = cx.scope.names.get(name)
     # A module that is not imported cannot hide a built-in trait.
@@ -121,9 +122,7 @@ def match_arguments(pairs: Sequence[tuple[Type, Type]]) -> dict[TVar, Type]:
 def impls_for(cx: Context, key: str, type_: Type) -> list[ImplInfo]:
     """Return the impls of trait `key` that match `type_`, whose constructor must be known."""
     head = head_of(type_)
-    if head is None:
-        return []
-    candidates = cx.world.traits.impls(key, head)
+    candidates = () if head is None else cx.world.traits.impls(key, head)
     return [impl for impl in candidates if fits(impl.target, type_)]
 
 
@@ -132,9 +131,7 @@ def impl_with(cx: Context, key: str, type_: Type, args: Sequence[Type]) -> ImplI
 
     Return None if no impl or more than one impl matches.
     """
-    impls = impls_for(cx, key, type_)
-    if args:
-        impls = [i for i in impls if all(map(fits, i.args, args))]
+    impls = [impl for impl in impls_for(cx, key, type_) if all(map(fits, impl.args, args))]
     return impls[0] if len(impls) == 1 else None
 
 
@@ -167,13 +164,14 @@ def instance(cx: Context, impl: ImplInfo, type_: Type, span: Span) -> dict[TVar,
 
 
 def default_instance(
-    cx: Context, impl: ImplInfo, name: str, target: Type, span: Span
+    cx: Context, impl: ImplInfo, name: str, target: Type, span: Span, solved: _Solved | None = None
 ) -> Type | None:
     """Return the type of the inherited method `name` for `target`, or None for another method.
 
     Instantiating a default method checks the methods that it calls, which can call it again. All
     of these lookups share one instance of each method, because following every path through a cycle
     takes factorial time. A method with type variables of its own cannot be shared.
+    `solved` keeps the instances that depend only on their target for later calls.
     """
     overload = impl.trait.defaults.get(name)
     if overload is None or overload is not impl.method(name) or overload.of is None:
@@ -182,8 +180,8 @@ def default_instance(
         return None
     instances = cx.default_instances
     key = (impl, name, *(id(prune(part)) for part in children(prune(target))))
-    if key in instances:
-        return instances[key][0]
+    if entry := instances.get(key) or (solved and solved.get(key)):
+        return entry[0]
     is_outermost = not instances
     signature, mapping = instantiate_mapped(overload.type, cx.level)
     # The entry keeps the target alive, so that no id is reused.
@@ -192,16 +190,18 @@ def default_instance(
         cx.unify(substitute(overload.of, mapping or {}), target, span)
     finally:
         if is_outermost:
+            for each, types in instances.items():
+                if solved is not None and {*free_variables(types)} <= {*free_variables(types[1:])}:
+                    solved[each] = types
             instances.clear()
     return signature
 
 
 def associated_type(
-    cx: Context, impl: ImplInfo, mapping: dict[TVar, Type], name: str
+    cx: Context, impl: ImplInfo, mapping: dict[TVar, Type], name: str, solved: _Solved | None = None
 ) -> Type | None:
     """Return an impl's definition of a declared or implied associated type (see `TraitInfo`)."""
-    chosen = impl.associated.get(name)
-    if chosen is not None:
+    if (chosen := impl.associated.get(name)) is not None:
         return substitute(chosen, mapping)
     if name in impl.trait.optional:
         return substitute(impl.target, mapping)
@@ -211,7 +211,7 @@ def associated_type(
     if overload is None or (impl, name) in cx.relating:
         return None
     target = substitute(impl.target, mapping)
-    shared = default_instance(cx, impl, method, target, impl.header)
+    shared = default_instance(cx, impl, method, target, impl.header, solved)
     type_ = prune(shared or cx.instance(overload.type))
     if not isinstance(type_, TFun):
         return None
@@ -243,16 +243,15 @@ def relate(
     impl = impl_with(cx, key, type_, args)
     if impl is None:
         for name, expected in associated.items():
-            actual = _built_in(key, prune(type_), name)
-            if actual is not None:
+            if (actual := _built_in(key, prune(type_), name)) is not None:
                 _expect_type(cx, key, name, expected, actual, span)
         return
     mapping = instance(cx, impl, type_, span)
     for expected, arg in zip(args, impl.args, strict=False):
         cx.unify(expected, substitute(arg, mapping), span)
+    solved: _Solved = {}
     for name, expected in associated.items():
-        actual = associated_type(cx, impl, mapping, name)
-        if actual is not None:
+        if (actual := associated_type(cx, impl, mapping, name, solved)) is not None:
             _expect_type(cx, key, name, expected, actual, span)
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+from pathlib import Path
 from types import FrameType
 
 import pytest
@@ -136,3 +137,9 @@ def test_inference_cost_is_linear_in_program_size() -> None:
     infer(small, {})
     lines = [scope.source.text.count("\n") for scope in (small, large)]
     assert calls(large) / calls(small) < 1.1 * lines[1] / lines[0]
+
+
+def test_cycle_of_default_methods_is_solved_once_for_each_bound() -> None:
+    path = Path(__file__).parents[2] / "programs/traits/cyclic_defaults.mpl"
+    source = Source("main.mpl", path.read_text())
+    assert calls(ModuleScope("Main", source, parse(source)[0], entry=True)) < 2_000_000
