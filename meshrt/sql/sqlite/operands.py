@@ -51,6 +51,9 @@ _AFTER_COLUMN: Final = (",", "from", "where", *COMPOUNDS)
 
 _AFTER_CONDITION: Final = ("", ";", "and", "or", "then", "order", "group", "limit", "returning")
 
+_AFTER_TERMS: Final = (*COMPOUNDS, "order", "having", "window", "limit", "on", "returning", ";")
+_AFTER_TERM: Final = ("asc", "desc", "nulls", "rows", "range", "groups")
+
 _NAME: Final = re.compile(r'(?!(?:case|null|true|false)$)[^\W\d][\w$]*$|["`\[]')
 
 
@@ -165,16 +168,22 @@ def comparisons(nodes: list[Node]) -> Iterator[Comparison]:
                 yield Comparison(node.word, first, second, bool(listed), is_part, extent)
 
 
+def sort_terms(nodes: list[Node]) -> Iterator[tuple[bool, Operand]]:
+    """Yield the terms after BY, each with whether its clause is ORDER BY."""
+    for (before, _), (word, clause) in pairwise(split(nodes, "by", *_AFTER_TERMS)):
+        for _, item in split(clause, ",") if word == "by" else ():
+            term = operand_at(item, 0)
+            if term and (term == item or item[len(term)].word in _AFTER_TERM):
+                yield before == "order", term
+
+
 def orderings(nodes: list[Node]) -> Iterator[Operand]:
     """Yield the operands whose values are compared among rows, or by `min` and `max`."""
-    is_listing = False
-    for at, node in enumerate(nodes):
-        if node.word in ("by", "distinct", "from", "limit"):
-            is_listing = node.word in ("by", "distinct")
-        if is_listing and node.word in ("by", "distinct", ","):
-            yield operand_at(nodes, at + 1)
-        elif node.word in ("min", "max"):
-            yield nodes[at : at + 2]
+    yield from (term for _, term in sort_terms(nodes))
+    for word, clause in split(nodes, "distinct", "from", "by", "limit"):
+        if word == "distinct":
+            yield from (operand_at(item, 0) for _, item in split(clause, ","))
+    yield from (nodes[at : at + 2] for at, node in enumerate(nodes) if node.word in ("min", "max"))
 
 
 def conditions(nodes: list[Node]) -> Iterator[Operand]:

@@ -6,7 +6,6 @@ result, they get a collation, which is much slower because it calls Python. Neit
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from functools import lru_cache
 from itertools import pairwise
 from typing import Final
@@ -20,9 +19,6 @@ from meshrt.sql.sqlite.time_editor import TimeEditor, sort_key
 from meshrt.sql.timestamps import parse_timestamp, timestamp_text
 
 COLLATION: Final = "mesh_time"
-
-_AFTER_TERMS: Final = (*COMPOUNDS, "order", "having", "window", "limit", "on", "returning", ";")
-_AFTER_TERM: Final = ("asc", "desc", "nulls", "rows", "range", "groups")
 
 
 def compare_times(first: str, second: str) -> int:
@@ -66,7 +62,7 @@ def rewrite_orderings(editor: TimeEditor, nodes: list[Node]) -> None:
     aliases = {name: value for name, value in reversed([*operands.aliases(selected)]) if name}
     has_star = any(map(operands.has_star, rows))
     is_join = any(n.word in ("join", ",") for word, part in clauses if word == "from" for n in part)
-    for is_order, term in _terms(nodes):
+    for is_order, term in operands.sort_terms(nodes):
         word, name = (term[0].word, column_name(term)) if len(term) == 1 else ("", "")
         value = aliases.get(name, term) if is_order else term
         if word.isascii() and word.isdigit():
@@ -119,15 +115,6 @@ def _collate_position(editor: TimeEditor, position: Operand) -> None:
                 "use the name of the column"
             )
         _collate(editor, position)
-
-
-def _terms(nodes: list[Node]) -> Iterator[tuple[bool, Operand]]:
-    """Yield the terms after BY, each with whether its clause is ORDER BY."""
-    for (before, _), (word, clause) in pairwise(operands.split(nodes, "by", *_AFTER_TERMS)):
-        for _, item in operands.split(clause, ",") if word == "by" else ():
-            term = operands.operand_at(item, 0)
-            if term and (term == item or item[len(term)].word in _AFTER_TERM):
-                yield before == "order", term
 
 
 def _is_unordered(editor: TimeEditor, values: list[Operand]) -> bool:
