@@ -22,6 +22,7 @@ from typing import Final, NamedTuple
 from meshrt.sql.fragment import identifier
 from meshrt.sql.sqlite import operands
 from meshrt.sql.sqlite.column_search import Column
+from meshrt.sql.sqlite.nested_json import keep_nested_json
 from meshrt.sql.sqlite.operands import (
     Comparison,
     Node,
@@ -75,6 +76,8 @@ def rewrite_times(scope: Scope, times: Times) -> Rewritten:
     editor = TimeEditor(scope.tokens, scope.sequences, scope.uses, scope.schema, times)
     assume_trigger_writes(editor, scope.links)
     sorts = scope.uses.names.keys() & operands.SORTS
+    if sorts:
+        keep_nested_json(editor, scope.sequences)
     # An operand is copied after the comparisons inside it have been rewritten.
     for nodes in reversed(scope.sequences):
         check_joins(editor, nodes)

@@ -368,28 +368,33 @@ class Sources:
     def results(self, operand: Operand, seen: set[str] | None = None) -> Iterator[Operand]:
         """Yield the operands whose value `operand` can have unchanged."""
         seen = set() if seen is None else seen
-        words = [node.word for node in operand]
-        parts: list[Operand] = []
+        parts = alternatives(operand)
         if (name := column_name(operand)) in self.aliases:
             if name in self._columns:
                 yield operand
             parts = [] if name in seen else self.aliases[name]
             seen.add(name)
-        elif words[-2:-1] == ["collate"] or words[:1] == ["distinct"]:
-            parts = [operand[1:] if words[0] == "distinct" else operand[:-2]]
-        elif words[:1] == ["+"] and len(words) == 2:
-            parts = [operand[1:]]
-        elif words == ["("]:
-            parts = items(operand) or [row[0] for row in result_rows(operand) if row]
-        elif words == ["case"]:
-            branches = split(operand[0].children, "when", "then", "else")
-            parts = [value for keyword, value in branches if keyword in ("then", "else")]
-        elif words[1:2] == ["("] and words[0] in _CHOICES and is_one_term(words):
-            parts = items(operand[1:2])[_CHOICES[words[0]]]
-        elif operand:
+        elif operand and parts is None:
             yield operand
-        for part in parts:
+        for part in parts or ():
             yield from self.results(part, seen)
+
+
+def alternatives(operand: Operand) -> list[Operand] | None:
+    """Return the parts among which an operand selects its value, or None if it computes one."""
+    words = [node.word for node in operand]
+    if words[:1] == ["distinct"] or (words[:1] == ["+"] and len(words) == 2):
+        return [operand[1:]]
+    if words[-2:-1] == ["collate"]:
+        return [operand[:-2]]
+    if words == ["("]:
+        return items(operand) or [row[0] for row in result_rows(operand) if row]
+    if words == ["case"]:
+        branches = split(operand[0].children, "when", "then", "else")
+        return [value for keyword, value in branches if keyword in ("then", "else")]
+    if words[1:2] == ["("] and words[0] in _CHOICES and is_one_term(words):
+        return items(operand[1:2])[_CHOICES[words[0]]]
+    return None
 
 
 def is_one_term(words: list[str]) -> bool:

@@ -11,6 +11,7 @@ from typing import Final
 
 from meshrt.sql.fragment import identifier
 from meshrt.sql.sqlite.column_search import Column, Key
+from meshrt.sql.sqlite.nested_json import MENTIONS_JSON
 from meshrt.sql.sqlite.operands import Operand, column_name, has_star, parse
 from meshrt.sql.sqlite.parameter_types import ParameterTypeError
 from meshrt.sql.sqlite.scope import Scope
@@ -222,6 +223,10 @@ def _wrap_source(
             "cannot convert the timestamps of several rows that use last_insert_rowid(): "
             "pass the id as a parameter"
         )
+    # A single row passes its JSON to triggers and upserts, unless it comes from a table.
+    is_row = [node.word for node in write.source] == ["values", "("] and all(write.rows()[0])
+    has_json = is_row and MENTIONS_JSON.search(editor.text(write.source))
+    kept = dict(zip(listed, map(editor.text, write.rows()[0]), strict=True)) if has_json else {}
     # A column of a subquery has an affinity, which would change values. `+` removes it.
     selected = [*(f"+{names[name]}" for name in listed), *map(_default_value, omitted.values())]
     query, tables = f"SELECT {', '.join(selected)}", []
@@ -236,8 +241,13 @@ def _wrap_source(
     for number, (name, text) in enumerate(conversions.items()):
         query = f"SELECT {', '.join((names | {name: text}).values())} FROM mesh_rows{number}"
         tables.append(f"mesh_rows{number + 1} ({header}) AS ({query})")
-    stored = ", ".join(sql for name, sql in names.items() if name in listed or name in conversions)
-    query = f"WITH {', '.join(tables)} SELECT {stored} FROM mesh_rows{len(conversions)} WHERE 1"
+    written = {name: sql for name, sql in names.items() if name in listed or name in conversions}
+    stored = ", ".join(written.values())
+    head, tail = f"WITH {', '.join(tables)} SELECT", f"FROM mesh_rows{len(conversions)} WHERE 1"
+    query = f"{head} {stored} {tail}"
+    if kept:
+        values = kept | {name: f"({head} {names[name]} {tail})" for name in conversions}
+        query = f"VALUES ({', '.join(values[name] for name in written)})"
     column_list = [node for node in write.nodes if node.stop <= write.source[0].start][-1:]
     editor.replace(column_list * bool(write.listed) + write.source, f" ({stored}) {query} ")
 

@@ -377,3 +377,46 @@ def test_column_gets_the_form_of_the_literal_in_its_index(db: Connection) -> Non
     db.run("INSERT INTO t VALUES (1, ?), (1, '9999-12-31 23:59:59')", EARLY)
     with pytest.raises(sqlite3.IntegrityError):
         db.run("INSERT INTO t VALUES (1, '9999-12-31 23:59:59')")
+
+
+def create_documents(db: Connection, *statements: str) -> None:
+    db.executescript(f"""
+        CREATE TABLE t (id INTEGER PRIMARY KEY, at DATETIME UNIQUE, c TEXT);
+        INSERT INTO t VALUES (1, '2026-01-02 02:00:00', '[[1]]'), (2, '{EARLY}', '[[2]]');
+        {";".join(statements)}""")
+
+
+GENERATED = "ALTER TABLE t ADD g AS (json_array(c))"
+APPEND = "ON CONFLICT (id) DO UPDATE SET c = json_insert(c, '$[#]', excluded.c)"
+
+
+@pytest.mark.parametrize("value", ["json('[3]')", "'[[3]]' -> 0", "json_extract('[[3]]', '$[0]')"])
+def test_converted_row_keeps_its_json(db: Connection, value: str) -> None:
+    create_documents(db, GENERATED)
+    insert = f"INSERT INTO t (id, at, c) VALUES (3, ?, {value})"
+    assert db.run(f"{insert} RETURNING at, g", LATE) == [("2026-01-02 01:00:00.123456", "[[3]]")]
+    assert db.run(f"{insert} {APPEND} RETURNING c", LATE) == [("[3,[3]]",)]
+
+
+@pytest.mark.parametrize("change", ["", "UPDATE t SET at = datetime(at)"])
+@pytest.mark.parametrize(
+    ("value", "expected"),
+    [
+        ("(SELECT json(c) FROM t ORDER BY at)", "[[[2]]]"),
+        ("coalesce((SELECT c -> '$' FROM t ORDER BY at), '')", "[[[2]]]"),
+        ("(SELECT json_extract(c, '$[0]') AS item FROM t ORDER BY at)", "[[2]]"),
+        ("(SELECT json_extract(c, '$[0][0]') AS n FROM t WHERE n = 1 ORDER BY at)", "[1]"),
+        ("(SELECT value FROM t, json_each(c) ORDER BY at)", "[[2]]"),
+        ("(SELECT json_group_array(e.value) FROM t, json_each(c) e GROUP BY at)", "[[[2]]]"),
+        ("(SELECT c FROM t ORDER BY at)", '["[[2]]"]'),
+    ],
+)
+def test_sort_keeps_nested_json(db: Connection, change: str, value: str, expected: str) -> None:
+    create_documents(db, change)
+    assert db.run(f"SELECT json_array({value})") == [(expected,)]
+
+
+def test_stored_result_of_a_sort_keeps_its_json(db: Connection) -> None:
+    create_documents(db)
+    insert = "INSERT INTO t VALUES (1, ?, (SELECT json(c) FROM t ORDER BY at))"
+    assert db.run(f"{insert} {APPEND} RETURNING c", LATE) == [("[[1],[[2]]]",)]
