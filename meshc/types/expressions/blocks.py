@@ -31,7 +31,7 @@ from meshc.types.expressions.unused_values import (
     drop_lists,
     ends_in_loops,
 )
-from meshc.types.terms.subtypes import has_related_type
+from meshc.types.terms.subtypes import related_types
 from meshc.types.terms.term import (
     ERROR,
     NEVER,
@@ -248,7 +248,7 @@ def widen_result(
 def _only_returns_recursion(cx: Context, result: Type) -> bool:
     """Return whether each recursive use so far is a tail call from the function to itself."""
     function = cx.owner
-    if function is None or not has_related_type(result):
+    if function is None or not related_types(result):
         return False
     tails = {callee for clause in function.clauses for callee in tail_callees(clause.clause.body)}
     return all(used is function and node in tails for node, used in cx.group_uses)

@@ -33,7 +33,7 @@ from meshc.types.matching.system_messages import alternatives, system_pattern_he
 from meshc.types.resolution.process_callbacks import report_outside_actor
 from meshc.types.resolution.shared_variants import narrow_by_patterns
 from meshc.types.terms.service_pids import has_service_pid
-from meshc.types.terms.subtypes import has_related_type
+from meshc.types.terms.subtypes import related_types
 from meshc.types.terms.term import (
     ERROR,
     INT,
@@ -210,7 +210,7 @@ def scopes_of_arms(
 
 
 def _is_flexible(type_: Type) -> bool:
-    return has_service_pid(type_) or has_related_type(type_)
+    return has_service_pid(type_) or bool(related_types(type_))
 
 
 @rule(tree.Closure)

@@ -18,7 +18,7 @@ from meshc.types.constraints.structures import STRUCTURAL
 from meshc.types.constraints.traits import has_bound
 from meshc.types.environment.refs import LibraryRef, target_of
 from meshc.types.terms.service_pids import same_shape
-from meshc.types.terms.subtypes import has_related_type, is_declared_json, mixed_text, related_types
+from meshc.types.terms.subtypes import is_declared_json, mixed_text, related_types
 from meshc.types.terms.term import (
     DESCRIPTOR,
     JSON,
@@ -72,7 +72,7 @@ def accepted_type(
                 cx.unify(variable, JSON, span)
         if (
             variable.ref is not None
-            and (has_related_type(variable) or has_related_type(actual))
+            and (related_types(variable) or related_types(actual))
             and _can_widen(cx, callee, variable)
         ):
             widen_variable(cx, variable, actual, span, node)

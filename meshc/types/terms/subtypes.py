@@ -52,11 +52,6 @@ def are_related(left: Type, right: Type) -> bool:
     return is_subtype(left, right) or is_subtype(right, left)
 
 
-def has_related_type(type_: Type) -> bool:
-    """Return whether a component of `type_` has a subtype or a supertype."""
-    return bool(related_types(type_))
-
-
 def related_types(type_: Type) -> list[TCon]:
     """Return the components of `type_` that have a subtype or a supertype."""
     related: list[TCon] = []

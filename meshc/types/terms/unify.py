@@ -31,6 +31,7 @@ from meshc.types.terms.term import (
     children,
     expand_pid,
     fits_anything,
+    free_variables,
     is_open_address,
     prune,
     service_type,
@@ -199,25 +200,11 @@ def _bind(variable: TVar, type_: Type, triggered: Triggered, span: Span | None) 
 
 
 def _occurs_or_lower(variable: TVar, type_: Type) -> bool:
-    """Return whether `variable` occurs in `type_`, and lower the levels of the variables
-    visited.
-    """
-    level = variable.level
-    seen: set[int] = set()
-    stack = [type_]
-    while stack:
-        part = prune(stack.pop())
-        if part.__class__ is TVar:
-            if part is variable:
-                return True
-            if part.level > level:
-                lower_level(part, level)
-            continue
-        parts = children(part)
-        if parts and id(part) not in seen:
-            seen.add(id(part))
-            stack.extend(parts)
-    return False
+    """Return whether `variable` occurs in `type_`, and lower the other variables to its level."""
+    for part in (parts := free_variables([type_])):
+        if part.level > variable.level:
+            lower_level(part, variable.level)
+    return variable in parts
 
 
 def lower_level(type_: Type, level: int) -> None:
