@@ -30,19 +30,30 @@ def keep_nested_json(editor: TimeEditor, sequences: list[list[Node]]) -> None:
     for nodes in sequences:
         embedded = [*_embedded(nodes)]
         for value in (*embedded, *_stored_values(nodes)):
-            rows = operands.result_rows(value)
-            if rows and len(rows[0]) == 1 and _sorts_times(editor, value[0].children):
-                _keep_result(editor, value, is_embedded=value in embedded)
+            subquery = _definition(editor, value) if value in embedded else value
+            rows = operands.result_rows(subquery)
+            if not (rows and len(rows[0]) == 1 and _sorts_times(editor, subquery[0].children)):
+                continue
+            results = [r for r in Sources([], ()).results(subquery) if r[0].word != "null"]
+            if all(map(_is_json, results)):
+                _surround(editor, " json(", value, ") ")
+            elif subquery in embedded:
+                _keep_optional_json(editor, subquery, results)
         if any(node.word in _TABLES for node in nodes) and _sorts_times(editor, nodes):
             _keep_items(editor, nodes)
 
 
-def _keep_result(editor: TimeEditor, subquery: Operand, *, is_embedded: bool) -> None:
-    results = [r for r in Sources([], ()).results(subquery) if r[0].word != "null"]
+def _definition(editor: TimeEditor, value: Operand) -> Operand:
+    """Return the value of an unambiguous alias, or else `value` itself."""
+    name, uses = column_name(value), editor.uses
+    values = editor.sources.aliases.get(name, [])
+    is_ambiguous = name in _columns(editor) or uses.names.keys() & {*operands.COMPOUNDS, *_TABLES}
+    return values[0] if len(values) == 1 and not is_ambiguous else value
+
+
+def _keep_optional_json(editor: TimeEditor, subquery: Operand, results: list[Operand]) -> None:
     has_json = any(MENTIONS_JSON.search(editor.original(r)) or _is_item(editor, r) for r in results)
-    if all(map(_is_json, results)):
-        _surround(editor, " json(", subquery, ") ")
-    elif has_json and is_embedded and (column := _unreferenced_column(editor, subquery)):
+    if has_json and (column := _unreferenced_column(editor, subquery)):
         # This rounds a float, but so does the call that embeds it.
         _surround(editor, " json_quote(", column, ") ")
         _surround(editor, " json_extract(", subquery, ", '$') ")
@@ -97,9 +108,13 @@ def _is_json(result: Operand) -> bool:
 def _is_item(editor: TimeEditor, result: Operand) -> bool:
     """Return whether an operand is the column `value` of `json_each` or `json_tree`."""
     is_value = column_name(result) == "value" and not _TABLES.isdisjoint(editor.uses.names)
-    columns = (name for table in editor.tables for name in editor.uses.tables.get(table, ()))
-    names = {*columns, *editor.sources.aliases}
+    names = {*_columns(editor), *editor.sources.aliases}
     return is_value and names.isdisjoint(("value", "atom"))
+
+
+def _columns(editor: TimeEditor) -> set[str]:
+    """Return the columns of the statement's tables, without those of views and functions."""
+    return {name for table in editor.tables for name in editor.uses.tables.get(table, ())}
 
 
 def _surround(editor: TimeEditor, before: str, value: Operand, after: str) -> None:

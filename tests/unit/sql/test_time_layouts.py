@@ -420,3 +420,8 @@ def test_stored_result_of_a_sort_keeps_its_json(db: Connection) -> None:
     create_documents(db)
     insert = "INSERT INTO t VALUES (1, ?, (SELECT json(c) FROM t ORDER BY at))"
     assert db.run(f"{insert} {APPEND} RETURNING c", LATE) == [("[[1],[[2]]]",)]
+
+
+def test_named_result_of_a_sort_keeps_its_json(db: Connection) -> None:
+    create_documents(db, "CREATE VIEW v AS SELECT (SELECT json(c) FROM t ORDER BY at) AS j FROM t")
+    assert db.run("SELECT json_array(v.j) FROM v LIMIT 1") == [("[[[2]]]",)]
