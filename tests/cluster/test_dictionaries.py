@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import signal
 from collections.abc import Callable
 
 import pytest
@@ -91,3 +92,35 @@ def test_remote_code_gets_dictionaries_by_name(program: Callable[..., Program]) 
         caller.expect(line)
     server.expect('spawn time ["2024-01-02T00:00:00.000Z"]')
     server.expect("spawn int 1")
+
+
+SLOW_PEER = (
+    SOURCE.partition("fn main()")[0]
+    + """
+fn main() do
+  Node.start("node@127.0.0.1:0", "COOKIE")
+  println(Node.self())
+  for node in Env.args() do
+    let label = Label { value: DateTime.new(2024, 1, 2).unwrap() }
+    Node.connect(node)
+    println("connected")
+    let _ = IO.read_line()
+    println("${Node.call(node, shown, label, timeout: 50)}")
+    println("${Node.call(node, shown, [label], timeout: 60000)}")
+  end
+  Timer.sleep(600000)
+end
+""".replace("COOKIE", COOKIE)
+)
+
+
+@pytest.mark.slow
+def test_late_reply_does_not_answer_the_next_call(program: Callable[..., Program]) -> None:
+    server = program("main", SLOW_PEER)
+    caller = Program(server.path, server.first_line())
+    caller.expect("connected")
+    server.process.send_signal(signal.SIGSTOP)
+    caller.write("stopped")
+    caller.match(r"(?i)Err\(.*time.*\)")
+    server.process.send_signal(signal.SIGCONT)
+    caller.expect("Ok(Some([time]))")
