@@ -133,6 +133,7 @@ class Context:
         let_rule, other_let_rules: The rule of this check, and those that would change a type.
         caller_types: The variables that a parameter is known to determine.
         met_goals: The trait requirements that types without arguments are known to meet.
+        solutions: The type and the `types` of each solved bound on a type with arguments.
         local_runs: Runs of adjacent functions in a block, each function as a tuple of clauses,
             keyed by the first clause of the run.
         defining: The names that the enclosing `let` statements will bind to closures.
@@ -192,6 +193,7 @@ class Context:
         self.class_lookups: list[tuple[str, TCon, Span]] = []
         self.caller_types: set[TVar] = set()
         self.met_goals: set[Hashable] = set()
+        self.solutions: dict[Hashable, tuple[Type, Type]] = {}
         self.local_runs: dict[tree.FunctionDef, list[tuple[tree.FunctionDef, ...]]] = {}
 
     # ------------------------------------------------------------ diagnostics
@@ -381,13 +383,13 @@ class Context:
     def trial(self) -> Iterator[None]:
         """Solve constraints one level deeper, and discard their diagnostics and deferred checks."""
         saved = self.level, self.errors, self.diagnostics, self._reported, self.deferred, self.open
-        self.level += 1
+        self.level, solutions, self.solutions = self.level + 1, self.solutions, {}
         self.diagnostics, self._reported, self.deferred, self.open = [], set(), [], []
         try:
             yield
         finally:
             self.level, self.errors, self.diagnostics, self._reported = saved[:4]
-            self.deferred, self.open = saved[4:]
+            self.deferred, self.open, self.solutions = *saved[4:], solutions
 
     # ------------------------------------------------------------ types
 

@@ -65,6 +65,7 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    all_subterms,
     built_in_name,
     children,
     fits_anything,
@@ -191,7 +192,21 @@ class TraitBound(Obligation):
         return (*self.args, *self.associated.values())
 
     def settle(self, cx: Context, type_: Type, span: Span) -> None:
-        at = self.span or span
+        """Solve the bound once. Each level of a nested type repeats those of the next one."""
+        at, types, parts = self.span or span, TTuple(self.types()), all_subterms(self.args)
+        if not children(type_) or any(is_mixed(p) or getattr(p, "bounds", None) for p in parts):
+            self._solve(cx, type_, at)
+            return
+        known = free_variables([type_])
+        unknown = (variable for variable in free_variables([types]) if variable not in known)
+        pattern = substitute(types, {v: TCon(str(number)) for number, v in enumerate(unknown)})
+        key = id(type_), at, self.trait, self.by_class, pattern, *self.associated
+        if key not in cx.solutions or cx.unify(cx.solutions[key][1], types, at) is not None:
+            self._solve(cx, type_, at)
+            if {*free_variables([types])} <= {*known}:
+                cx.solutions[key] = type_, types
+
+    def _solve(self, cx: Context, type_: Type, at: Span) -> None:
         if self.trait == "From" and self.args and self._converts_built_in(cx, type_, at):
             return
         impls = impls_for(cx, self.trait, type_) if self.args or self.associated else []

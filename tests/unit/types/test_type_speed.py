@@ -139,7 +139,8 @@ def test_inference_cost_is_linear_in_program_size() -> None:
     assert calls(large) / calls(small) < 1.1 * lines[1] / lines[0]
 
 
-def test_cycle_of_default_methods_is_solved_once_for_each_bound() -> None:
-    path = Path(__file__).parents[2] / "programs/traits/cyclic_defaults.mpl"
+@pytest.mark.parametrize("name", ["cyclic_defaults", "nested_bounds"])
+def test_repeated_bounds_are_solved_once(name: str) -> None:
+    path = Path(__file__).parents[2] / f"programs/traits/{name}.mpl"
     source = Source("main.mpl", path.read_text())
     assert calls(ModuleScope("Main", source, parse(source)[0], entry=True)) < 2_000_000
