@@ -20,61 +20,72 @@ from meshrt.sql.sqlite.writes import write_of
 
 MENTIONS_JSON: Final = re.compile(r"(?i)\bjson(?:_\w+)?\s*\(|->(?!>)")
 
-_EMBEDS: Final = re.compile(r"jsonb?_(?:(?:group_)?(?:array|object)|quote|insert|replace|set)")
-_RETURNS_JSON: Final = re.compile(rf"json(?:_patch|_remove)?|(?!jsonb){_EMBEDS.pattern}")
-_TABLES: Final = frozenset(("json_each", "json_tree"))
+# The functions that embed values, with the range of those arguments.
+_EMBEDDED: Final = {
+    **dict.fromkeys(("json_array", "json_group_array", "json_quote"), slice(None)),
+    **dict.fromkeys(("json_object", "json_group_object"), slice(1, None, 2)),
+    **dict.fromkeys(("json_insert", "json_replace", "json_set"), slice(2, None, 2)),
+}
+_RETURN_JSON: Final = (*_EMBEDDED, "json", "json_patch", "json_remove")
+_TABLES: Final = ("json_each", "json_tree")
 
 
 def keep_nested_json(editor: TimeEditor, sequences: list[list[Node]]) -> None:
     """Restore the JSON that a call takes from a sort. Call this before any other rewriting."""
     for nodes in sequences:
         embedded = [*_embedded(nodes)]
-        for value in (*embedded, *_stored_values(nodes)):
-            subquery = _definition(editor, value) if value in embedded else value
+        for at, value in enumerate((*embedded, *_stored_values(nodes))):
+            subquery = _definition(editor, value, sequences) if at < len(embedded) else value
             rows = operands.result_rows(subquery)
             if not (rows and len(rows[0]) == 1 and _sorts_times(editor, subquery[0].children)):
                 continue
-            results = [r for r in Sources([], ()).results(subquery) if r[0].word != "null"]
-            if all(map(_is_json, results)):
+            if all(map(_is_json, Sources([], ()).results(subquery))):
                 _surround(editor, " json(", value, ") ")
-            elif subquery in embedded:
-                _keep_optional_json(editor, subquery, results)
+            elif subquery in embedded and _can_quote(editor, subquery):
+                _surround(editor, " nullif(json_quote(", rows[0][0], "), 'null') ")
+                _surround(editor, " json(", value, ") ")
         if any(node.word in _TABLES for node in nodes) and _sorts_times(editor, nodes):
-            _keep_items(editor, nodes)
+            for _, select in operands.split(nodes, "select")[1:]:
+                _keep_items(editor, select)
 
 
-def _definition(editor: TimeEditor, value: Operand) -> Operand:
-    """Return the value of an unambiguous alias, or else `value` itself."""
+def _definition(editor: TimeEditor, value: Operand, sequences: list[list[Node]]) -> Operand:
+    """Return the value of an unambiguous alias of another query, or else `value` itself."""
     name, uses = column_name(value), editor.uses
     values = editor.sources.aliases.get(name, [])
-    is_ambiguous = name in _columns(editor) or uses.names.keys() & {*operands.COMPOUNDS, *_TABLES}
-    return values[0] if len(values) == 1 and not is_ambiguous else value
+    if len(values) != 1 or uses.names.keys() & {*operands.COMPOUNDS, *_TABLES}:
+        return value
+    query = next((nodes for nodes in sequences if values[0][0] in nodes), value)
+    is_column = any(name in uses.tables.get(table, ()) for table in editor.tables)
+    return value if is_column or query[0].start <= value[0].start < query[-1].stop else values[0]
 
 
-def _keep_optional_json(editor: TimeEditor, subquery: Operand, results: list[Operand]) -> None:
-    has_json = any(MENTIONS_JSON.search(editor.original(r)) or _is_item(editor, r) for r in results)
-    if has_json and (column := _unreferenced_column(editor, subquery)):
-        # This rounds a float, but so does the call that embeds it.
-        _surround(editor, " json_quote(", column, ") ")
-        _surround(editor, " json_extract(", subquery, ", '$') ")
-
-
-def _unreferenced_column(editor: TimeEditor, subquery: Operand) -> Operand | None:
-    """Return the result column of a simple subquery, unless one of its clauses refers to it."""
-    nodes, words = subquery[0].children, tokens(editor.original(subquery))[0]
+def _can_quote(editor: TimeEditor, subquery: Operand) -> bool:
+    """Return whether a simple subquery may select JSON, and no clause refers to that column."""
+    nodes, text = subquery[0].children, editor.original(subquery)
     (column,), *other_rows = operands.result_rows(subquery)
-    is_used = any(term[0].word.isdigit() for _, term in operands.sort_terms(nodes)) or any(
-        value == column and words.count(name) > 1 for name, value in operands.aliases(nodes)
+    if other_rows or not operands.is_whole(column) or not MENTIONS_JSON.search(text):
+        return False
+    terms = (editor.original(term).lstrip("( +") for _, term in operands.sort_terms(nodes))
+    names = (name for name, value in operands.aliases(nodes) if value == column)
+    return not (
+        any(term[:1].isdigit() for term in terms)
+        or any(tokens(text)[0].count(name) > (f"'{name}'" not in text.lower()) for name in names)
     )
-    return None if other_rows or is_used or not operands.is_whole(column) else column
 
 
-def _keep_items(editor: TimeEditor, query: list[Node]) -> None:
-    for nodes in (sequences := [query]):
+def _keep_items(editor: TimeEditor, select: list[Node]) -> None:
+    """Rewrite the embedded `value` of a `json_each` or `json_tree` in the FROM clause."""
+    words = [column_name([node]) for node in select if node.word not in ("as", "(")]
+    tables = {name for pair in pairwise(words) if pair[0] in _TABLES for name in pair if name}
+    if tables and "atom" not in editor.sources.aliases and {"using", "natural"}.isdisjoint(words):
+        tables.add("")
+    for nodes in (sequences := [select]):
         sequences += (n.children for n in nodes if n.children and not operands.result_rows([n]))
-        for value in (value for value in _embedded(nodes) if _is_item(editor, value)):
-            table = editor.original(value[:-1]) if value[1:] else ""
-            _surround(editor, f" coalesce({table}atom, json(", value, ")) ")
+        for value in _embedded(nodes):
+            if column_name(value) == "value" and column_name(value[:-2]) in tables:
+                table = editor.original(value[:-1]) if value[1:] else ""
+                _surround(editor, f" coalesce({table}atom, json(", value, ")) ")
 
 
 def _sorts_times(editor: TimeEditor, query: list[Node]) -> bool:
@@ -82,12 +93,13 @@ def _sorts_times(editor: TimeEditor, query: list[Node]) -> bool:
 
 
 def _embedded(nodes: list[Node]) -> Iterator[Operand]:
-    """Yield the operands that can be arguments of the JSON calls among `nodes`."""
+    """Yield the operands that the JSON calls among `nodes` embed."""
     for name, call in pairwise(nodes):
-        for value in (values := operands.items([call]) if _EMBEDS.fullmatch(name.word) else []):
+        span = _EMBEDDED.get(name.word.replace("jsonb", "json"))
+        for value in (values := operands.items([call])[span] if span else []):
             if operands.result_rows(value) or (parts := operands.alternatives(value)) is None:
                 yield value
-            else:
+            elif value[0].word not in ("min", "max", "nullif"):
                 values += parts
 
 
@@ -99,22 +111,11 @@ def _stored_values(nodes: list[Node]) -> list[Operand]:
 
 
 def _is_json(result: Operand) -> bool:
+    """Return whether a value is always JSON or NULL."""
     words = [node.word for node in result]
-    is_call = words[1:2] == ["("] and operands.is_one_term(words)
+    is_call = words[0] in _RETURN_JSON and words[1:2] == ["("] and operands.is_one_term(words)
     is_path = words[-2:-1] == ["->"] and operands.NUMBER_WORDS.isdisjoint(words)
-    return is_path or bool(is_call and _RETURNS_JSON.fullmatch(words[0]))
-
-
-def _is_item(editor: TimeEditor, result: Operand) -> bool:
-    """Return whether an operand is the column `value` of `json_each` or `json_tree`."""
-    is_value = column_name(result) == "value" and not _TABLES.isdisjoint(editor.uses.names)
-    names = {*_columns(editor), *editor.sources.aliases}
-    return is_value and names.isdisjoint(("value", "atom"))
-
-
-def _columns(editor: TimeEditor) -> set[str]:
-    """Return the columns of the statement's tables, without those of views and functions."""
-    return {name for table in editor.tables for name in editor.uses.tables.get(table, ())}
+    return operands.is_whole(result) and (is_call or is_path or words == ["null"])
 
 
 def _surround(editor: TimeEditor, before: str, value: Operand, after: str) -> None:

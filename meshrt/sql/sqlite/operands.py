@@ -22,7 +22,9 @@ SORTS: Final = frozenset((*COMPOUNDS, "by", "distinct", "min", "max"))
 
 ARITHMETIC: Final = frozenset((*"+-*/%&|~", "<<", ">>"))
 
-NUMBER_WORDS: Final = ARITHMETIC | COMPARISONS | {"not", "and", "or", "like", "true", "false"}
+_CONDITIONS: Final = COMPARISONS | {"not", "and", "or", "like", "glob", "isnull", "notnull"}
+
+NUMBER_WORDS: Final = ARITHMETIC | _CONDITIONS | {"true", "false"}
 
 # The functions that return one of their arguments, with the range of those arguments.
 _CHOICES: Final = {
@@ -116,7 +118,7 @@ def _is_name(word: str, before: str) -> bool:
     """Return whether a keyword that SQLite does not reserve is the name of a column."""
     if word == "by":
         return before not in ("order", "group", "partition", "indexed")
-    is_keyword = word in ("begin", "end", "filter", "over")
+    is_keyword = word in ("begin", "end", "filter", "over") or (word == "glob" and before != "not")
     return is_keyword and (before in _BEFORE_OPERAND or before in ("set", "of", "as"))
 
 
@@ -297,7 +299,7 @@ def is_whole(column: Operand) -> bool:
 
 
 def _unaliased(column: list[Node]) -> Operand:
-    is_condition = any(node.word in COMPARISONS | {"not", "and", "or", "like"} for node in column)
+    is_condition = any(node.word in _CONDITIONS for node in column)
     return column if is_condition else operand_at(column, 0)
 
 

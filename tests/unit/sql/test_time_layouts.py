@@ -408,6 +408,8 @@ def test_converted_row_keeps_its_json(db: Connection, value: str) -> None:
         ("(SELECT json_extract(c, '$[0][0]') AS n FROM t WHERE n = 1 ORDER BY at)", "[1]"),
         ("(SELECT value FROM t, json_each(c) ORDER BY at)", "[[2]]"),
         ("(SELECT json_group_array(e.value) FROM t, json_each(c) e GROUP BY at)", "[[[2]]]"),
+        ("(SELECT coalesce(json('true'), '') FROM t ORDER BY at)", "[true]"),
+        ("(SELECT json_extract(c, '$[1]') ISNULL FROM t ORDER BY at)", "[1]"),
         ("(SELECT c FROM t ORDER BY at)", '["[[2]]"]'),
     ],
 )
