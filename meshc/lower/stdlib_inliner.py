@@ -350,6 +350,8 @@ def _substitute(f: Lowerer, node: Any, substitution: Substitution) -> Any:
     if isinstance(node, ast.Attribute) and isinstance(node.value, ast.Name):
         owner = substitution.get(node.value.id)
         if isinstance(owner, Variant) and node.attr == "_0":
+            if owner.payload is None:
+                raise _NotInlinable
             return owner.payload
     if (
         isinstance(node, ast.IfExp)
