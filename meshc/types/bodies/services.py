@@ -44,7 +44,6 @@ from meshc.types.matching.exhaustiveness import check_state_pattern
 from meshc.types.resolution.arguments import only_signals
 from meshc.types.resolution.sendable import holds_python_objects
 from meshc.types.terms.print import show
-from meshc.types.terms.schemes import deeper
 from meshc.types.terms.subtypes import with_json
 from meshc.types.terms.term import (
     ERROR,
@@ -60,7 +59,7 @@ from meshc.types.terms.term import (
     prune,
     service_pid,
 )
-from meshc.types.terms.unify import lower_level
+from meshc.types.terms.unify import deeper, lower_level
 from meshc.types.typed import Handler, Service
 
 

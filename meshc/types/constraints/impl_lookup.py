@@ -16,7 +16,7 @@ from meshc.types.environment.traits import (
     TraitMethod,
     head_of,
 )
-from meshc.types.terms.schemes import deeper, instantiate_mapped
+from meshc.types.terms.schemes import instantiate_mapped
 from meshc.types.terms.subtypes import are_related
 from meshc.types.terms.term import (
     INT,
@@ -32,6 +32,7 @@ from meshc.types.terms.term import (
     prune,
     substitute,
 )
+from meshc.types.terms.unify import deeper
 
 _Solved = dict[Hashable, tuple[Type, Type]]
 

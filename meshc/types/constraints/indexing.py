@@ -13,8 +13,8 @@ from meshc.types.constraints.solver import Context, Deferred, Obligation
 from meshc.types.constraints.traits import require
 from meshc.types.terms import term
 from meshc.types.terms.print import show
-from meshc.types.terms.schemes import deeper
 from meshc.types.terms.term import INT, JSON, STRING, TTuple, TVar, Type, children, monotype, prune
+from meshc.types.terms.unify import deeper
 
 
 @dataclass(eq=False)

@@ -14,8 +14,9 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.environment.traits import ImplInfo
-from meshc.types.terms.schemes import deeper, instantiate_mapped
+from meshc.types.terms.schemes import instantiate_mapped
 from meshc.types.terms.term import ERROR, GENERIC, Scheme, TVar, Type, prune
+from meshc.types.terms.unify import deeper
 
 
 def is_pending(cx: Context, impl: ImplInfo) -> bool:

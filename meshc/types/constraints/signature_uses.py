@@ -14,7 +14,7 @@ from functools import partial
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Constraint, Context, Generic, Obligation, SignatureUse
 from meshc.types.environment.functions import Overload
-from meshc.types.terms.schemes import deeper, instantiate_mapped, lower_blocked
+from meshc.types.terms.schemes import instantiate_mapped, lower_blocked
 from meshc.types.terms.term import (
     Bound,
     Scheme,
@@ -25,6 +25,7 @@ from meshc.types.terms.term import (
     free_variables,
     substitute,
 )
+from meshc.types.terms.unify import deeper
 
 _MAX_ROUNDS = 50
 

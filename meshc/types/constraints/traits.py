@@ -42,7 +42,7 @@ from meshc.types.environment.declarations import BUILT_IN_SUMS, StructInfo, SumI
 from meshc.types.environment.refs import Dictionary
 from meshc.types.environment.traits import ImplInfo, head_of
 from meshc.types.terms.print import show
-from meshc.types.terms.schemes import deeper, instantiate_mapped
+from meshc.types.terms.schemes import instantiate_mapped
 from meshc.types.terms.subtypes import is_mixed
 from meshc.types.terms.term import (
     CONCRETE,
@@ -77,7 +77,7 @@ from meshc.types.terms.term import (
     tuple_of,
     without_instance,
 )
-from meshc.types.terms.unify import lower_level
+from meshc.types.terms.unify import deeper, lower_level
 from meshrt.library.types import LIBRARY_TYPES
 
 ARITHMETIC = {"+": "Add", "-": "Sub", "*": "Mul", "/": "Div", "%": "Mod"}

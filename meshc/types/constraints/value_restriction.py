@@ -18,9 +18,9 @@ from meshc.syntax.tree import Span
 from meshc.syntax.walk import children
 from meshc.types.constraints.solver import Constraint, Context
 from meshc.types.environment.refs import VariantRef
-from meshc.types.terms.schemes import deeper, is_only_printed
+from meshc.types.terms.schemes import is_only_printed
 from meshc.types.terms.term import TTuple, TVar, Type, free_variables
-from meshc.types.terms.unify import lower_level
+from meshc.types.terms.unify import deeper, lower_level
 
 
 class Stateful(Constraint):

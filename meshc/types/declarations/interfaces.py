@@ -14,7 +14,6 @@ from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import OMITTED_ARGUMENT, TraitInfo, TraitMethod
-from meshc.types.terms.schemes import deeper
 from meshc.types.terms.term import (
     GENERIC,
     TCon,
@@ -26,6 +25,7 @@ from meshc.types.terms.term import (
     free_variables,
     substitute,
 )
+from meshc.types.terms.unify import deeper
 
 
 def declare_traits(cx: Context) -> None:

@@ -22,7 +22,6 @@ from meshc.types.environment.builtin_traits import EVIDENCE, OPTIONAL_TRAITS
 from meshc.types.environment.declarations import ClientInfo, LibraryInfo, field_types
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import Dictionary, FunctionRef
-from meshc.types.terms.schemes import deeper
 from meshc.types.terms.term import (
     GENERIC,
     SENT,
@@ -34,7 +33,7 @@ from meshc.types.terms.term import (
     resolve,
     substitute,
 )
-from meshc.types.terms.unify import lower_level
+from meshc.types.terms.unify import deeper, lower_level
 
 Node = tree.Name | tree.Field
 

@@ -30,7 +30,7 @@ from meshc.types.resolution.names import definition_named, use
 from meshc.types.resolution.process_callbacks import report_outside_actor
 from meshc.types.resolution.sendable import note_captured, note_sent
 from meshc.types.terms.print import show
-from meshc.types.terms.schemes import deeper, is_only_printed
+from meshc.types.terms.schemes import is_only_printed
 from meshc.types.terms.subtypes import with_json
 from meshc.types.terms.term import (
     ANYTHING,
@@ -55,6 +55,7 @@ from meshc.types.terms.term import (
     prune,
     without_instance,
 )
+from meshc.types.terms.unify import deeper
 
 # ---------------------------------------------------------------- the current process
 

@@ -29,7 +29,6 @@ from meshc.types.expressions.try_operator import settle_exits
 from meshc.types.expressions.type_parameters import check_type_parameters
 from meshc.types.expressions.unused_values import RETURNED, UNUSED
 from meshc.types.matching.exhaustiveness import check_clauses
-from meshc.types.terms.schemes import deeper
 from meshc.types.terms.subtypes import with_json
 from meshc.types.terms.term import (
     ERROR,
@@ -42,6 +41,7 @@ from meshc.types.terms.term import (
     pid_of,
     prune,
 )
+from meshc.types.terms.unify import deeper
 
 
 def parameter_types(

@@ -12,14 +12,12 @@ from meshc.types.terms.term import (
     TEXT,
     Bound,
     Scheme,
-    TCon,
     TVar,
     Type,
-    children,
     prune,
     substitute,
 )
-from meshc.types.terms.unify import lower_level
+from meshc.types.terms.unify import deeper, lower_level
 
 
 def generalise(type_: Type, level: int, source: Source | None = None) -> Scheme | Type:
@@ -52,28 +50,6 @@ def lower_blocked(variables: Iterable[TVar], level: int) -> None:
     for variable in variables:
         if variable.bounds and any(bound.blocks for bound in variable.bounds):
             lower_level(variable, level)
-
-
-def deeper(type_: Type, level: int) -> list[TVar]:
-    """Return the variables deeper than `level` in `type_` and in their bounds."""
-    if type_.__class__ is TCon and not type_.args:
-        return []
-    variables: dict[TVar, None] = {}
-    seen: set[int] = set()
-    stack = [type_]
-    while stack:
-        part = prune(stack.pop())
-        if part.__class__ is TVar:
-            if part.level > level and part not in variables:
-                variables[part] = None
-                for bound in part.bounds or ():
-                    stack.extend(bound.types())
-            continue
-        parts = children(part)
-        if parts and id(part) not in seen:
-            seen.add(id(part))
-            stack.extend(reversed(parts))
-    return list(variables)
 
 
 def requires_only(type_: Type, traits: tuple[str, ...]) -> bool:

@@ -209,17 +209,27 @@ def _occurs_or_lower(variable: TVar, type_: Type) -> bool:
 
 def lower_level(type_: Type, level: int) -> None:
     """Lower every variable in `type_` and in its bounds to at most `level`."""
+    for variable in deeper(type_, level):
+        variable.level = level
+
+
+def deeper(type_: Type, level: int) -> list[TVar]:
+    """Return the variables deeper than `level` in `type_` and in their bounds."""
+    if type_.__class__ is TCon and not type_.args:
+        return []
+    variables: dict[TVar, None] = {}
     seen: set[int] = set()
     stack = [type_]
     while stack:
         part = prune(stack.pop())
         if part.__class__ is TVar:
-            if part.level > level:
-                part.level = level
+            if part.level > level and part not in variables:
+                variables[part] = None
                 for bound in part.bounds or ():
                     stack.extend(bound.types())
             continue
         parts = children(part)
         if parts and id(part) not in seen:
             seen.add(id(part))
-            stack.extend(parts)
+            stack.extend(reversed(parts))
+    return list(variables)
