@@ -142,13 +142,10 @@ def has_other_output(cx: Context, key: str) -> bool:
     If so, an operation on operands of unknown type also has an unknown result type.
     """
     return key in cx.scope.other_outputs or any(
-        "Output" in impl.associated and not _same(impl.associated["Output"], impl.target)
+        not fits(output, impl.target) or head_of(output) != head_of(impl.target)
         for impl in cx.world.traits.impls_of(key)
+        if (output := impl.associated.get("Output")) is not None
     )
-
-
-def _same(left: Type, right: Type) -> bool:
-    return fits(left, right) and head_of(left) == head_of(right)
 
 
 def instance(cx: Context, impl: ImplInfo, type_: Type, span: Span) -> dict[TVar, Type]:

@@ -383,13 +383,14 @@ class Context:
     def trial(self) -> Iterator[None]:
         """Solve constraints one level deeper, and discard their diagnostics and deferred checks."""
         saved = self.level, self.errors, self.diagnostics, self._reported, self.deferred, self.open
-        self.level, solutions, self.solutions = self.level + 1, self.solutions, {}
+        tables = self.solutions, self.met_goals
+        self.level, self.solutions, self.met_goals = self.level + 1, {}, {*self.met_goals}
         self.diagnostics, self._reported, self.deferred, self.open = [], set(), [], []
         try:
             yield
         finally:
             self.level, self.errors, self.diagnostics, self._reported = saved[:4]
-            self.deferred, self.open, self.solutions = *saved[4:], solutions
+            self.deferred, self.open, self.solutions, self.met_goals = *saved[4:], *tables
 
     # ------------------------------------------------------------ types
 

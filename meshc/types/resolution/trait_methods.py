@@ -20,6 +20,7 @@ from meshc.types.constraints.dynamic_dispatch import (
 )
 from meshc.types.constraints.impl_lookup import fits, instantiate_method, trait_name
 from meshc.types.constraints.impl_selection import when_decided
+from meshc.types.constraints.late_checks import copy_of
 from meshc.types.constraints.signatures import SignatureBound
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.stdlib_signatures import trait_method
@@ -46,6 +47,7 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    children,
     free_variables,
     prune,
     substitute,
@@ -246,9 +248,10 @@ def choose(
     span = name_span(node)
 
     def matching() -> list[Overload]:
-        types = [(o, _type_of(cx, impl, node.name, o)) for impl, o in candidates]
-        exact = [overload for overload, declared in types if fits(declared, type_)]
-        return exact or [o for o, declared in types if fits(declared, type_, converts=True)]
+        types = {(impl, o): _type_of(cx, impl, node.name, o) for impl, o in candidates}
+        found = [pair for pair in types if fits(types[pair], type_)]
+        found = found or [pair for pair in types if fits(types[pair], type_, converts=True)]
+        return [o for i, o in found if not found[1:] or _meets_bounds(cx, i, node, type_)]
 
     def apply_choice(possible: list[Overload]) -> None:
         if len(possible) != 1:
@@ -268,6 +271,19 @@ def choose(
             cx.mismatch(failure, method_type, type_, span)
 
     when_decided(cx, (*type_.params, type_.result), matching, apply_choice, span)
+
+
+def _meets_bounds(cx: Context, impl: ImplInfo, node: tree.Name | tree.Field, use: TFun) -> bool:
+    """Return whether a use can meet the `where` clause of a method, given the impl's arguments."""
+    method, span = impl.trait.methods.get(node.name), node.span
+    if not impl.args or method is None or not method.bounds:
+        return True
+    with cx.trial():
+        errors, variables = cx.errors, (impl.trait.self_type, *impl.trait.params)
+        head = children(copy_of(cx, TTuple((impl.target, *impl.args)), -1)[0])
+        declared = instantiate_method(cx, method, dict(zip(variables, head, strict=True)), span)
+        cx.unify(copy_of(cx, declared, -1)[0], copy_of(cx, use, -1)[0], span)
+        return cx.errors == errors
 
 
 def name_span(node: tree.Expr) -> Span:
