@@ -12,6 +12,7 @@ time_columns       the form of the timestamps in each column
 time_editor        the timestamps among the operands of a statement
 stored_times       their conversion to the form of their column
 time_order         their sorting and grouping
+nested_json        the JSON values that pass through such a sort
 time_rules         the comparisons that cannot be rewritten
 instants           their comparison
 binding            the values to bind for parameters

@@ -39,9 +39,12 @@ def keep_nested_json(editor: TimeEditor, sequences: list[list[Node]]) -> None:
             rows = operands.result_rows(subquery)
             if not (rows and len(rows[0]) == 1 and _sorts_times(editor, subquery[0].children)):
                 continue
-            if all(map(_is_json, Sources([], ()).results(subquery))):
+            are_json = [*map(_is_json, Sources([], ()).results(subquery))]
+            # Inside `coalesce`, a JSON null differs from NULL.
+            is_exact = not any(are_json) or any(value in operands.items([n]) for n in nodes)
+            if all(are_json):
                 _surround(editor, " json(", value, ") ")
-            elif subquery in embedded and _can_quote(editor, subquery):
+            elif is_exact and subquery in embedded and _can_quote(editor, subquery):
                 _surround(editor, " nullif(json_quote(", rows[0][0], "), 'null') ")
                 _surround(editor, " json(", value, ") ")
         if any(node.word in _TABLES for node in nodes) and _sorts_times(editor, nodes):

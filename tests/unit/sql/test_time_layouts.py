@@ -427,3 +427,10 @@ def test_stored_result_of_a_sort_keeps_its_json(db: Connection) -> None:
 def test_named_result_of_a_sort_keeps_its_json(db: Connection) -> None:
     create_documents(db, "CREATE VIEW v AS SELECT (SELECT json(c) FROM t ORDER BY at) AS j FROM t")
     assert db.run("SELECT json_array(v.j) FROM v LIMIT 1") == [("[[[2]]]",)]
+
+
+def test_sorted_json_null_does_not_select_a_default(db: Connection) -> None:
+    create_documents(db, "UPDATE t SET at = datetime(at)")
+    value = "coalesce((SELECT ifnull(json('null'), 1) FROM t ORDER BY at), 2)"
+    sql = f"SELECT json_array({value})"
+    assert db.run(sql) == db.execute(sql).fetchall()
