@@ -22,7 +22,7 @@ from typing import Final, NamedTuple
 from meshrt.sql.fragment import identifier
 from meshrt.sql.sqlite import operands
 from meshrt.sql.sqlite.column_search import Column
-from meshrt.sql.sqlite.nested_json import keep_nested_json
+from meshrt.sql.sqlite.nested_json import keep_nested_json, select_quoted
 from meshrt.sql.sqlite.operands import (
     Comparison,
     Node,
@@ -76,8 +76,7 @@ def rewrite_times(scope: Scope, times: Times) -> Rewritten:
     editor = TimeEditor(scope.tokens, scope.sequences, scope.uses, scope.schema, times)
     assume_trigger_writes(editor, scope.links)
     sorts = scope.uses.names.keys() & operands.SORTS
-    if sorts:
-        keep_nested_json(editor, scope.sequences)
+    subqueries = keep_nested_json(editor, scope.sequences) if sorts else []
     # An operand is copied after the comparisons inside it have been rewritten.
     for nodes in reversed(scope.sequences):
         check_joins(editor, nodes)
@@ -90,7 +89,10 @@ def rewrite_times(scope: Scope, times: Times) -> Rewritten:
                 _rewrite_comparisons(editor, part)
         if sorts:
             rewrite_orderings(editor, nodes)
-        _keep_names(editor, nodes)
+        if subquery := next((each for each in subqueries if each[0].children is nodes), None):
+            select_quoted(editor, subquery)
+        else:
+            _keep_names(editor, nodes)
     converter = Converter(editor, scope)
     if scope.write:
         converter.convert(scope.write)

@@ -14,7 +14,6 @@ from typing import Final
 
 from meshrt.sql.sqlite import operands
 from meshrt.sql.sqlite.operands import Node, Operand, Sources, column_name
-from meshrt.sql.sqlite.statement_scanner import tokens
 from meshrt.sql.sqlite.time_editor import TimeEditor
 from meshrt.sql.sqlite.writes import write_of
 
@@ -27,11 +26,16 @@ _EMBEDDED: Final = {
     **dict.fromkeys(("json_insert", "json_replace", "json_set"), slice(2, None, 2)),
 }
 _RETURN_JSON: Final = (*_EMBEDDED, "json", "json_patch", "json_remove")
+_AFTER_COLUMNS: Final = ("where", "group", "order", *operands.COMPOUNDS)
 _TABLES: Final = ("json_each", "json_tree")
 
 
-def keep_nested_json(editor: TimeEditor, sequences: list[list[Node]]) -> None:
-    """Restore the JSON that a call takes from a sort. Call this before any other rewriting."""
+def keep_nested_json(editor: TimeEditor, sequences: list[list[Node]]) -> list[Operand]:
+    """Restore the JSON that a call takes from a sort. Call this before any other rewriting.
+
+    Returns the subqueries that need `select_quoted` after their rewriting.
+    """
+    optional = []
     for nodes in sequences:
         embedded = [*_embedded(nodes)]
         for at, value in enumerate((*embedded, *_stored_values(nodes))):
@@ -39,17 +43,26 @@ def keep_nested_json(editor: TimeEditor, sequences: list[list[Node]]) -> None:
             rows = operands.result_rows(subquery)
             if not (rows and len(rows[0]) == 1 and _sorts_times(editor, subquery[0].children)):
                 continue
-            are_json = [*map(_is_json, Sources([], ()).results(subquery))]
-            # Inside `coalesce`, a JSON null differs from NULL.
-            is_exact = not any(are_json) or any(value in operands.items([n]) for n in nodes)
-            if all(are_json):
+            if all(map(_is_json, Sources([], ()).results(subquery))):
                 _surround(editor, " json(", value, ") ")
-            elif is_exact and subquery in embedded and _can_quote(editor, subquery):
-                _surround(editor, " nullif(json_quote(", rows[0][0], "), 'null') ")
-                _surround(editor, " json(", value, ") ")
+            elif subquery in embedded and MENTIONS_JSON.search(editor.original(subquery)):
+                optional.append(subquery)
         if any(node.word in _TABLES for node in nodes) and _sorts_times(editor, nodes):
             for _, select in operands.split(nodes, "select")[1:]:
                 _keep_items(editor, select)
+    return optional
+
+
+def select_quoted(editor: TimeEditor, subquery: Operand) -> None:
+    """Pass a value that may be JSON through a sort, in a copy that no clause refers to."""
+    clauses = operands.split(subquery[0].children, "select", "from", *_AFTER_COLUMNS)
+    lists = [nodes for word, nodes in clauses if word == "select"]
+    columns = [column for row in operands.result_rows(subquery) for column in row]
+    if len(lists) == len(columns) and all(lists) and all(map(operands.is_whole, columns)):
+        for nodes, text in zip(lists, map(editor.text, columns), strict=True):
+            quoted = f"CASE WHEN ({text}) NOTNULL THEN json_quote({text}) END"
+            _surround(editor, "", nodes, f", {quoted} AS mesh_json ")
+        _surround(editor, " json((SELECT mesh_json FROM ", subquery, ")) ")
 
 
 def _definition(editor: TimeEditor, value: Operand, sequences: list[list[Node]]) -> Operand:
@@ -61,20 +74,6 @@ def _definition(editor: TimeEditor, value: Operand, sequences: list[list[Node]])
     query = next((nodes for nodes in sequences if values[0][0] in nodes), value)
     is_column = any(name in uses.tables.get(table, ()) for table in editor.tables)
     return value if is_column or query[0].start <= value[0].start < query[-1].stop else values[0]
-
-
-def _can_quote(editor: TimeEditor, subquery: Operand) -> bool:
-    """Return whether a simple subquery may select JSON, and no clause refers to that column."""
-    nodes, text = subquery[0].children, editor.original(subquery)
-    (column,), *other_rows = operands.result_rows(subquery)
-    if other_rows or not operands.is_whole(column) or not MENTIONS_JSON.search(text):
-        return False
-    terms = (editor.original(term).lstrip("( +") for _, term in operands.sort_terms(nodes))
-    names = (name for name, value in operands.aliases(nodes) if value == column)
-    return not (
-        any(term[:1].isdigit() for term in terms)
-        or any(tokens(text)[0].count(name) > (f"'{name}'" not in text.lower()) for name in names)
-    )
 
 
 def _keep_items(editor: TimeEditor, select: list[Node]) -> None:
@@ -92,7 +91,10 @@ def _keep_items(editor: TimeEditor, select: list[Node]) -> None:
 
 
 def _sorts_times(editor: TimeEditor, query: list[Node]) -> bool:
-    return any(editor.origins([term]) for _, term in operands.sort_terms(query))
+    """Return whether a query has a sort whose index can depend on a timestamp column."""
+    terms = [term for _, term in operands.sort_terms(query)]
+    compared = (side for each in operands.comparisons(query) for side in (each.left, each.right))
+    return bool(terms and editor.origins([*terms, *compared]))
 
 
 def _embedded(nodes: list[Node]) -> Iterator[Operand]:

@@ -410,6 +410,10 @@ def test_converted_row_keeps_its_json(db: Connection, value: str) -> None:
         ("(SELECT json_group_array(e.value) FROM t, json_each(c) e GROUP BY at)", "[[[2]]]"),
         ("(SELECT coalesce(json('true'), '') FROM t ORDER BY at)", "[true]"),
         ("(SELECT json_extract(c, '$[1]') ISNULL FROM t ORDER BY at)", "[1]"),
+        ("(SELECT json(c) FROM t WHERE at = datetime('2026-01-02 02:00') ORDER BY c)", "[[[1]]]"),
+        ("(SELECT json_extract(c, '$[0]') AS n FROM t WHERE n NOTNULL ORDER BY at)", "[[2]]"),
+        ("coalesce((SELECT coalesce(c -> 0, 1) FROM t ORDER BY at), 2)", "[[2]]"),
+        ("(SELECT json_extract(c, '$[0]') FROM t ORDER BY 1 DESC, at)", "[[2]]"),
         ("(SELECT c FROM t ORDER BY at)", '["[[2]]"]'),
     ],
 )
@@ -433,4 +437,4 @@ def test_sorted_json_null_does_not_select_a_default(db: Connection) -> None:
     create_documents(db, "UPDATE t SET at = datetime(at)")
     value = "coalesce((SELECT ifnull(json('null'), 1) FROM t ORDER BY at), 2)"
     sql = f"SELECT json_array({value})"
-    assert db.run(sql) == db.execute(sql).fetchall()
+    assert db.run(sql) == [("[null]",)]
