@@ -77,6 +77,7 @@ class DurableFunction:
         may_compensate: Whether it is a workflow whose body may call `Workflow.on_failure`.
         may_have_nested_keys: Whether it is a step that may reach another one that reads its key, or
             that derives keys, as such a step does after its correction.
+        version: The JSON text of a workflow's `meshrt.schema.versions.Version`, or "".
     """
 
     ref: FunctionRef
@@ -86,6 +87,7 @@ class DurableFunction:
     definition: syntax.FunctionDef
     may_compensate: bool = False
     may_have_nested_keys: bool = False
+    version: str = ""
 
     @property
     def has_stored_name(self) -> bool:

@@ -412,6 +412,9 @@ class Driver:
         membership = self.host.membership
         now = time.monotonic()
         # A `let` may have started the runtime. The store of a test has no earlier messages.
+        if host.inbox.is_paused and not EVALUATING_LETS:
+            # A check of the build's code may need the values of the `let`s.
+            self.admission.repeat()
         host.inbox.is_paused = bool(EVALUATING_LETS) and not TEST_MODE.is_active
         node = CURRENT_NODE.value
         name = node.cluster.name if node is not None and node.cluster.is_started else ""

@@ -185,6 +185,7 @@ def current_driver() -> Driver:
     steps = [] if TEST_MODE.is_active else [schemas]
     driver = _driver.value = Driver(TYPES, settings, store, SystemClock(), steps, registry.revision)
     driver.writer.add_operation("schemas", lambda: schemas.refresh_at, schemas.refresh)
+    driver.writer.add_operation("schemas", lambda: schemas.continue_at, schemas.continue_checks)
     store.check_migration = partial(check_migration, store, driver.host)
     driver.on_refused.append(_on_refused)
     driver.host.on_fenced.append(_disconnect_clients)

@@ -113,7 +113,10 @@ _TABLES: Final = {
         "Sim": "note sometimes",
     },
     Determinism.RECORDED: {"Entity": "attempt", "Workflow": "await cancel signal start status"},
-    Determinism.BODY_ONLY: {"Workflow": "attempt now on_failure patched receive sleep"},
+    Determinism.BODY_ONLY: {
+        "Workflow": """accept_arguments accept_duration attempt deprecate_patch now on_failure
+            patched receive sleep"""
+    },
     Determinism.STEP_ONLY: {"Workflow": "idempotency_key retry"},
     Determinism.BODY_OR_STEP: {"Workflow": "id"},
 }

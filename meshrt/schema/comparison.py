@@ -262,7 +262,7 @@ class _Comparison:
                 report.add(after, "safe", f"workflow {after.source_name} was added")
 
     def _steps(self) -> None:
-        """Compare the steps. Replay detects a changed or removed one, which stops no build."""
+        """Compare the steps. The replay of the unfinished runs detects a changed or removed one."""
         report, old, new = self._report, self._old.steps, self._new.steps
         successors = self._renames.successors("step", old, new, self._renames.has_same_signature)
         for name, before in old.items():
@@ -283,14 +283,8 @@ class _Comparison:
             if report.compare_endpoints(subject, before, after, advice, stranded=calls):
                 report.follow(before, after, _NOT_STORED, self._journals)
         for name, after in new.items():
-            if name in old or name in successors.values():
-                continue
-            text = f"step {after.source_name} was added"
-            # A step without a known caller can be reached through an impl or a top-level value.
-            if self._old.workflows.keys() & self._new.callers.get(name, self._new.workflows):
-                report.add(after, "staged", text, "call it under `Workflow.patched`")
-            else:
-                report.add(after, "safe", text)
+            if name not in old and name not in successors.values():
+                report.add(after, "safe", f"step {after.source_name} was added")
 
     # ------------------------------------------------------------ names, groups and signals
 

@@ -184,7 +184,6 @@ class Schema:
     Attributes:
         structs, sums: The types that the other members reach.
         functions: The functions and actors, by descriptions such as `function price/1`.
-        callers: For each step, the workflows whose bodies mention it, also through other functions.
     """
 
     entities: dict[str, Entity] = field(default_factory=dict)
@@ -197,7 +196,6 @@ class Schema:
     functions: dict[str, Endpoint] = field(default_factory=dict, metadata=LOCAL)
     names: Addresses = field(default_factory=dict, metadata=LOCAL)
     groups: Addresses = field(default_factory=dict, metadata=LOCAL)
-    callers: dict[str, set[str]] = field(default_factory=dict, metadata=LOCAL)
 
     def declaration(self, name: str) -> Struct | Sum | None:
         """Return the struct or sum type with the stored name `name`, or None."""

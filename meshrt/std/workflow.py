@@ -160,6 +160,54 @@ def patched(me: Process, name: str) -> Generator[Any, Any, Any]:
     return (yield from api.patched(me, name))
 
 
+@mesh("Workflow.deprecate_patch", "(String) -> ()", suspends=True)
+def deprecate_patch(me: Process, name: str) -> Generator[Any, Any, None]:
+    """Mark the place of the patch `name`, whose old path has been deleted.
+
+    It replaces `Workflow.patched(name)` when no unfinished run has taken the old path, and can be
+    removed in a later deployment. `meshc workflows check` says when each stage is safe. Only the
+    body of a workflow can call this function.
+
+    Example: Workflow.deprecate_patch("new-price") == ()
+    """
+    from meshrt.workflows import api
+
+    yield from api.deprecate_patch(me, name)
+
+
+@mesh("Workflow.accept_arguments", "(() -> T) -> T", suspends=True)
+def accept_arguments(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
+    """Call a function whose steps had other arguments in an earlier build.
+
+    A run that has finished such a step keeps its result. A step that is unfinished continues with
+    the new arguments and the same idempotency key. Use a patch instead if any operation was added,
+    removed or moved. Only the body of a workflow can call this function.
+
+    Example: Workflow.accept_arguments(fn -> charge(450) end) == "paid 450"
+    """
+    from meshrt.workflows import api
+
+    return (yield from api.accept_arguments(me, function))
+
+
+@mesh("Workflow.accept_duration", "(Int, () -> T) -> T", suspends=True)
+def accept_duration(
+    me: Process, old_ms: int, function: Callable[..., Any]
+) -> Generator[Any, Any, Any]:
+    """Call a function whose wait had a duration of `old_ms` milliseconds in an earlier build.
+
+    The wait is a `sleep`, a `receive` or an `await`, and `old_ms` may be `:infinity`. A run that is
+    still waiting gets the new duration, counted from the start of its wait. Nest the calls for
+    several old durations. Use a patch instead if any operation was added, removed or moved. Only
+    the body of a workflow can call this function.
+
+    Example: Workflow.accept_duration(60000, fn -> Workflow.sleep(1) end) == ()
+    """
+    from meshrt.workflows import api
+
+    return (yield from api.accept_duration(me, old_ms, function))
+
+
 @mesh("Workflow.on_failure", "(() -> T) -> ()", process=True)
 def on_failure(function: Callable[..., Any]) -> None:
     """Register a compensation, which runs if the body returns `Err` or the run is cancelled.

@@ -22,6 +22,9 @@
     schedules    the entity type that starts the runs of cron schedules
     queries      the searches for runs, and the reading of journals
     evidence     the rows of runs, for the check of a build against the store
+    admission    the refusal of a build that cannot replay the unfinished runs
+    patches      the history of patches, which a replay needs
+    revisits     the search for the runs that a deployment lets continue
     upgrade      the calls to which Mesh 0.3.0 may have given nested keys
     metrics      the census of the unfinished runs
     logs         the names of runs in logs and crash reports, and the log of their failures

@@ -29,7 +29,7 @@ from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import client, gateway, outcomes, steps
 from meshrt.workflows.execution import EXECUTIONS, StepFailed, current_execution
 from meshrt.workflows.registry import Workflow
-from meshrt.workflows.rules.journal import MAX_VALUE
+from meshrt.workflows.rules.journal import ANY_ARGUMENTS, MAX_VALUE, encode_duration
 from meshrt.workflows.rules.record import RETRYING, WAITING, Address, signal_name
 from meshrt.workflows.rules.requests import CancelRun, Change, ReadStatus, SignalRun, StartRun
 
@@ -222,6 +222,23 @@ def patched(me: Process, name: str) -> Later:
     """Implement `Workflow.patched`."""
     _check_name(name, "name of the patch")
     return current_execution("Workflow.patched").patched(me, name)
+
+
+def deprecate_patch(me: Process, name: str) -> Later:
+    """Implement `Workflow.deprecate_patch`."""
+    _check_name(name, "name of the patch")
+    return current_execution("Workflow.deprecate_patch").patched(me, name, is_deprecated=True)
+
+
+def accept_arguments(me: Process, function: Callable[[], Any]) -> Later:
+    """Implement `Workflow.accept_arguments`."""
+    return current_execution("Workflow.accept_arguments").accept(me, ANY_ARGUMENTS, function)
+
+
+def accept_duration(me: Process, old_ms: int, function: Callable[[], Any]) -> Later:
+    """Implement `Workflow.accept_duration`."""
+    execution = current_execution("Workflow.accept_duration")
+    return execution.accept(me, encode_duration(old_ms), function)
 
 
 def on_failure(compensation: Callable[[], Any]) -> None:

@@ -62,7 +62,6 @@ from meshrt.workflows.rules.lifecycle import CHANGED_KEYS
 from meshrt.workflows.rules.record import (
     FINISHED,
     ISOLATED,
-    SETTLED,
     Address,
     Parent,
     Record,
@@ -121,7 +120,7 @@ class Attempt:
 
     Attributes:
         record: The record at the start of the attempt. Only `base` and `trace` are updated.
-        has_compensations, is_compensating: The state of the body, which each advance reports.
+        has_compensations, is_compensating, version, path: The state of the body, for `Progress`.
         last_step: The step that the attempt has reached last, or None.
         step_process: The process of the running step, or None.
         is_over: Whether the record no longer counts on this attempt.
@@ -138,6 +137,8 @@ class Attempt:
         self._address = address
         self._on_suspended = on_suspended
         self.has_compensations = self.is_compensating = False
+        self.version = ""
+        self.path = 0
         self.last_step: Step | None = None
         self.step_process: Process | None = None
         # The outcomes since the last advance, as in `Progress`.
@@ -173,6 +174,7 @@ class Attempt:
         """Commit the progress, and return the verdict on `command`."""
         record = self.record
         entries = tuple(self._entries)
+        is_replayed = not isinstance(command, commands.Refuse)
         progress = Progress(
             record.member,
             record.attempt,
@@ -181,7 +183,9 @@ class Attempt:
             self._signal,
             self._request,
             self.has_compensations,
-            self.is_compensating,
+            self.is_compensating and is_replayed,
+            self.version if is_replayed else "",
+            self.path,
         )
         request = commands.Advance(progress, command)
         reply = yield from client.deliver(me, self._driver, self._address, request)
@@ -248,7 +252,9 @@ class Attempt:
 
     def continues_with(self, record: Record) -> bool:
         """Return whether a later attempt starts exactly where this one was suspended."""
-        return (record.uid, record.position) == (self.record.uid, self._position)
+        # Another version may have changed the pending operation.
+        is_same_point = (record.uid, record.position) == (self.record.uid, self._position)
+        return is_same_point and record.version == self.version
 
     def close(self) -> None:
         """Give up the slot."""
@@ -585,7 +591,7 @@ class Attempt:
             except EntityCallFailed:
                 # The next wait subscribes to the run, which replies when it is available.
                 continue
-            if record is None or record.state in SETTLED:
+            if record is None or record.has_outcome:
                 try:
                     result = outcomes.result_of(run, record)
                 except Panic as failure:

@@ -14,14 +14,17 @@ from typing import Any, Final
 from meshrt.entities.interface.runtime import (
     BEFORE_MIGRATION,
     BEFORE_SEARCH,
+    CODE_CHECKS,
     ON_START,
     is_registered,
 )
 from meshrt.process.core.process import Process
 from meshrt.schema.source_names import SOURCE_NAMES
+from meshrt.schema.versions import Version
 from meshrt.store.tables import SqlStore
 from meshrt.workflows import gateway as _gateway  # noqa: F401 - it registers the clients' operations
 from meshrt.workflows import limiters, records
+from meshrt.workflows.admission import ReplayCheck
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.execution import EXECUTIONS
 from meshrt.workflows.registry import WORKFLOWS, Step, Workflow
@@ -47,6 +50,7 @@ async def _log_nested_keys(store: SqlStore) -> None:
     await log_nested_keys(store, _STEPS_WITH_NESTED_KEYS)
 
 
+CODE_CHECKS.append(ReplayCheck)
 BEFORE_SEARCH.append(_add_sources)
 BEFORE_MIGRATION.append(_log_nested_keys)
 
@@ -58,6 +62,7 @@ def define_workflow(
     result_type: str,
     *,
     source_name: str = "",
+    version: str = "",
     **options: Any,
 ) -> Workflow:
     """Make this program host a workflow, and return it. `Workflow` describes the arguments.
@@ -65,6 +70,8 @@ def define_workflow(
     `source_name` is the name in messages for the user, if it differs from the stored name.
     """
     SOURCE_NAMES[TYPE_PREFIX + name, ""] = source_name or name
+    if version:
+        options["version"] = Version.from_json(version)
     workflow = Workflow(name, function, parameters, result_type, **options)
     records.host(workflow)
     if not is_registered(limits.TYPE):

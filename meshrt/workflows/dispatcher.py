@@ -42,8 +42,9 @@ from meshrt.workflows.client import Stopped
 from meshrt.workflows.executor import Executor
 from meshrt.workflows.metrics import RunTally
 from meshrt.workflows.registry import WORKFLOWS, Step
+from meshrt.workflows.revisits import Revisits
 from meshrt.workflows.rules.record import LANES, READY, Address
-from meshrt.workflows.rules.requests import Claim, Lose, NoteOutage
+from meshrt.workflows.rules.requests import Claim, Lose, NoteOutage, Revisit
 from meshrt.workflows.rules.slots import Lane, Slot, Slots
 
 # The leases between two surveys without a reason, and the heartbeats between searches for offers.
@@ -90,7 +91,7 @@ class Dispatcher:
         self._process: Process | None = None
         self._survey_at = self._offers_at = 0.0
         # The inputs of the last survey, and the version of the claims that they have.
-        self._members: list[tuple[int, bool]] = []
+        self._members: list[tuple[int, bool, int]] = []
         self._shards: dict[str, int] = {}
         self._pins: frozenset[int] = frozenset()
         self._version: object = None
@@ -104,6 +105,7 @@ class Dispatcher:
         self._wants_census = False
         self._stop_at = inf
         self._progress = trio.Event()
+        self.revisits = Revisits(driver)
         driver.on_snapshot.append(self._on_view)
         driver.idle_checks.append(self._is_idle)
         driver.add_census(RunTally(self._slots))
@@ -166,22 +168,28 @@ class Dispatcher:
 
     def _on_view(self) -> None:
         membership = self.driver.membership
-        members = [(member.id, member.leaving) for member in membership.members.values()]
+        members = [
+            (member.id, member.leaving, len(member.types)) for member in membership.members.values()
+        ]
         if members != self._members:
             self._members = members
             self._offers = set()
-            self._survey_at = 0.0
+            self._survey_now()
         if membership.version != self._version:
             shards = self._shards
             self._shards = dict(self.driver.epochs)
             self._version = membership.version
             if self._shards.items() - shards.items():
-                self._survey_at = 0.0
+                self._survey_now()
         if self._pins - membership.pins:
             # The previous owner of a shard has committed the last turn of a run.
-            self._survey_at = 0.0
+            self._survey_now()
         self._pins = membership.pins
         self._wake()
+
+    def _survey_now(self) -> None:
+        self._survey_at = 0.0
+        self.revisits.restart()
 
     def _on_release(self) -> None:
         if self._backlogs:
@@ -191,7 +199,7 @@ class Dispatcher:
         self._progress.set()
 
     def _has_work(self) -> bool:
-        is_due = monotonic() >= min(self._survey_at, self._offers_at)
+        is_due = monotonic() >= min(self._survey_at, self._offers_at, self.revisits.due)
         return self.driver.is_open and bool(is_due or self._wants_census or self._slots.next_lane())
 
     def _wake(self) -> None:
@@ -206,6 +214,10 @@ class Dispatcher:
                         yield from self._survey(me)
                     elif monotonic() >= self._offers_at:
                         yield from self._find_offers(me)
+                    elif monotonic() >= self.revisits.due:
+                        for run in (yield from self.revisits.next_page(me)):
+                            request = Revisit(WORKFLOWS[run.type].version.digest)
+                            spawn(self._tell, Address(run.type, _id_of(run)), request)
                     elif (lane := self._slots.next_lane()) is not None:
                         yield from self._take_next(me, lane)
                     else:
@@ -256,12 +268,12 @@ class Dispatcher:
                 self._survey_at = min(self._survey_at, due)
                 if driver.had_outage(since):
                     # Each witness reports this, because the run's owner may have started later.
-                    spawn(self._report_loss, address, NoteOutage(run.member))
+                    spawn(self._tell, address, NoteOutage(run.member))
             elif driver.serves((run.type, run.key)):
-                spawn(self._report_loss, address, Lose(run.member, count == 1))
+                spawn(self._tell, address, Lose(run.member, count == 1))
 
-    def _report_loss(
-        self, me: Process, address: Address, request: Lose | NoteOutage
+    def _tell(
+        self, me: Process, address: Address, request: Lose | NoteOutage | Revisit
     ) -> Generator[Any, Any, None]:
         with suppress(Stopped):
             yield from client.deliver(me, self.driver, address, request)
@@ -289,7 +301,7 @@ class Dispatcher:
             return is_patient and not scheduler.draining
         if not driver.is_open:
             return False
-        if driver.is_delivering:
+        if driver.is_delivering or self.revisits.due < inf:
             return True
         if self._has_active_runs is None and not self._wants_census:
             self._wants_census = True

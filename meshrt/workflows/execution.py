@@ -16,6 +16,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
+from meshrt.schema.versions import ADD_PATCH, PatchHistory
 from meshrt.system.muting import MUTED
 from meshrt.terms.codec import without_unknown_fields
 from meshrt.terms.digest import content_digest
@@ -31,7 +32,14 @@ from meshrt.workflows.client import Stopped
 from meshrt.workflows.instrument import INSTRUMENTS
 from meshrt.workflows.registry import Step, TailCall, Workflow
 from meshrt.workflows.rules import journal
-from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Mismatch, Operation, Replay
+from meshrt.workflows.rules.journal import (
+    MAX_VALUE,
+    Entry,
+    Mismatch,
+    Operation,
+    Replay,
+    encode_duration,
+)
 from meshrt.workflows.rules.positional import decode_part
 from meshrt.workflows.rules.record import TYPE_PREFIX, Address, Parent, Record
 from meshrt.workflows.rules.requests import CancelRun, SignalRun, StartRun
@@ -77,10 +85,10 @@ class Execution:
     Args:
         entries: The journal of `record`, with its input.
         attempt: The attempt, or None to stop at the first operation without an outcome.
-        skips_patches: As in `Replay`.
 
     Attributes:
         id: The id of the run.
+        patches: The result of each patch that the body has reached since its last tail call.
     """
 
     def __init__(
@@ -90,18 +98,19 @@ class Execution:
         record: Record,
         entries: Sequence[Entry],
         attempt: Attempt | None,
-        *,
-        skips_patches: bool,
+        history: PatchHistory,
     ) -> None:
         self._workflow = workflow
         self.id = id
         self._record = record
         self._base = record.base
         self._arguments = entries[0].data
-        self._replay = Replay(entries[1:], record.operation, skips_patches=skips_patches)
+        self._replay = Replay(entries[1:], record.pending, history)
+        self._path = journal.Path()
+        self._is_compensating = False
         self._attempt = attempt
         self._compensations: list[Callable[[], Any]] = []
-        self._patches: dict[str, bool] = {}
+        self.patches: dict[str, bool] = {}
 
     @property
     def is_replaying(self) -> bool:
@@ -110,8 +119,13 @@ class Execution:
 
     @property
     def _live(self) -> Attempt:
+        """The attempt, for code that has passed the journal. Raises `Mismatch` or `Stopped`."""
+        if self._record.is_compensating and not self._is_compensating:
+            text = "the run has begun its compensations, but the body of this build does not fail"
+            raise Mismatch(text, ADD_PATCH)
         if self._attempt is None:
             raise Stopped
+        self._attempt.version = self._workflow.version.digest
         return self._attempt
 
     # The body.
@@ -148,7 +162,8 @@ class Execution:
         if (record.parameters, record.result_type) != (workflow.parameters, workflow.result_type):
             raise Mismatch(
                 f"the run has the type {record.parameters} -> {record.result_type}, but this build "
-                f"has {workflow.parameters} -> {workflow.result_type}"
+                f"has {workflow.parameters} -> {workflow.result_type}",
+                "keep the workflow until its runs have finished, and add one with another name",
             )
 
     @preemptible_in_callback
@@ -169,7 +184,8 @@ class Execution:
                     return None
                 self._base = self._live.record.base
                 self._compensations = []
-                self._patches = {}
+                self.patches = {}
+                self._path = journal.Path()
         except _Cancelled:
             return None
         except Exception as failure:
@@ -183,7 +199,9 @@ class Execution:
                 return
         except Mismatch as mismatch:
             text = f"{mismatch}: {message_of(failure)}"
-            raise Mismatch(text).with_traceback(failure.__traceback__) from None
+            raise Mismatch(text, journal.CORRECT_PANIC).with_traceback(
+                failure.__traceback__
+            ) from None
         attempt = self._live
         # Each attempt of a step has been reported, and so has a panic that a cancellation repeats.
         is_reported = isinstance(failure, StepFailed) or self._record.cancellation
@@ -194,6 +212,7 @@ class Execution:
 
     @preemptible_in_callback
     def _compensate(self, me: Process, *, is_cancelled: bool) -> Generator[Any, Any, None]:
+        self._is_compensating = True
         if self._attempt is not None:
             self._attempt.begin_compensations()
         if is_cancelled and not self.is_replaying:
@@ -223,6 +242,8 @@ class Execution:
     ) -> Generator[Any, Any, tuple[Entry, Any]]:
         """Return the operation's entry and its value. `action` is a method of `Attempt`."""
         entry = self._replay.take(operation)
+        if self._attempt is not None:
+            self._attempt.path = self._path.extend(operation)
         if entry is None:
             entry = yield from action(self._live, me, operation, *arguments)
             if INSTRUMENTS and operation.kind in journal.WAITS:
@@ -289,15 +310,17 @@ class Execution:
     def await_run(self, me: Process, run: Run, ms: int) -> Later:
         """Return the result of a run."""
         operation = _operation(journal.AWAIT, client.address_of(run), run.type)
+        operation = operation._replace(digest=encode_duration(ms))
         return self._value(me, operation, Attempt.await_run, run, ms)
 
     def sleep(self, me: Process, ms: int) -> Later:
-        """Sleep. The duration is not part of the operation, so a new build may change it."""
-        return self._value(me, Operation(journal.SLEEP), Attempt.sleep, ms)
+        """Sleep."""
+        operation = Operation(journal.SLEEP, digest=encode_duration(ms))
+        return self._value(me, operation, Attempt.sleep, ms)
 
     def receive(self, me: Process, signal: Signal, ms: int) -> Later:
         """Return the next signal as an Option."""
-        operation = Operation(journal.RECEIVE, signal.text, signal.type)
+        operation = Operation(journal.RECEIVE, signal.text, signal.type, encode_duration(ms))
         return self._value(me, operation, Attempt.receive, ms)
 
     def now(self, me: Process) -> Later:
@@ -305,15 +328,33 @@ class Execution:
         now = 0 if self._attempt is None else self._attempt.now
         return self._value(me, Operation(journal.NOW), Attempt.instant, now)
 
-    def patched(self, me: Process, name: str) -> Generator[Any, Any, bool]:
+    # Changes of the code.
+
+    def patched(
+        self, me: Process, name: str, *, is_deprecated: bool = False
+    ) -> Generator[Any, Any, bool]:
         """Return whether the run takes the new path. The result is the same until a tail call."""
-        if name not in self._patches:
+        if name not in self.patches:
+            operation = Operation(journal.PATCH, name, journal.DEPRECATED * is_deprecated)
             if self._replay.is_active:
-                self._patches[name] = self._replay.take_patch(name)
+                self.patches[name] = self._replay.take_patch(name, is_deprecated=is_deprecated)
             else:
-                yield from self._live.instant(me, Operation(journal.PATCH, name), True)
-                self._patches[name] = True
-        return self._patches[name]
+                yield from self._live.instant(me, operation, True)
+                self.patches[name] = True
+            if self.patches[name]:
+                self._path.extend(operation)
+        elif is_deprecated and not self.patches[name]:
+            raise journal.old_path_mismatch(name)
+        return self.patches[name]
+
+    @preemptible_in_callback
+    def accept(self, me: Process, change: bytes, function: Callable[[], Any]) -> Later:
+        """Call a function with a further item in `Replay.accepted`."""
+        self._replay.accepted.append(change)
+        try:
+            return (yield from call(me, function))
+        finally:
+            self._replay.accepted.pop()
 
 
 def _digest(arguments: bytes, head: object = None) -> bytes:

@@ -26,6 +26,7 @@ from meshrt.workflows.attempt import SHUTDOWN_TIMEOUT, Assignment, Attempt
 from meshrt.workflows.client import Stopped
 from meshrt.workflows.execution import Execution, located
 from meshrt.workflows.instrument import INSTRUMENTS
+from meshrt.workflows.patches import patch_history_of
 from meshrt.workflows.registry import WORKFLOWS, Step
 from meshrt.workflows.rules.journal import Entry, Mismatch
 from meshrt.workflows.rules.record import FORCED, Address
@@ -126,17 +127,17 @@ class Executor:
         entries = [] if input is None else [input]
         if error := "" if entries else (yield from self._read_journal(me, attempt, entries)):
             yield from attempt.refuse(me, f"the journal cannot be read: {error}")
-        # A patch that this build lacks may have been removed, or may be from a newer build.
-        skips_patches = all(
-            member.id in record.refused or member.leaving or type_ not in member.types
-            for member in self._driver.membership.others()
-        )
-        execution = Execution(workflow, id_, record, entries, attempt, skips_patches=skips_patches)
+        history = yield from patch_history_of(me, self._driver, workflow, record, entries)
+        execution = Execution(workflow, id_, record, entries, attempt, history)
         del entries
         try:
             yield from execution.run(me)
         except Mismatch as mismatch:
-            yield from attempt.refuse(me, located(str(mismatch), mismatch, workflow))
+            text = located(str(mismatch), mismatch, workflow)
+            text += ". It resumes when a build that can replay it joins"
+            if record.version not in ("", workflow.version.digest):
+                text += f", such as the one with version {record.version} of the workflow"
+            yield from attempt.refuse(me, text)
 
     def _read_journal(
         self, me: Process, attempt: Attempt, entries: list[Entry]

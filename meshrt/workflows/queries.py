@@ -5,11 +5,12 @@ A query about runs only selects candidates. The turn of a run's record makes eac
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Final, cast
 
 from meshrt.store.checksums import MISMATCH, is_intact
 from meshrt.store.interface import JournalRow
-from meshrt.store.queries import run_index
+from meshrt.store.queries import run_index, run_lists
 from meshrt.store.tables import SqlStore
 from meshrt.terms.stored import UnreadableState
 from meshrt.workflows.rules.journal import Entry
@@ -46,6 +47,22 @@ async def lost_runs(store: SqlStore) -> list[run_index.IndexedRun]:
 async def has_active_runs(store: SqlStore, member: int) -> bool:
     """Return whether the member's shards have a run that continues without any outside event."""
     return await run_index.owns_run(store, member, [RUNNING, *LANES, OFFERED, QUEUED, RETRYING])
+
+
+async def start_journals(
+    store: SqlStore, type: str, records: Mapping[bytes, Record]
+) -> dict[bytes, list[Entry]]:
+    """Return the first entries of some journals by key, with one read. Raises `UnreadableState`."""
+    journals: dict[bytes, list[Entry]] = {key: [] for key in records}
+    for row in await run_lists.small_journal_rows(store, type, [*records]) if records else ():
+        record = records[row.key]
+        entries = journals[row.key]
+        if (
+            row.stream == record.uid
+            and record.base + len(entries) == row.position < record.position
+        ):
+            entries.append(Entry.decode(data_of(row)))
+    return journals
 
 
 async def extend_journal(

@@ -175,6 +175,9 @@ class _Turn:
 
     def _on_committed(self, record: Record) -> None:
         self._dispatcher.on_indexed(self.address.type, record.state, record.since)
+        if record.is_stranded and set(self.hosts()).difference(record.refused):
+            # A host has joined during the commit.
+            self._dispatcher.revisits.restart()
         name = short_name(self.address.type)
         address = self.address
         if not self._state:
@@ -184,9 +187,12 @@ class _Turn:
             for instrument in INSTRUMENTS:
                 instrument.run_settled(address, record)
         if record.state == BLOCKED and WORKFLOWS[self.address.type].on_settled is None:
+            remedy = f"Fix the cause and run `meshc workflows resume {name} ID`"
+            if record.is_stranded:
+                remedy = "Run `meshc workflows check` to see the remedy"
             text = (
-                f"{logs.title(address)} is blocked: {record.error}. Fix the cause and run "
-                f"`meshc workflows resume {name} ID`, or run `meshc workflows cancel {name} ID`"
+                f"{logs.title(address)} is blocked: {record.error}. {remedy}, or run "
+                f"`meshc workflows cancel {name} ID`"
             )
             logs.write_failure("error", "blocked runs", address, text)
 
@@ -292,6 +298,12 @@ def _note_outage(turn: _Turn, request: requests.NoteOutage) -> None:
 def _excuse(turn: _Turn, request: requests.Excuse) -> None:
     if turn.record is not None:
         turn.rules.excuse(request.member, request.cause)
+
+
+@_handles(requests.Revisit)
+def _revisit(turn: _Turn, request: requests.Revisit) -> None:
+    if turn.record is not None:
+        turn.rules.revisit(request.version)
 
 
 @_handles(Advance)

@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import Any, Final, NamedTuple
 
 from meshrt.process.core.reason import Reason
+from meshrt.schema.versions import Version
 from meshrt.workflows.rules.record import TYPE_PREFIX, Record
 from meshrt.workflows.rules.slots import MAX_RUN_CRASHES
 
@@ -19,6 +20,7 @@ class Workflow(NamedTuple):
         parameters, result_type: The printed types.
         cron, zone: The schedule, or "" for none, and its time zone.
         may_compensate: Whether the body may register a compensation.
+        version: The version of the body. Clustered work has an empty one.
         max_crashes: The crashes of nodes that block a run. See `slots.is_culprit`.
         is_limited: Whether its runs count towards the node's limit of slots.
         on_settled: None, or a function that takes over the outcome of a run in the run's turn. That
@@ -32,6 +34,7 @@ class Workflow(NamedTuple):
     cron: str = ""
     zone: str = "UTC"
     may_compensate: bool = False
+    version: Version = Version()
     max_crashes: int = MAX_RUN_CRASHES
     is_limited: bool = True
     on_settled: Callable[[Record], None] | None = None

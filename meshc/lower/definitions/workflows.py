@@ -36,6 +36,8 @@ def _define(module: ModuleContext, constructor: str, function: DurableFunction) 
         py.constant(show_result(function.type)),
     ]
     options = [(name, py.constant(value)) for name, value in function.options.items()]
+    if function.version:
+        options.append(("version", py.constant(function.version)))
     if function.may_compensate:
         options.append(("may_compensate", py.constant(True)))
     if function.may_have_nested_keys:

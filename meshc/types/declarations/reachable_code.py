@@ -39,6 +39,7 @@ from meshc.types.typed import TypedModule
 _RUNS_CALLBACKS = frozenset(
     {
         *("Entity.attempt", "Service.attempt", "Trace.span", "Trace.resume", "Workflow.attempt"),
+        *("Workflow.accept_arguments", "Workflow.accept_duration"),
         *("Pg.query_as", "Pool.query_as", "Pg.transaction", "Repo.transaction"),
     }
 )

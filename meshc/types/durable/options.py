@@ -18,7 +18,7 @@ from meshc.types.typed import OptionValue
 
 # As milliseconds, this is 31 years, so a deadline stays far within the range of an Int.
 _MAX_NUMBER = 10**12
-_ARITHMETIC = {"+": operator.add, "-": operator.sub, "*": operator.mul}
+ARITHMETIC = {"+": operator.add, "-": operator.sub, "*": operator.mul}
 
 
 class _Option(NamedTuple):
@@ -150,9 +150,9 @@ def _constant(cx: Context, node: tree.Node, entered: frozenset[str]) -> OptionVa
         case tree.Unary(op="-"):
             operand = _constant(cx, node.operand, entered)
             return -operand if type(operand) is int else None
-        case tree.Binary(op=op) if op in _ARITHMETIC:
+        case tree.Binary(op=op) if op in ARITHMETIC:
             left, right = (_constant(cx, side, entered) for side in (node.left, node.right))
-            return _ARITHMETIC[op](left, right) if type(left) is type(right) is int else None
+            return ARITHMETIC[op](left, right) if type(left) is type(right) is int else None
         case tree.Name(name=name) if name not in entered:
             for let in cx.typed.globals:
                 if isinstance(let.pattern, tree.PName) and let.pattern.name == name:

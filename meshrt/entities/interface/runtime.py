@@ -10,6 +10,7 @@ from collections.abc import Awaitable, Callable, Generator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Final, Protocol, TypeVar
 
 from meshrt.entities import gateway, runtime
+from meshrt.entities.admission import BuildRefused
 from meshrt.entities.backlog import Tally
 from meshrt.entities.definition import CALL_TIMEOUT, RECORDED_CALLERS, EntityType
 from meshrt.entities.errors import EntityCallFailed
@@ -19,7 +20,9 @@ from meshrt.entities.rules.caller import Call, ClientOrigin
 from meshrt.entities.rules.protocol import MAX_NAME, CallFields, is_too_large
 from meshrt.entities.rules.turn import encode_name
 from meshrt.entities.runtime import ON_START, is_registered, start_hosting, unregister
+from meshrt.entities.schemas.code_check import CODE_CHECKS
 from meshrt.entities.schemas.step import BEFORE_MIGRATION, BEFORE_SEARCH
+from meshrt.entities.schemas.tasks import Task
 
 if TYPE_CHECKING:
     from meshrt.entities.rules.settings import Settings
@@ -31,7 +34,7 @@ if TYPE_CHECKING:
 
 __all__ = [  # noqa: RUF022 - grouped by subject
     # Hosting.
-    "BEFORE_MIGRATION", "BEFORE_SEARCH", "ON_START",
+    "BEFORE_MIGRATION", "BEFORE_SEARCH", "CODE_CHECKS", "ON_START", "BuildRefused", "Task",
     "EntityType", "is_registered", "start_hosting", "unregister",
     "Driver", "Membership", "current_driver",
     # Calls.

@@ -5,8 +5,8 @@ A higher layer adds a `Source` to `SOURCES` for each kind of its rows. It does s
 """
 
 from meshrt.entities.schemas.facts import Fact
-from meshrt.entities.schemas.records import History
+from meshrt.entities.schemas.records import History, read_marks
 from meshrt.entities.schemas.search import SOURCES, Contents, Source
 from meshrt.entities.schemas.tasks import complete
 
-__all__ = ["SOURCES", "Contents", "Fact", "History", "Source", "complete"]
+__all__ = ["SOURCES", "Contents", "Fact", "History", "Source", "complete", "read_marks"]

@@ -56,7 +56,7 @@ class Turn(Protocol):
     def trim(self, stream: str, before: int) -> None:
         """Delete the rows of a stream below the position `before`."""
 
-    def index(self, state: str, since: int, member: int, parent: str) -> None:
+    def index(self, state: str, since: int, member: int, parent: str, cohort: str = "") -> None:
         """Insert or replace the entity's `RunRow`."""
 
     def release_request(self, type: str, key: bytes, id: bytes) -> None:

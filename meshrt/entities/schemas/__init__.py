@@ -7,6 +7,7 @@
     unrecorded  the check of data that no record describes
     unhosted    the data of types that the build does not host
     check       the check, which only reads
+    code_check  the checks of code that higher layers add
     refusal     the message for a refused build
     start_up    refuses or records the build
     step        the step of the admission, and the check before a migration

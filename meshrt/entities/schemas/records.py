@@ -15,6 +15,7 @@ from meshrt.entities.schemas.tasks import Task
 from meshrt.schema.evidence import Evidence, evidence_from_json, evidence_to_json
 from meshrt.schema.model import InvalidSchema, Schema
 from meshrt.schema.record import UNRELATED, Record
+from meshrt.schema.versions import ADMITTED
 from meshrt.store.checksums import MISMATCH, schema_checksum
 from meshrt.store.queries import schema_table
 from meshrt.store.tables import SqlStore
@@ -52,6 +53,11 @@ class History:
     def readable(self) -> list[Entry]:
         """The `entries` that are not damaged."""
         return [entry for entry in self.entries if entry.digest in self.schemas]
+
+    @property
+    def marks(self) -> list[Evidence]:
+        """The items in `absent` of all entries."""
+        return [mark for entry in self.entries for mark in entry.absent]
 
     def records(self) -> list[Record]:
         """Return the record of each `readable` entry."""
@@ -93,7 +99,7 @@ class History:
     ) -> Task[bool]:
         """Record that `member` uses `build`, and add `absent` to the entries with those digests.
 
-        The entry of `build` keeps only its marks of the kind `UNRELATED`.
+        The entry of `build` keeps only its marks of the kinds `UNRELATED` and `ADMITTED`.
         Returns false, and changes nothing, if the table has changed since `read`.
         """
         digest = build.digest
@@ -103,7 +109,7 @@ class History:
             mark
             for entry in self.entries
             for mark in sorted(entry.absent)
-            if entry.digest == digest and mark.kind == UNRELATED
+            if entry.digest == digest and mark.kind in (UNRELATED, ADMITTED)
         )
         marks = {
             entry.digest: evidence_to_json(entry.absent.union(evidence))
@@ -114,6 +120,12 @@ class History:
         row = schema_table.SchemaRow(digest, text, schema_checksum(digest, text))
         write = partial(schema_table.record, self._store, self._version, member, row, used, marks)
         return bool((yield write))
+
+
+async def read_marks(store: SqlStore) -> list[Evidence]:
+    """Return `History.marks` without reading any schema."""
+    rows = await schema_table.read_index(store) if schema_table.exists(store) else []
+    return [mark for row in rows for mark in _parse_absent(row.absent)]
 
 
 async def read_schema(store: SqlStore, digest: str) -> Schema | None:

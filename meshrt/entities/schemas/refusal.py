@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
+from typing import Final
 
 from meshrt.entities.admission import Candidate
 from meshrt.entities.schemas.check import Finding, Location
@@ -11,6 +12,10 @@ from meshrt.schema.evidence import MESSAGE, RUN, SIGNAL, STATE, Evidence
 from meshrt.store.shards import WORKFLOW_PREFIX
 from meshrt.store.tables import SqlStore
 from meshrt.system.settings import SCHEMA_CHECK, STORE
+
+NOT_MIGRATED: Final = (
+    "This build has not migrated the store, so the older version of Mesh can still use it."
+)
 
 
 def refusal_lines(
@@ -49,7 +54,7 @@ def migration_refusal_lines(
     They suggest no removal of data, because the commands cannot change a store with an old schema.
     """
     yield from _conflict_lines(store, findings)
-    yield "This build has not migrated the store, so the older version of Mesh can still use it."
+    yield NOT_MIGRATED
     yield f"During development, you can set {STORE} to a new store."
     if may_force and _is_safe_to_force(findings):
         yield f"In an emergency, {SCHEMA_CHECK}=warn migrates the store, which cannot be reversed."

@@ -7,8 +7,10 @@ from collections.abc import Callable, Sequence
 from typing import Final
 
 from meshrt.entities.admission import BuildRefused, Candidate
+from meshrt.entities.schemas.code_check import CodeCheck
 from meshrt.entities.schemas.records import History
 from meshrt.entities.schemas.tasks import Task, complete
+from meshrt.schema.evidence import Evidence
 from meshrt.schema.model import Schema
 from meshrt.store.tables import SqlStore
 from meshrt.terms.codec import RETIRED_FIELDS
@@ -28,6 +30,7 @@ def admit(
     *,
     only_warns: bool,
     before_search: Sequence[Callable[[], None]] = (),
+    code_checks: Sequence[CodeCheck] = (),
 ) -> Task[None]:
     """Check `build`, and record it as the schema of `candidate`. Raises `BuildRefused`.
 
@@ -40,16 +43,28 @@ def admit(
     # With only the build's own record, there is nothing to compare.
     is_alone = [entry.digest for entry in history.entries] == [digest]
     is_settled = is_alone and not history.records()[0].is_forced
-    if is_settled and (yield from history.add(build, candidate.member, {})):
+
+    def record(absent: dict[str, set[Evidence]]) -> Task[bool]:
+        for check in code_checks:
+            marks = yield from check.run(history.marks, only_warns=only_warns)
+            absent.setdefault(digest, set()).update(marks)
+        return (yield from history.add(build, candidate.member, absent))
+
+    if is_settled:
         RETIRED_FIELDS.clear()
-    else:
+    if not (is_settled and (yield from record({}))):
         for add_sources in before_search:
             add_sources()
-        yield from _check(store, build, history, candidate, only_warns)
+        yield from _check(store, build, history, candidate, only_warns, record)
 
 
 def _check(
-    store: SqlStore, build: Schema, history: History, candidate: Candidate, only_warns: bool
+    store: SqlStore,
+    build: Schema,
+    history: History,
+    candidate: Candidate,
+    only_warns: bool,
+    record: Callable[[dict[str, set[Evidence]]], Task[bool]],
 ) -> Task[None]:
     from meshrt.entities.schemas.check import Check
     from meshrt.entities.schemas.refusal import refusal_lines
@@ -66,7 +81,9 @@ def _check(
             lines = refusal_lines(store, candidate, verdict.findings, locations)
             raise BuildRefused("\n".join(lines))
         abandoned = yield from abandoned_types(store, history, build)
-        if (yield from history.add(build, candidate.member, verdict.absent)):
+        RETIRED_FIELDS.intersection_update(verdict.retired)
+        RETIRED_FIELDS.update(verdict.retired)
+        if (yield from record(verdict.absent)):
             break
         yield delay
         delay = min(2 * delay, _MAX_DELAY)
@@ -78,8 +95,6 @@ def _check(
             f"the store has data of {', '.join(abandoned)}, which the previous build hosted and "
             "this build does not. If that is a rename, keep the old name with `@stored`"
         )
-    RETIRED_FIELDS.intersection_update(verdict.retired)
-    RETIRED_FIELDS.update(verdict.retired)
 
 
 async def permit_migration(
@@ -96,7 +111,9 @@ async def permit_migration(
     may_force = not findings
     if not only_warns:
         check = await complete(start_check(store, build, progress))
-        findings += (await complete(check.run())).findings
+        verdict = await complete(check.run())
+        findings += verdict.findings
+        RETIRED_FIELDS.update(verdict.retired)
     if findings:
         raise BuildRefused("\n".join(migration_refusal_lines(store, findings, may_force=may_force)))
 

@@ -7,8 +7,9 @@ from collections.abc import Awaitable, Callable
 from math import inf
 from typing import TYPE_CHECKING, Final
 
-from meshrt.entities.admission import Candidate, Round
+from meshrt.entities.admission import BuildRefused, Candidate, Round
 from meshrt.entities.rules.host import Host
+from meshrt.entities.schemas.code_check import CODE_CHECKS
 from meshrt.entities.schemas.tasks import Rounds, Task, complete
 from meshrt.schema.registry import SCHEMA_TEXTS, current_schema
 from meshrt.store.tables import SqlStore
@@ -34,13 +35,15 @@ class SchemaStep:
 
     Attributes:
         refresh_at: The monotonic time at which `refresh` is due.
+        continue_at: The same for `continue_checks`.
     """
 
     def __init__(self, store: SqlStore) -> None:
         self._store = store
         self._admitted: object = None
         self._history: History | None = None
-        self.refresh_at = inf
+        self._unfinished: list[Rounds[None]] = []
+        self.refresh_at = self.continue_at = inf
 
     def __call__(self, candidate: Candidate) -> Round:
         return Rounds(self._run(candidate))
@@ -52,16 +55,31 @@ class SchemaStep:
         from meshrt.entities.schemas.start_up import admit
 
         build = current_schema()
+        checks = [create(self._store, candidate.log) for create in CODE_CHECKS]
+        identity = candidate.member, build, [check.code for check in checks]
         # Another step may repeat the admission, which must not stop a member that already runs.
-        if (candidate.member, build) == self._admitted:
+        if identity == self._admitted:
             return
         only_warns = SCHEMA_CHECK.text() == "warn"
         yield from admit(
-            self._store, build, candidate, only_warns=only_warns, before_search=BEFORE_SEARCH
+            self._store,
+            build,
+            candidate,
+            only_warns=only_warns,
+            before_search=BEFORE_SEARCH,
+            code_checks=checks,
         )
-        self._admitted = candidate.member, build
+        self._admitted = identity
+        self._unfinished += [Rounds(check.rest) for check in checks if check.rest is not None]
+        self.continue_at = 0.0 if self._unfinished else inf
         if any(hasattr(cls, "mesh_bound_class") for cls in [*TYPES.values()]):
             yield from self._find_disused_fields()
+
+    async def continue_checks(self) -> None:
+        """Run one round of the checks that have used up their time during the admission."""
+        if (delay := await self._unfinished[0]()) is None:
+            del self._unfinished[0]
+        self.continue_at = time.monotonic() + (delay or 0) if self._unfinished else inf
 
     async def refresh(self) -> None:
         """Update `DISUSED_FIELDS`, because members may have joined or left."""
@@ -87,6 +105,7 @@ class SchemaStep:
 
 async def check_migration(store: SqlStore, host: Host) -> None:
     """Check the running program against a store with an old schema. Raises `BuildRefused`."""
+    from meshrt.entities.schemas.refusal import NOT_MIGRATED
     from meshrt.entities.schemas.start_up import permit_migration, progress_logger
 
     log_progress = progress_logger(host.log)
@@ -100,5 +119,11 @@ async def check_migration(store: SqlStore, host: Host) -> None:
         add_sources()
     only_warns = SCHEMA_CHECK.text() == "warn"
     await permit_migration(store, current_schema(), progress, only_warns=only_warns)
+    for create in () if only_warns else CODE_CHECKS:
+        try:
+            await complete(create(store, host.log).run([], only_warns=False))
+        except BuildRefused as refusal:
+            raise BuildRefused(f"{refusal}\n{NOT_MIGRATED}") from None
+        host.caller.restart_default_timeouts(time.monotonic())
     for inspect in BEFORE_MIGRATION:
         await inspect(store)

@@ -64,13 +64,23 @@ async def lanes(store: SqlStore, states: Sequence[str]) -> list[Lane]:
 
 
 async def waiting_runs(
-    store: SqlStore, member: int, lane: tuple[str, str], after: tuple[int, bytes]
+    store: SqlStore,
+    member: int,
+    lane: tuple[str, str],
+    after: tuple[int, bytes],
+    cohort: str = "",
+    *,
+    is_excluded: bool = False,
 ) -> list[IndexedRun]:
-    """Return the next page of a lane in the member's shards, ordered by `since` and `key`."""
+    """Return the next page of a lane in the member's shards, ordered by `since` and `key`.
+
+    Their cohorts start with `cohort`, or with `is_excluded`, do not.
+    """
+    in_cohort = f"substr(cohort, 1, {len(cohort)}) {'<>' if is_excluded else '='} $6"
     sql = f"""
-        {_SELECT} WHERE type = $2 AND state = $3 AND (since, key) > ($4, $5) AND {_IS_OWNER}
-        ORDER BY since, key LIMIT {PAGE_SIZE}"""
-    runs = await store.select_records(IndexedRun, sql, member, *lane, *after)
+        {_SELECT} WHERE type = $2 AND state = $3 AND (since, key) > ($4, $5) AND {in_cohort}
+        AND {_IS_OWNER} ORDER BY since, key LIMIT {PAGE_SIZE}"""
+    runs = await store.select_records(IndexedRun, sql, member, *lane, *after, cohort)
     return sorted(runs, key=lambda run: (run.since, run.key))
 
 

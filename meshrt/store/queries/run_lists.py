@@ -5,12 +5,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from meshrt.store.interface import Address
+from meshrt.store.interface import Address, JournalRow
 from meshrt.store.statements import Parameters, literals
-from meshrt.store.tables import SqlStore
+from meshrt.store.tables import JOURNAL_COLUMNS, SqlStore
 
 # The first schema that has runs. A command also reads the earlier ones.
 _FIRST_SCHEMA: Final = 3
+_FIRST_SCHEMA_WITH_COHORTS: Final = 5
+
+# The limits of `small_journal_rows`.
+_MAX_ROWS: Final = 5000
+_MAX_ROW_BYTES: Final = 2048
 
 _SELECT: Final = "SELECT since, type, key, state FROM _mesh_store_runs AS run"
 
@@ -94,6 +99,36 @@ async def by_address(
     parameters = Parameters(after)
     sql = f"{_SELECT} WHERE (type, key) > ($1, $2) AND {_condition(store, criteria, parameters)}"
     return await _select(store, f"{sql} ORDER BY type, key LIMIT {limit}", *parameters)
+
+
+async def of_type(store: SqlStore, type: str, after: bytes, limit: int) -> list[ListedRun]:
+    """Return `limit` runs of an entity type by key. Unlike a filter, this bounds the cost."""
+    sql = f"{_SELECT} WHERE type = $1 AND key > $2 ORDER BY key LIMIT {limit}"
+    return await _select(store, sql, type, after)
+
+
+async def samples(
+    store: SqlStore, criteria: RunFilter, whole_state: str, limit: int
+) -> list[bytes]:
+    """Return the keys of one matching run of each state and cohort, and of all in `whole_state`."""
+    parameters = Parameters([whole_state])
+    group = "state, cohort" if store.version >= _FIRST_SCHEMA_WITH_COHORTS else "state"
+    sql = f"""
+        SELECT since, type, key, state FROM (
+            SELECT since, type, key, state, row_number() OVER (PARTITION BY {group}) AS number
+            FROM _mesh_store_runs WHERE {_condition(store, criteria, parameters)}
+        ) AS run WHERE number = 1 OR state = $1 ORDER BY number LIMIT {limit}"""
+    return [run.key for run in await _select(store, sql, *parameters)]
+
+
+async def small_journal_rows(store: SqlStore, type: str, keys: Sequence[bytes]) -> list[JournalRow]:
+    """Return some thousand small rows in the streams of one to a few hundred runs, in order."""
+    parameters = Parameters([type])
+    sql = f"""
+        SELECT {JOURNAL_COLUMNS} FROM _mesh_store_journal
+        WHERE type = $1 AND key IN ({parameters.add(*keys)}) AND length(data) <= {_MAX_ROW_BYTES}
+        ORDER BY key, stream, position LIMIT {_MAX_ROWS}"""
+    return await store.select_records(JournalRow, sql, *parameters)
 
 
 async def find(store: SqlStore, addresses: Sequence[Address]) -> list[ListedRun]:

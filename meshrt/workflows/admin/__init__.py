@@ -3,6 +3,8 @@
 runs        counts, lists and selections of runs
 details     the journal, the signals and the children of one run
 requests    signals, cancellations and resumptions, which are stored casts
+dry_run     the replay of one run without any effect
+build_check the replays that decide whether a build may start
 replay      the check of all unfinished runs against a build
 integrity   the check of the records against their journals, for `meshc store verify`
 dashboard   the replies of a node to the dashboard

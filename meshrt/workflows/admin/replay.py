@@ -11,17 +11,19 @@ from collections.abc import AsyncGenerator, Collection, Mapping
 from typing import Final, NamedTuple
 
 from meshrt.entities.interface import admin as messages
+from meshrt.entities.interface.schemas import read_marks
 from meshrt.process.offline import CpuTimeout, as_process, cpu_limit
+from meshrt.schema.versions import Version, admitted_versions, is_among
 from meshrt.store.pace import BATCH
 from meshrt.store.queries.message_table import MessageFilter, Pending
 from meshrt.store.tables import SqlStore
 from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows import queries
 from meshrt.workflows.admin import details, runs
+from meshrt.workflows.admin.dry_run import DryRun, Problem
 from meshrt.workflows.admin.runs import StoredRun
-from meshrt.workflows.execution import Execution, source_of
 from meshrt.workflows.registry import WORKFLOWS, Workflow
-from meshrt.workflows.rules.journal import Entry, Mismatch
+from meshrt.workflows.rules.journal import PATCH, Entry, Operation
 from meshrt.workflows.rules.lifecycle import input_entry
 from meshrt.workflows.rules.record import FINISHED, FORCED, TYPE_PREFIX, Record, split_signal_name
 from meshrt.workflows.rules.requests import SignalRun, StartRun, decode_change
@@ -30,20 +32,21 @@ from meshrt.workflows.rules.requests import SignalRun, StartRun, decode_change
 _MAX_TIMEOUTS: Final = 3
 
 
-class Problem(NamedTuple):
-    """A reason why a run cannot continue. `file` is "" if no line of the build is the cause."""
-
-    text: str
-    file: str = ""
-    line: int = 0
-
-
 class Verdict(NamedTuple):
     """The problems of a run, or of a stored cast to it. `workflow` is the stored name."""
 
     workflow: str
     id: str
     problems: list[Problem]
+
+
+class PatchStatus(NamedTuple):
+    """A patch, and the number of runs that must finish before the next stage of its retirement."""
+
+    workflow: str
+    name: str
+    deprecated: bool
+    runs: int
 
 
 class Checker:
@@ -66,10 +69,14 @@ class Checker:
         self._signals = signals
         self._timeout = timeout
         self._timeouts: Counter[str] = Counter()
+        self._obstacles: Counter[tuple[str, str]] = Counter()
+        self._versions: dict[str, dict[str, Version]] = {}
         self.runs = self.casts = 0
 
     async def verdicts(self) -> AsyncGenerator[Verdict, None]:
         """Check each stored start and signal, and each unfinished run."""
+        marks = await read_marks(self._store)
+        self._versions = {w.name: admitted_versions(marks, w.name) for w in WORKFLOWS.values()}
         # The casts come first, so that the scan of the runs sees any that is handled in between.
         async for page in messages.scan(self._store, MessageFilter()):
             ids = [
@@ -152,18 +159,27 @@ class Checker:
     ) -> list[Problem]:
         if self._timeouts[workflow.name] >= _MAX_TIMEOUTS:
             return [Problem(f"the replay was skipped, because {_MAX_TIMEOUTS} others timed out")]
-        execution = Execution(workflow, id, record, entries, None, skips_patches=True)
-        try:
-            with as_process() as me, cpu_limit(self._timeout):
-                for _ in execution.run(me):
-                    pass
-        except Mismatch as mismatch:
-            return [Problem(str(mismatch), *source_of(mismatch, workflow))]
-        except CpuTimeout as timeout:
-            self._timeouts[workflow.name] += 1
-            text = f"the body may loop forever: {timeout}"
-            return [Problem(text, *source_of(timeout, workflow))]
-        return []
+        run = DryRun(workflow, id, record, entries, self._versions[workflow.name])
+        run.run_offline(self._timeout)
+        self._timeouts[workflow.name] += not run.is_finished
+        build = workflow.version
+        old_paths = [name for name, is_new in run.execution.patches.items() if not is_new]
+        marked = [
+            e.operation.name for e in entries if e.operation == Operation(PATCH, e.operation.name)
+        ]
+        for patch in {*build.patches, *build.deprecated}:
+            names = old_paths if patch in build.patches else marked
+            if run.problem or any(is_among(name, [patch]) for name in names):
+                self._obstacles[workflow.name, patch] += 1
+        return [run.problem] if run.problem else []
+
+    def patches(self) -> list[PatchStatus]:
+        """Return the status of each patch of the build, after all `verdicts`."""
+        return [
+            PatchStatus(w.name, name, name not in w.version.patches, self._obstacles[w.name, name])
+            for w in WORKFLOWS.values()
+            for name in sorted({*w.version.patches, *w.version.deprecated})
+        ]
 
 
 def _is_declared(type: str) -> bool:

@@ -33,7 +33,7 @@ class Begin(Positional, tag="begin"):
 
 
 class Wait(Positional, tag="wait"):
-    """Wait for a time, a signal, or the run `target`. A later attempt keeps the timeout."""
+    """Wait for a time, a signal, or the run `target`. `ms` counts from the first attempt."""
 
     operation: Operation
     ms: int
@@ -139,12 +139,13 @@ class AnsweredRequest(NamedTuple):
     id: bytes
 
 
-class Progress(Positional):
+class Progress(Positional, required=8):
     """The work of an attempt since its last advance.
 
     Attributes:
         position: The position of the first of the serialized `entries`.
         signal, request: The signal and the reply that the entries have taken over.
+        version, path: As in `Record`. `version` is "" until the replay has succeeded.
     """
 
     member: int
@@ -155,6 +156,8 @@ class Progress(Positional):
     request: AnsweredRequest | None = None
     has_compensations: bool = False
     is_compensating: bool = False
+    version: str = ""
+    path: int = 0
 
 
 class AdvanceReply(Positional, required=6):

@@ -6,13 +6,16 @@ the same outcomes. Replay checks that, and never returns the outcome of one oper
 
 from __future__ import annotations
 
+import zlib
 from collections import deque
 from collections.abc import Iterable
 from typing import Final, Literal, NamedTuple
 
 import msgpack
 
-from meshrt.terms.digest import is_same_content
+from meshrt.schema import versions
+from meshrt.schema.versions import PatchHistory, is_among
+from meshrt.terms.digest import LEGACY_SIZE, is_same_content
 from meshrt.terms.stored import UnreadableState, encode_term
 
 MAX_VALUE: Final = 1_024_000
@@ -49,6 +52,18 @@ CANCELLED: Final = "cancelled"
 NOTHING: Final = encode_term(None)
 """The data of an entry without a value."""
 
+DEPRECATED: Final = "deprecated"
+"""The `types` of the entry that `Workflow.deprecate_patch` writes."""
+
+ANY_ARGUMENTS: Final = b""
+"""The item of `Replay.accepted` for the arguments of steps."""
+
+CORRECT_PANIC: Final = "correct the panic"
+_RESTORE_TYPES: Final = "keep the old types until such runs have finished"
+
+# The milliseconds from which a wait has no timeout.
+_ENDLESS: Final = 2**61
+
 # `msgpack.packb` would allocate a large buffer for each entry.
 _pack: Final = msgpack.Packer().pack
 
@@ -66,7 +81,8 @@ class Operation(NamedTuple):
     Attributes:
         name: The step, handler, workflow, signal or patch, or "".
         types: The printed types of its arguments and its result.
-        digest: The `content_digest` of its arguments. An empty one matches any arguments.
+        digest: The `content_digest` of its arguments. An empty one matches any arguments. For a
+            wait, it is the result of `encode_duration`.
     """
 
     kind: Kind
@@ -82,8 +98,18 @@ class Operation(NamedTuple):
         workflow, _, id_ = self.name.partition(" ")
         return Target(workflow, id_)
 
+    @property
+    def duration(self) -> bytes:
+        """The encoded duration of a wait. It is empty if Mesh 0.3.0 has recorded the wait."""
+        return self.digest if self.kind in WAITS and len(self.digest) < LEGACY_SIZE else b""
+
     def __str__(self) -> str:
         return f"{self.kind} {self.name.removeprefix('Main.')}".rstrip()
+
+
+def encode_duration(ms: int) -> bytes:
+    """Return the duration of a wait as it is written in Mesh."""
+    return b"%d" % max(ms, 0) if ms < _ENDLESS else b":infinity"
 
 
 class Entry(NamedTuple):
@@ -134,7 +160,25 @@ class CallFailure(NamedTuple):
 
 
 class Mismatch(BaseException):
-    """This build cannot replay a journal. Mesh code never catches it."""
+    """This build cannot replay a journal. Mesh code never catches it.
+
+    Attributes:
+        advice: An edit with which the build can replay it.
+        shortcut: A smaller edit, which is right only if no operation was added, removed or moved.
+    """
+
+    def __init__(self, text: str, advice: str = _RESTORE_TYPES, shortcut: str = "") -> None:
+        super().__init__(text)
+        self.advice = advice
+        self.shortcut = shortcut
+
+
+def old_path_mismatch(name: str) -> Mismatch:
+    """Return the error for a patch that was deprecated too early."""
+    return Mismatch(
+        f"the run has taken the old path of the patch `{name}`, which this build lacks",
+        f'keep `Workflow.patched("{name}")` and both paths until such runs have finished',
+    )
 
 
 class Replay:
@@ -143,16 +187,19 @@ class Replay:
     Args:
         entries: The entries after the input.
         pending: The operation that the run has reached without an outcome, or None.
-        skips_patches: Whether to pass over the patches for which this build does not ask.
+
+    Attributes:
+        accepted: The old durations that the running code accepts, and possibly `ANY_ARGUMENTS`.
     """
 
     def __init__(
-        self, entries: Iterable[Entry], pending: Operation | None, *, skips_patches: bool
+        self, entries: Iterable[Entry], pending: Operation | None, patches: PatchHistory
     ) -> None:
         self._entries = deque(entries)
         self._pending = pending
-        self._skips_patches = skips_patches
+        self._patches = patches
         self._number = 0
+        self.accepted: list[bytes] = []
 
     @property
     def is_active(self) -> bool:
@@ -166,53 +213,101 @@ class Replay:
         """
         self._skip_patches()
         if self._entries:
-            entry = self._entries.popleft()
-            self._compare(entry.operation, operation)
-            return entry
+            self._compare(self._entries[0].operation, operation)
+            return self._pop()
         if self._pending is not None:
-            pending = self._pending
+            self._compare(self._pending, operation)
             self._pending = None
-            self._compare(pending, operation)
         return None
 
-    def take_patch(self, name: str) -> bool:
-        """Return whether the run has recorded the patch `name` at this position."""
+    def take_patch(self, name: str, *, is_deprecated: bool = False) -> bool:
+        """Return whether the run has taken the new path of the patch `name` at this position.
+
+        Raises `Mismatch` if this build does not have the run's path, or cannot know it.
+        """
         for index, entry in enumerate(self._entries):
-            if entry.operation == Operation(PATCH, name):
-                for _ in range(index + 1):
-                    self._pop()
+            if entry.operation[:2] == (PATCH, name):
+                del self._entries[index]
+                self._number += 1
                 return True
-            if entry.operation.kind != PATCH or not self._skips_patches:
+            if not self._is_removed_patch(entry.operation):
                 break
-        return False
+        was_retired = is_among(name, self._patches.retired_by_run)
+        if was_retired and not is_deprecated:
+            raise Mismatch(
+                f"the run has passed the patch `{name}` under a build that had removed it, so it "
+                "may have taken either path",
+                "if that build had the old path, use another name for the patch. Otherwise keep "
+                "only the new path",
+            )
+        if is_deprecated and not was_retired:
+            raise old_path_mismatch(name)
+        return is_deprecated
 
     def finish(self) -> None:
         """Raise `Mismatch` if the journal continues although the body has returned."""
         self._skip_patches()
         if recorded := self._entries[0].operation if self._entries else self._pending:
-            raise Mismatch(f"{self._describe(recorded)}, but this build returns before it")
+            raise self._mismatch(recorded, "returns before it")
+
+    def _is_removed_patch(self, recorded: Operation) -> bool:
+        is_deprecated = recorded.kind == PATCH and recorded.types == DEPRECATED
+        return is_deprecated and is_among(recorded.name, self._patches.retired_by_build)
 
     def _skip_patches(self) -> None:
-        while self._skips_patches and self._entries and self._entries[0].operation.kind == PATCH:
+        while self._entries and self._is_removed_patch(self._entries[0].operation):
             self._pop()
 
-    def _pop(self) -> None:
-        self._entries.popleft()
+    def _pop(self) -> Entry:
         self._number += 1
+        return self._entries.popleft()
 
     def _compare(self, recorded: Operation, requested: Operation) -> None:
-        if requested.kind == PANIC != recorded.kind:
-            difference = "panics before it"
-        elif recorded.kind != requested.kind or recorded.name != requested.name:
-            difference = f"has `{requested}` there"
-        elif recorded.types != requested.types:
-            difference = f"has the types {requested.types} instead of {recorded.types}"
-        elif recorded.digest and not is_same_content(recorded.digest, requested.digest):
-            difference = "passes other arguments"
-        else:
-            self._number += 1
+        if recorded == requested:
             return
-        raise Mismatch(f"{self._describe(recorded)}, but this build {difference}")
+        if requested.kind == PANIC:
+            raise self._mismatch(recorded, "panics before it")
+        if recorded.kind != requested.kind or recorded.name != requested.name:
+            raise self._mismatch(recorded, f"has `{requested}` there")
+        if recorded.types != requested.types:
+            difference = f"has the types {requested.types} instead of {recorded.types}"
+            raise self._mismatch(recorded, difference)
+        if recorded.kind in WAITS:
+            if recorded.duration and recorded.duration not in self.accepted:
+                old, new = (wait.digest.decode(errors="replace") for wait in (recorded, requested))
+                shortcut = versions.ACCEPT_DURATION.format(old)
+                raise self._mismatch(recorded, f"has the duration {new} instead of {old}", shortcut)
+        elif recorded.digest and not is_same_content(recorded.digest, requested.digest):
+            if recorded.kind != STEP:
+                raise self._mismatch(recorded, "passes other arguments")
+            if ANY_ARGUMENTS not in self.accepted:
+                raise self._mismatch(recorded, "passes other arguments", versions.ACCEPT_ARGUMENTS)
 
-    def _describe(self, recorded: Operation) -> str:
-        return f"operation {self._number + 1} of the journal is `{recorded}`"
+    def _mismatch(self, recorded: Operation, difference: str, shortcut: str = "") -> Mismatch:
+        text = f"operation {self._number + 1} of the journal is `{recorded}`"
+        is_removed = recorded.kind == PATCH and not is_among(recorded.name, self._patches.in_build)
+        advice = (
+            versions.DEPRECATE_PATCH.format(recorded.name) if is_removed else versions.ADD_PATCH
+        )
+        return Mismatch(f"{text}, but this build {difference}", advice, shortcut)
+
+
+class Path:
+    """A summary of a body's operations so far, which the runs at one position have in common.
+
+    It ignores the order of repetitions, so that a loop with a branch has few paths of each length.
+    """
+
+    def __init__(self) -> None:
+        self._seen: set[str] = set()
+        self._length = self._checksum = 0
+
+    def extend(self, operation: Operation) -> int:
+        """Add an operation, and return the new summary."""
+        target = operation.target
+        label = f"{operation.kind} {target.workflow if target else operation.name}"
+        if label not in self._seen:
+            self._seen.add(label)
+            self._checksum = zlib.crc32(label.encode(), self._checksum)
+        self._length += 1
+        return zlib.crc32(label.encode(), self._checksum + self._length)

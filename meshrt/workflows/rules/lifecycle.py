@@ -48,7 +48,6 @@ from meshrt.workflows.rules.record import (
     REQUESTED,
     RETRYING,
     RUNNING,
-    SETTLED,
     WAITING,
     Address,
     LaneState,
@@ -304,7 +303,7 @@ class Lifecycle:
         record.member = 0
         record.node = ""
         record.attempt = 0
-        if state in SETTLED:
+        if record.has_outcome:
             for watcher in record.watchers:
                 context.cast(watcher, requests.Notify())
             record.watchers = ()
@@ -332,6 +331,9 @@ class Lifecycle:
             self._count_signal(signal.name, -1)
         if request := progress.request:
             context.release_request(request.type, request.key, request.id)
+        if progress.version:
+            record.version = progress.version
+            record.path = progress.path
         # An attempt that stops during its replay has not seen all compensations.
         record.has_compensations |= progress.has_compensations
         if progress.is_compensating and not record.is_compensating:
@@ -421,8 +423,11 @@ class Lifecycle:
     def _wait(self, operation: Operation, ms: int, target: Address | None) -> Verdict:
         record = self._record
         context = self._context
-        if self._reach(operation):
-            record.due = min(context.now + max(ms, 0), NEVER)
+        is_new = self._reach(operation)
+        # The replay permits another duration only under `Workflow.accept_duration`.
+        record.due = min(record.reached + max(ms, 0), NEVER)
+        record.is_notified |= context.now < record.due and _has_signal(record)
+        if is_new:
             record.is_notified = bool(target) or _has_signal(record)
             self._check_signal_types(signal.name for signal in record.signals)
         if record.must_cancel:
@@ -472,7 +477,7 @@ class Lifecycle:
             return CANCEL
         if record.operation:
             # The fix may be to pass other arguments.
-            record.operation = record.operation._replace(digest=b"")
+            record.operation = record.operation._replace(digest=record.operation.duration)
             record.failures += 1
         self._block(error)
         return STOPPED
@@ -485,13 +490,22 @@ class Lifecycle:
         if self._has_willing_host():
             self.activate()
         elif record.cancellation < ABANDONED:
-            self._block(error)
+            self._block(error, record.refused)
         elif record.has_compensations:
-            self._block(f"it cannot be compensated, because {error}")
+            self._block(f"it cannot be compensated, because {error}", record.refused)
         else:
             record.cancellation = FORCED
             self.activate()
         return STOPPED
+
+    def revisit(self, version: str) -> None:
+        """Let a new host try a stranded run, or let `version` compute the deadline of a wait."""
+        record = self._record
+        is_untried = self._context.member not in record.refused
+        if record.is_stranded and self._has_willing_host():
+            self._unblock()
+        elif record.state == WAITING and record.version != version and is_untried:
+            self.activate()
 
     def _restart(self, arguments: bytes) -> Verdict:
         record = self._record
@@ -519,10 +533,10 @@ class Lifecycle:
         self._context.set_timer(self._context.retention)
         return STOPPED
 
-    def _block(self, error: str) -> None:
+    def _block(self, error: str, refused: tuple[int, ...] = ()) -> None:
         self._release_permit()
         self._record.error = error
-        self._record.refused = ()
+        self._record.refused = refused
         self._enter(BLOCKED)
 
     # Permits.
@@ -643,14 +657,18 @@ class Lifecycle:
             record.excused += record.failures
             record.failures = 0
             self._limit_crashes(MAX_RUN_CRASHES - 1)
-            record.cancellation = min(record.cancellation, REQUESTED)
             record.has_current_keys |= record.error == CHANGED_KEYS
-            self.activate()
+            record.refused = ()
+            self._unblock()
+
+    def _unblock(self) -> None:
+        self._record.cancellation = min(self._record.cancellation, REQUESTED)
+        self.activate()
 
     def subscribe(self, watcher: Address) -> None:
         """Notify the run `watcher` when this one is settled."""
         record = self._record
-        if record.state in SETTLED:
+        if record.has_outcome:
             self._context.cast(watcher, requests.Notify())
         elif watcher not in record.watchers:
             record.watchers += (watcher,)

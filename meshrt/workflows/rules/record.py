@@ -13,7 +13,7 @@ from meshrt.schema.source_names import type_title
 from meshrt.store.interface import INTERNAL_PREFIX
 from meshrt.store.shards import WORKFLOW_PREFIX
 from meshrt.terms.stored import UnreadableState
-from meshrt.workflows.rules.journal import STEP, Operation
+from meshrt.workflows.rules.journal import STEP, WAITS, Operation, encode_duration
 from meshrt.workflows.rules.positional import Positional, Term
 
 TYPE_PREFIX: Final = WORKFLOW_PREFIX
@@ -60,6 +60,9 @@ ABANDONED: Final = 2
 """The run was blocked, so the operation that it had begun is not finished first."""
 FORCED: Final = 3
 """An operator has cancelled the run without its compensations."""
+
+STRANDED: Final = "stranded"
+"""The cohort of the runs that no running build can replay."""
 
 NEVER: Final = 2**62
 """The `due` of a wait without a timeout. Stored times have 64 bits."""
@@ -144,6 +147,9 @@ class Record(Positional, required=36):
         has_current_keys: Whether any step that Mesh 0.3.0 began is over. See `has_old_keys`.
         lost: The members of the latest `crashes`, each of which may still excuse its attempt.
         outages: The members that were lost in outages during the pending operation.
+        version: The digest of the body that has last advanced the run. It is "" before the first
+            advance, and after those of Mesh 0.3.0.
+        path: The summary of its `journal.Path` at that time.
     """
 
     uid: str
@@ -190,6 +196,8 @@ class Record(Positional, required=36):
     has_current_keys: bool = False
     lost: tuple[int, ...] = ()
     outages: tuple[int, ...] = ()
+    version: str = ""
+    path: int = 0
 
     @staticmethod
     def from_stored(state: object) -> Record:
@@ -204,10 +212,31 @@ class Record(Positional, required=36):
         return self.parent is not None and self.parent.uid == uid
 
     @property
-    def indexed(self) -> tuple[str, int, int, str]:
-        """The `state`, `since`, `member` and `parent` of the run's `RunRow`."""
+    def indexed(self) -> tuple[str, int, int, str, str]:
+        """The `state`, `since`, `member`, `parent` and `cohort` of the run's `RunRow`."""
         parent = self.parent.uid if self.parent and self.state not in FINISHED else ""
-        return self.state, self.since, self.member, parent
+        # The row is not written for each step, so a run that executes has no cohort.
+        is_at_rest = self.version and self.state not in (RUNNING, *SETTLED)
+        cohort = f"{self.version} {self.path:x}" if is_at_rest else STRANDED * self.is_stranded
+        return self.state, self.since, self.member, parent, cohort
+
+    @property
+    def is_stranded(self) -> bool:
+        """Whether the run is blocked only until a build that can replay it joins."""
+        return self.state == BLOCKED and bool(self.refused)
+
+    @property
+    def has_outcome(self) -> bool:
+        """Whether the `await` of another run returns. A deployment must not look like a failure."""
+        return self.state in SETTLED and not self.is_stranded
+
+    @property
+    def pending(self) -> Operation | None:
+        """`operation`, with the duration of a wait for which Mesh 0.3.0 has recorded a deadline."""
+        operation = self.operation
+        if operation is None or operation.kind not in WAITS or operation.duration:
+            return operation
+        return operation._replace(digest=encode_duration(self.due - self.reached))
 
     @property
     def needs_timer(self) -> bool:

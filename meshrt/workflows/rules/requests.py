@@ -104,6 +104,12 @@ class Excuse(Request[None], tag="excuse"):
     cause: str
 
 
+class Revisit(Request[None], tag="revisit"):
+    """Replay the run if it is stranded, or if it waits under another version than `version`."""
+
+    version: str
+
+
 class AwaitCancellation(Request[None], tag="await_cancellation"):
     """Reply as soon as a cancellation takes the place of the pending operation."""
 

@@ -9,6 +9,7 @@ from meshc.source import Span
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Step, Use
 from meshc.types.durable.determinism.effects import Effect, class_of, effect_of
+from meshc.types.durable.determinism.outline import outline_of
 from meshc.types.durable.determinism.placement import report_misplaced
 from meshc.types.durable.determinism.possible_code import PossibleCode, initializers, is_checked
 from meshc.types.durable.determinism.top_level_values import startup_effects
@@ -20,7 +21,7 @@ from meshrt.library.determinism import Determinism
 def check_determinism(cx: Context, modules: Modules) -> None:
     """Report the workflows that are not deterministic. All types must be resolved.
 
-    This also sets `may_compensate` of each workflow.
+    This also sets `may_compensate` and the `version` of each workflow.
     """
     for workflow in _workflows(cx.typed):
         # A helper can have many effects, and moving its call into a step corrects all of them.
@@ -36,6 +37,9 @@ def check_determinism(cx: Context, modules: Modules) -> None:
                 declared.may_compensate = any(
                     library_name(use.ref).partition("/")[0] == "Workflow.on_failure" for use in code
                 )
+                if not reported:
+                    outline = outline_of(cx.world.whole, modules, declared.ref, {})
+                    declared.version = outline.version.to_json()
     _check_foreign_impls(cx, modules)
 
 

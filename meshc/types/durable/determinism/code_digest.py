@@ -59,21 +59,22 @@ def code_digest(
         functions: The clauses of each function, which `modules.current` defines.
         context: Further data for the digest to cover. It must be serializable as JSON.
     """
-    search, writer = PossibleCode(world, modules), _Writer(world, modules)
+    search, writer = PossibleCode(world, modules), Writer(world, modules)
     for definitions in functions:
         writer.write(modules.current, [tuple(definition.clause for definition in definitions)])
         search.add_clauses(definitions, modules.current)
     writer.write_definitions()
     for use in search:
         # The code does not name the methods that are dispatched at run time.
-        if isinstance(use.ref, refs.FunctionRef) and use.ref not in writer.numbers:
+        is_named = use.ref == use.module.target(use.node)
+        if isinstance(use.ref, refs.FunctionRef) and not is_named and use.ref not in writer.numbers:
             writer.write(use.module, [use.ref.name, use.ref])
             writer.write_definitions()
     writer.write_declarations()
     return sha256(json.dumps([context, writer.tokens]).encode()).hexdigest()[:_DIGITS]
 
 
-class _Writer:
+class Writer:
     """A serializer of typed ASTs.
 
     Attributes:
@@ -173,9 +174,7 @@ class _Writer:
         if type_ is not None:
             self._types.append(type_)
             yield show_stored(type_)
-        passed: list[object] = [d for d in module.dictionaries.get(node, ()) if d.trait in EVIDENCE]
-        passed += (method for *_, method in module.passed_methods(node))
-        yield ref, passed or None, module.coercions.get(node)
+        yield ref, self._passed(module, node) or None, module.coercions.get(node)
         self._note_structural_use(module, node, ref)
         match node:
             case tree.Field() if ref is None:
@@ -213,6 +212,11 @@ class _Writer:
                     if attribute.name not in _IGNORED and not isinstance(value, Span):
                         yield value
 
+    @staticmethod
+    def _passed(module: TypedModule, node: tree.Node) -> list[object]:
+        types = [needed for needed in module.dictionaries.get(node, ()) if needed.trait in EVIDENCE]
+        return [*types, *(method for *_, method in module.passed_methods(node))]
+
     def _note_structural_use(self, module: TypedModule, node: tree.Node, ref: object) -> None:
         operands: list[tree.Node] = []
         if isinstance(node, _STRUCTURAL):
@@ -246,11 +250,27 @@ class _Writer:
 
     # ------------------------------------------------------------ references
 
+    def _stored_form(self, ref: refs.FunctionRef | refs.ClientRef) -> Sequence[object]:
+        """Identify a step, a workflow or an entity's handler as a journal does, or return `()`."""
+        if not is_checked(self._modules, ref.module):
+            return ()
+        owner = self._modules[ref.module]
+        for function in (*owner.steps, *owner.workflows):
+            if function.ref == ref:
+                return function.stored_name, show_stored(function.type)
+        for service in owner.services:
+            for handler in service.handlers:
+                if service.entity and handler.client == ref:
+                    return service.entity.stored_name, handler.stored_name
+        return ()
+
     def _reference(self, ref: object) -> Sequence[object]:
         match ref:
             case refs.LocalRef():
                 name, _, key = ref.name.partition("/")
                 return self._local(name), key
+            case refs.FunctionRef() | refs.ClientRef() if stored_form := self._stored_form(ref):
+                return stored_form
             case refs.FunctionRef() | refs.GlobalRef():
                 if ref not in self.numbers:
                     self.numbers[ref] = len(self.numbers)

@@ -1,0 +1,225 @@
+"""The replay of unfinished runs with which a store admits a build. It only reads.
+
+The runs of one cohort usually all match a build or all mismatch, so one of each comes first. A
+blocked run does not count, and neither does a damaged one, which no build can continue.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Awaitable, Callable, Generator, Sequence
+from functools import partial
+from time import monotonic
+from typing import Any, Final, NamedTuple, TypeVar
+
+import trio
+
+from meshrt.entities.interface.runtime import Task
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import KILLED
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
+from meshrt.schema.evidence import Evidence
+from meshrt.schema.versions import admitted_versions
+from meshrt.store.interface import StoreFailure
+from meshrt.store.pace import BATCH
+from meshrt.store.queries import run_lists
+from meshrt.store.tables import SqlStore
+from meshrt.system.redaction import hide_passwords
+from meshrt.terms.stored import UnreadableState
+from meshrt.values.preemption_marks import preemptible_passthrough
+from meshrt.workflows import logs, queries
+from meshrt.workflows.admin import runs
+from meshrt.workflows.admin.dry_run import DryRun, Problem
+from meshrt.workflows.registry import Workflow
+from meshrt.workflows.rules.record import FORCED, PUBLIC_STATES, RUNNING, SETTLED, Address
+
+T = TypeVar("T")
+
+# The seconds by which the check delays a start. A migration doubles them.
+_BUDGET: Final = 4.0
+
+# The seconds of one statement that count, so that an outage does not use up the budget.
+_MAX_CHARGE: Final = 1.0
+
+# The seconds that the replays of a batch may take, and the pause after a batch in the background.
+_TIMEOUT: Final = 10.0
+_PAUSE: Final = 0.1
+
+# The seconds for which the writer waits for replays before it turns to its other operations.
+_SLICE: Final = 0.02
+
+_MAX_COHORTS: Final = 20_000
+
+_STATES: Final = [state for state in PUBLIC_STATES if state not in SETTLED]
+
+
+class Finding(NamedTuple):
+    """The description of a problem with its place and its runs, and the edit that corrects it."""
+
+    text: str
+    advice: str
+
+
+class BuildCheck:
+    """The check of `workflows` against a store with `marks`.
+
+    A command passes `is_offline`, because it has no scheduler.
+
+    Attributes:
+        runs: The number of runs that have been replayed.
+    """
+
+    def __init__(
+        self,
+        store: SqlStore,
+        workflows: Sequence[Workflow],
+        marks: Sequence[Evidence],
+        *,
+        is_offline: bool = False,
+    ) -> None:
+        self._store = store
+        self._workflows = {workflow.type: workflow for workflow in workflows}
+        self._versions = {w.type: admitted_versions(marks, w.name) for w in workflows}
+        self._is_offline = is_offline
+        # The first run with a problem, and the number of such runs, by workflow and source line.
+        self._examples: dict[tuple[str, str, int], tuple[str, Problem]] = {}
+        self._counts: Counter[tuple[str, str, int]] = Counter()
+        self._pause = 0.0
+        self._task = self._check_all()
+        self.runs = 0
+
+    def begin(self) -> Task[bool]:
+        """Check runs until the time budget is used up. Return whether none is left."""
+        spent = 0.0
+        reply = None
+        while True:
+            started_at = monotonic()
+            try:
+                request = self._task.send(reply)
+            except StopIteration:
+                return True
+            if spent >= _BUDGET and not callable(request):
+                return False
+            reply = yield request
+            spent += min(monotonic() - started_at, _MAX_CHARGE)
+
+    def finish(self) -> Task[None]:
+        """Check the other runs, at a pace that leaves most of the CPU time to the program."""
+        self._pause = _PAUSE
+        return self._task
+
+    def take_findings(self) -> list[Finding]:
+        """Return the findings since the last call."""
+        findings = []
+        for group, (id_, problem) in sorted(self._examples.items()):
+            type_, file, line = group
+            affected = logs.title(Address(type_, id_))
+            if others := self._counts.pop(group) - 1:
+                affected += f" and {others} more"
+            text = f"{file}:{line}: {hide_passwords(problem.text)} (affects at least {affected})"
+            findings.append(Finding(text, problem.advice))
+        self._examples = {}
+        return findings
+
+    def _read(self, query: Callable[..., Awaitable[T]], *arguments: object) -> Task[T | None]:
+        """Return the result of a query, or None if the rows are damaged."""
+
+        async def read() -> T | None:
+            try:
+                return await query(self._store, *arguments)
+            except (StoreFailure, UnreadableState):
+                return None
+
+        result: T | None = yield read
+        return result
+
+    def _check_all(self) -> Task[None]:
+        samples: dict[str, list[bytes]] = {}
+        for type_ in self._workflows:
+            criteria = run_lists.RunFilter(type_, _STATES)
+            if keys := (yield from self._read(run_lists.samples, criteria, RUNNING, _MAX_COHORTS)):
+                samples[type_] = keys
+        # The workflows take turns, so that one with many cohorts does not use up the budget.
+        for start in range(0, _MAX_COHORTS, BATCH):
+            for type_, keys in samples.items():
+                yield from self._check(type_, keys[start : start + BATCH])
+        cursors = {type_: (b"", set(keys)) for type_, keys in samples.items()}
+        while cursors:
+            after, sampled = cursors.pop(type_ := next(iter(cursors)))
+            rows = yield from self._read(run_lists.of_type, type_, after, BATCH)
+            if rows and type_ in self._workflows:
+                keys = [row.key for row in rows if row.state in _STATES and row.key not in sampled]
+                yield from self._check(type_, keys)
+                cursors[type_] = rows[-1].key, sampled
+            yield 0.0
+
+    def _check(self, type: str, keys: Sequence[bytes]) -> Task[None]:
+        if not keys or (workflow := self._workflows.get(type)) is None:
+            return
+        stored = yield from self._read(runs.find_runs, [(type, key) for key in keys])
+        records = {
+            run.key: record
+            for run in stored or ()
+            if (record := run.record) and record.state in _STATES
+            if record.cancellation != FORCED and record.version != workflow.version.digest
+        }
+        journals = (yield from self._read(queries.start_journals, type, records)) or {}
+        batch: list[DryRun] = []
+        for key, record in records.items():
+            entries = journals.pop(key, [])
+            is_small = len(entries) == record.position - record.base
+            is_read: bool | None = is_small
+            while is_read is False:
+                is_read = yield from self._read(queries.extend_journal, type, key, record, entries)
+                yield 0.0
+            if is_read:
+                batch.append(
+                    DryRun(workflow, runs.id_of(key), record, entries, self._versions[type])
+                )
+            if not is_small:
+                # Only one large journal is in memory at a time.
+                yield from self._replay(type, batch)
+                batch = []
+        yield from self._replay(type, batch)
+        yield self._pause
+
+    def _replay(self, type: str, batch: Sequence[DryRun]) -> Task[None]:
+        if type not in self._workflows:
+            return
+        if not self._is_offline:
+            yield from _run_in_process(batch)
+        for run in batch:
+            if self._is_offline:
+                run.run_offline(_TIMEOUT)
+            self.runs += 1
+            if (problem := run.problem) is not None:
+                group = type, problem.file, problem.line
+                self._examples.setdefault(group, (run.id, problem))
+                self._counts[group] += 1
+            if not run.is_finished:
+                del self._workflows[type]
+                return
+
+
+def _run_in_process(batch: Sequence[DryRun]) -> Task[None]:
+    """Replay runs in a process, which is preempted and can be killed if a body loops."""
+    exited = trio.Event()
+    process = spawn(_run_all, batch)
+    timer = scheduler.timers.start(monotonic() + _TIMEOUT, lambda _timer: process.interrupt(KILLED))
+    process.at_exit(lambda _process: exited.set())
+    while not exited.is_set():
+        yield 0.0
+        yield partial(_wait_briefly, exited)
+    scheduler.timers.cancel(timer)
+
+
+async def _wait_briefly(event: trio.Event) -> None:
+    with trio.move_on_after(_SLICE):
+        await event.wait()
+
+
+@preemptible_passthrough
+def _run_all(me: Process, batch: Sequence[DryRun]) -> Generator[Any, Any, None]:
+    for run in batch:
+        yield from run.run(me)

@@ -1,0 +1,84 @@
+"""Dry runs: the replay of one stored run against the loaded build, without any effect."""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Sequence
+from typing import Any, Final, NamedTuple
+
+from meshrt.process.core.process import Process
+from meshrt.process.offline import CpuTimeout, as_process, cpu_limit
+from meshrt.schema.versions import Version, patch_history
+from meshrt.values.preemption_marks import preemptible_passthrough
+from meshrt.workflows.execution import Execution, source_of
+from meshrt.workflows.registry import Workflow
+from meshrt.workflows.rules.journal import CORRECT_PANIC, Entry, Mismatch
+from meshrt.workflows.rules.record import Record
+
+_LOOPS: Final = "the body may loop forever"
+_CORRECT_LOOP: Final = "correct the loop, or move a long computation into a step"
+_UNVERSIONED: Final = (
+    ". Mesh 0.3.0 advanced the run last, so the edit may be an earlier one. First read "
+    '"Edited workflows" in docs/how-to/upgrading.md'
+)
+
+
+class Problem(NamedTuple):
+    """A reason why a run cannot continue. `file` is "" if no line of the build is the cause."""
+
+    text: str
+    file: str = ""
+    line: int = 0
+    advice: str = ""
+
+
+class DryRun:
+    """The replay of the journal `entries`. `versions` are those that the store has admitted.
+
+    Attributes:
+        problem: The reason why the build cannot continue the run, or None.
+        is_finished: Whether the replay has reached the end of the journal, or a mismatch.
+    """
+
+    def __init__(
+        self,
+        workflow: Workflow,
+        id: str,
+        record: Record,
+        entries: Sequence[Entry],
+        versions: dict[str, Version],
+    ) -> None:
+        self._workflow = workflow
+        self._old = versions.get(record.version)
+        has_advanced = record.operation or len(entries) > 1
+        self._note = _UNVERSIONED if has_advanced and not record.version else ""
+        history = patch_history(versions, workflow.version, record.version)
+        self.execution = Execution(workflow, id, record, entries, None, history)
+        self.id = id
+        code = workflow.function.__code__
+        place = code.co_filename, code.co_firstlineno
+        self.problem: Problem | None = Problem(_LOOPS, *place, _CORRECT_LOOP)
+        self.is_finished = False
+
+    @preemptible_passthrough
+    def run(self, me: Process) -> Generator[Any, Any, None]:
+        """Replay the run in a process."""
+        workflow = self._workflow
+        try:
+            yield from self.execution.run(me)
+            self.problem = None
+        except Mismatch as mismatch:
+            is_small = self._old is not None and workflow.version.has_same_operations(self._old)
+            advice = (is_small and mismatch.shortcut) or mismatch.advice
+            advice += self._note if advice != CORRECT_PANIC else ""
+            self.problem = Problem(str(mismatch), *source_of(mismatch, workflow), advice)
+        self.is_finished = True
+
+    def run_offline(self, timeout: float) -> None:
+        """Replay the run in the main thread of a command, within `timeout` seconds of CPU time."""
+        try:
+            with as_process() as me, cpu_limit(timeout):
+                for _ in self.run(me):
+                    pass
+        except CpuTimeout as error:
+            place = source_of(error, self._workflow)
+            self.problem = Problem(f"{_LOOPS}: {error}", *place, _CORRECT_LOOP)

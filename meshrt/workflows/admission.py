@@ -1,0 +1,89 @@
+"""The admission of new versions of workflows, which must be able to replay the unfinished runs."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING
+
+from meshrt.entities.interface.runtime import BuildRefused, Task
+from meshrt.loading.loader import EVALUATING_LETS
+from meshrt.schema.versions import ADMITTED, admitted_versions
+from meshrt.store.tables import SqlStore
+from meshrt.system.settings import SCHEMA_CHECK
+from meshrt.workflows.registry import WORKFLOWS, Workflow
+from meshrt.workflows.rules.journal import CORRECT_PANIC
+
+if TYPE_CHECKING:
+    from meshrt.schema.evidence import Evidence
+    from meshrt.workflows.admin.build_check import BuildCheck
+
+__mesh_preload__ = ("meshrt.schema.evidence", "meshrt.workflows.admin.build_check")
+
+
+def new_workflows(marks: Sequence[Evidence]) -> list[Workflow]:
+    """Return the loaded workflows whose versions the store with these marks has never admitted."""
+    return [
+        workflow
+        for workflow in [*WORKFLOWS.values()]
+        if workflow.version.digest not in ("", *admitted_versions(marks, workflow.name))
+    ]
+
+
+class ReplayCheck:
+    """The `CodeCheck` of workflows. It reads nothing for a version that was once admitted."""
+
+    def __init__(self, store: SqlStore, log: Callable[[str], None]) -> None:
+        self._store = store
+        self._log = log
+        # A `let` may wait for this admission, and a body that reads a later one would panic. The
+        # driver repeats the admission before it executes any run.
+        self._is_provisional = bool(EVALUATING_LETS)
+        self._checked: list[Workflow] = []
+        self.code: object = self._is_provisional, new_workflows(())
+        self.rest: Task[None] | None = None
+
+    def run(self, marks: Sequence[Evidence], *, only_warns: bool) -> Task[list[Evidence]]:
+        from meshrt.schema.evidence import Evidence
+
+        workflows = new_workflows(marks)
+        if any(workflow not in self._checked for workflow in workflows):
+            self._checked = workflows
+            yield from self._check(marks, only_warns)
+        number = sum(mark.kind == ADMITTED for mark in marks)
+        return [
+            Evidence(ADMITTED, workflow.name, f"{number} {workflow.version.to_json()}")
+            for workflow in workflows
+            if not self._is_provisional
+        ]
+
+    def _check(self, marks: Sequence[Evidence], only_warns: bool) -> Task[None]:
+        from meshrt.workflows.admin.build_check import BuildCheck
+
+        check = BuildCheck(self._store, self._checked, marks)
+        is_complete = yield from check.begin()
+        findings = [
+            finding
+            for finding in check.take_findings()
+            if not (self._is_provisional and finding.advice == CORRECT_PANIC)
+        ]
+        if findings and not only_warns:
+            lines = [
+                f"this build cannot start, because it would block runs in {self._store.name}:",
+                *(f"  * {finding.text}\n    help: {finding.advice}" for finding in findings),
+                "`meshc workflows check` lists the runs. You can also let the previous build "
+                "finish or cancel them.",
+                f"{SCHEMA_CHECK}=warn starts this build anyway. Those runs are then blocked while "
+                "no running build can replay them.",
+            ]
+            raise BuildRefused("\n".join(lines))
+        for finding in findings:
+            self._log(f"this build starts although it cannot replay all runs: {finding.text}")
+        if not (is_complete or self._is_provisional):
+            self.rest = self._finish(check)
+
+    def _finish(self, check: BuildCheck) -> Task[None]:
+        self._log(f"this build has replayed {check.runs} runs, and checks the others as it runs")
+        yield from check.finish()
+        for finding in check.take_findings():
+            self._log(f"this build cannot replay all runs: {finding.text}. Help: {finding.advice}")
+        self._log(f"this build has finished its check of {check.runs} runs")

@@ -1,0 +1,41 @@
+"""The history of patches for the replays of a node, which it reads once for each version."""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Sequence
+from typing import Any, Final
+from weakref import WeakKeyDictionary
+
+from meshrt.entities.interface.runtime import Driver
+from meshrt.process.core.process import Process
+from meshrt.schema.versions import PatchHistory, admitted_versions, patch_history
+from meshrt.workflows import client
+from meshrt.workflows.registry import Workflow
+from meshrt.workflows.rules.journal import PATCH, Entry
+from meshrt.workflows.rules.record import Record
+
+__mesh_preload__ = ("meshrt.entities.interface.schemas",)
+
+# The inner keys are a workflow, the digest of its version, and that of a run's version.
+_histories: Final[WeakKeyDictionary[Driver, dict[tuple[str, ...], PatchHistory]]] = (
+    WeakKeyDictionary()
+)
+
+
+def patch_history_of(
+    me: Process, driver: Driver, workflow: Workflow, record: Record, entries: Sequence[Entry]
+) -> Generator[Any, Any, PatchHistory]:
+    """Return the history with which this node replays a run. Raises `Stopped`."""
+    build = workflow.version
+    has_patches = build.patches or build.deprecated
+    if not (has_patches or any(entry.operation.kind == PATCH for entry in entries)):
+        return PatchHistory()
+    from meshrt.entities.interface.schemas import read_marks
+
+    histories = _histories.setdefault(driver, {})
+    key = workflow.name, build.digest, record.version
+    if key not in histories:
+        marks = yield from client.query(me, driver, read_marks)
+        versions = admitted_versions(marks, workflow.name)
+        histories[key] = patch_history(versions, build, record.version)
+    return histories[key]
