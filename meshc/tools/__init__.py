@@ -12,5 +12,6 @@ library_index       the public modules and functions of the standard library
 docsite             the HTML documentation generator
 python_signatures   checks and generates `@python` declarations
 compat              the contract of a build, for `meshc compat`
+compat_bodies       the comparison of the bodies of workflows
 packages            git dependencies and the package registry
 """

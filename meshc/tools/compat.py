@@ -6,14 +6,12 @@ and with the definitions on which only other nodes depend: services, functions, 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 
 from meshc.lower.expressions.remote_entry_points import entry_points, wire_name
 from meshc.lower.schema.definitions import Definitions
 from meshc.lower.schema.types import TypeTable
-from meshc.syntax.walk import descendants
-from meshc.types.declarations.reachable_code import definitions_of
-from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef, target_of
+from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef
 from meshc.types.typed import TypedModule
 from meshrt.schema.model import Endpoint, Schema, merge
 
@@ -21,8 +19,8 @@ from meshrt.schema.model import Endpoint, Schema, merge
 def contract_of(modules: Sequence[TypedModule], *, only_stored: bool = False) -> Schema:
     """Return the contract of the program that consists of `modules`.
 
-    With `only_stored`, it differs from the program's `current_schema()` only in its places and its
-    `callers`, so a comparison with a store has the same result as the check at start-up.
+    With `only_stored`, it differs from the program's `current_schema()` only in its places,
+    so a comparison with a store has the same result as the check at start-up.
     """
     by_name = {module.name: module for module in modules}
     table = TypeTable(by_name, has_places=True)
@@ -38,28 +36,7 @@ def contract_of(modules: Sequence[TypedModule], *, only_stored: bool = False) ->
             )
             parts.append(part)
         parts.append(Schema(functions=dict(_functions(modules, table))))
-    return merge([*parts, Schema(callers=_callers(by_name)), table.schema()])
-
-
-def _callers(modules: Mapping[str, TypedModule]) -> dict[str, set[str]]:
-    steps = {step.ref: step.stored_name for module in modules.values() for step in module.steps}
-    workflows = {f.ref: f.stored_name for module in modules.values() for f in module.workflows}
-    callers: dict[str, set[str]] = {}
-    for start, workflow in workflows.items():
-        pending, seen = [start], set(workflows)
-        while pending:
-            function = pending.pop()
-            module = modules[function.module]
-            for node in (n for d in definitions_of(module, function) for n in descendants(d)):
-                ref = target_of(module.refs.get(node))
-                if not isinstance(ref, FunctionRef) or ref in seen:
-                    continue
-                seen.add(ref)
-                if ref in steps:
-                    callers.setdefault(steps[ref], set()).add(workflow)
-                else:
-                    pending.append(ref)
-    return callers
+    return merge([*parts, table.schema()])
 
 
 def _functions(modules: Sequence[TypedModule], table: TypeTable) -> Iterator[tuple[str, Endpoint]]:

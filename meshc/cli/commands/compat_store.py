@@ -2,18 +2,24 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import aclosing, suppress
 
 import trio
 
 from meshc.build.pipeline import CompilationFailed, steps_with_nested_keys
-from meshc.cli.commands.compat import load_contract, print_differences
+from meshc.cli.commands.compat import load_modules, print_differences
+from meshc.cli.output.reports import Rejected
 from meshc.cli.output.terminal import Meter
 from meshc.cli.output.text import failure, try_write
+from meshc.cli.workflows.project import load_project
 from meshc.discovery import ProjectError, add_library_entry, discover
 from meshc.modules.project import package_name
 from meshc.reporting.reporter import Reporter
+from meshc.tools.compat import contract_of
+from meshc.types.typed import TypedModule
 from meshrt.entities.schemas.check import Check, describe, start_check, taken_view_names
+from meshrt.entities.schemas.records import read_marks
 from meshrt.entities.schemas.search import any_data
 from meshrt.entities.schemas.tasks import Task, complete
 from meshrt.entities.schemas.unhosted import unhosted_types
@@ -22,12 +28,15 @@ from meshrt.schema.evidence import RUN, SIGNAL, STEP, WITHOUT_KEY, Evidence
 from meshrt.schema.history import differences_from
 from meshrt.schema.model import Schema
 from meshrt.schema.record import Record
+from meshrt.schema.versions import Version, admitted_versions
 from meshrt.store.interface import StoreError
 from meshrt.store.opening import existing_store
 from meshrt.store.queries.header import recorded_package
 from meshrt.store.tables import SqlStore
 from meshrt.system.settings import STORE
 from meshrt.system.terminal import safe_line
+from meshrt.workflows.admin.build_check import BuildCheck
+from meshrt.workflows.admission import new_workflows
 from meshrt.workflows.evidence import add_sources
 from meshrt.workflows.upgrade import ADVICE, calls_with_nested_keys
 
@@ -37,16 +46,19 @@ def compat_store(setting: str | None, new: str, *, strict: bool, no_color: bool)
 
     `setting` is a valid value of `MESH_STORE`, or None for the default. The store is only read.
     """
-    build = load_contract(new, Reporter(no_color=no_color), only_stored=True)
+    modules = load_modules(new, Reporter(no_color=no_color))
+    build = contract_of(modules, only_stored=True) if modules else None
     try:
         if build is None or build.workflows:
             _print_nested_keys(setting, new)
         if build is None:
             return 1
         changes = trio.run(_compare, setting, build, package_name(discover(new)))
-    except StoreError as error:
+        if modules and all(change.severity != "breaking" for change in changes):
+            changes += trio.run(_replay, setting, new, modules)
+    except (StoreError, Rejected) as error:
         return failure("compat", str(error))
-    return print_differences(changes, build, new, strict=strict)
+    return print_differences(changes, strict=strict)
 
 
 def stored_conflicts(path: str) -> list[str]:
@@ -67,10 +79,34 @@ def stored_conflicts(path: str) -> list[str]:
             for line in (f"  {finding.text}", f"    help: {finding.difference.advice}")
         ]
 
-    with suppress(StoreError):
-        if (build := load_contract(path, Reporter(), only_stored=True)) is not None:
-            return trio.run(search, build)
+    with suppress(StoreError, Rejected):
+        if modules := load_modules(path, Reporter()):
+            return trio.run(search, contract_of(modules, only_stored=True)) or [
+                line
+                for change in trio.run(_replay, STORE.get(), path, modules)
+                for line in (f"  {change.text}", f"    help: {change.advice}")
+            ]
     return []
+
+
+async def _replay(
+    setting: str | None, path: str, modules: Sequence[TypedModule]
+) -> list[Difference]:
+    """Return the reasons why the unfinished runs would stop the build. Raises `Rejected`."""
+    if not (workflows := [function for module in modules for function in module.workflows]):
+        return []
+    async with aclosing(await existing_store(setting, read_only=True)) as store:
+        marks = await read_marks(store)
+        if all(
+            Version.from_json(function.version).digest
+            in admitted_versions(marks, function.stored_name)
+            for function in workflows
+        ):
+            return []
+        await load_project(store, path, json=False)
+        check = BuildCheck(store, new_workflows(marks), marks, is_offline=True)
+        await complete(check.begin())
+    return [Difference("breaking", *finding) for finding in check.take_findings()]
 
 
 def _print_nested_keys(setting: str | None, new: str) -> None:

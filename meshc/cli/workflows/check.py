@@ -11,7 +11,9 @@ from meshc.cli.workflows.project import load_project
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
-from meshrt.workflows.admin.replay import Checker, Problem
+from meshrt.workflows.admin.dry_run import Problem
+from meshrt.workflows.admin.replay import Checker
+from meshrt.workflows.registry import WORKFLOWS
 
 
 async def check(store: SqlStore, options: argparse.Namespace) -> Report:
@@ -30,6 +32,7 @@ async def check(store: SqlStore, options: argparse.Namespace) -> Report:
             "file": problem.file or None,
             "line": problem.line or None,
             "problem": hide_passwords(problem.text),
+            "help": problem.advice or None,
             "count": len(ids),
             "runs": list(ids)[: None if options.json else options.limit],
         }
@@ -37,7 +40,9 @@ async def check(store: SqlStore, options: argparse.Namespace) -> Report:
     ]
     affected = {(workflow, id_) for (workflow, _), ids in groups.items() for id_ in ids}
     totals = {"runs": checker.runs, "requests": checker.casts, "affected_runs": len(affected)}
-    return {"findings": findings} | totals
+    patches = [patch._asdict() for patch in checker.patches()]
+    versions = {w.name: w.version.digest for w in WORKFLOWS.values() if w.version.digest}
+    return {"findings": findings, "patches": patches, "versions": versions} | totals
 
 
 def findings_text(report: Report) -> str:
@@ -50,6 +55,8 @@ def findings_text(report: Report) -> str:
             ids += f" and {rest} more; raise --limit to see them"
         lines.append(place + finding["problem"])
         lines.append(f"  {counted(finding['count'], 'run')} of {finding['workflow']}: {ids}")
+        lines += [f"  help: {finding['help']}"] if finding["help"] else []
+    lines += map(_patch_line, report["patches"])
     checked = counted(report["runs"], "unfinished run")
     if report["requests"]:
         checked += f" and {counted(report['requests'], 'stored request')}"
@@ -57,3 +64,14 @@ def findings_text(report: Report) -> str:
     outcome = f"{counted(affected, 'run')} cannot continue" if affected else "no problems"
     lines.append(f"checked {checked}: {outcome} with this build")
     return "".join(f"{escape_controls(line)}\n" for line in lines)
+
+
+def _patch_line(patch: Report) -> str:
+    name = json.dumps(patch["name"], ensure_ascii=False)
+    advice = f"replace it and its old path with `Workflow.deprecate_patch({name})`"
+    if patch["deprecated"]:
+        advice = f"remove `Workflow.deprecate_patch({name})`"
+    advice = f"if all nodes run this build, it is safe to {advice}"
+    if patch["runs"]:
+        advice = f"keep it for {counted(patch['runs'], 'unfinished run')}"
+    return f"patch {name} of {patch['workflow']}: {advice}"

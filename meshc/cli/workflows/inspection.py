@@ -101,6 +101,7 @@ def _summary(stored: details.Details, record: Record) -> Report:
         "status": stored.run.status,
         "since": instant_text(record.since),
         "started": instant_text(record.created),
+        "version": record.version or None,
         "node": record.node or None,
         "parent_workflow": parent.type.removeprefix(TYPE_PREFIX) if parent else None,
         "parent_id": parent.id if parent else None,
