@@ -63,7 +63,8 @@ WITHOUT_PAYLOAD = {
     "Singleton": "",
     "Supervisor": "child count",
     "Timer": "now_ms now_us",
-    "Workflow": "handle id idempotency_key now patched",
+    "Workflow": "accept_arguments accept_duration deprecate_patch handle id idempotency_key now "
+    "patched",
     "Ws": "allow_origin leave protocol protocols",
 }
 

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Sequence
 from contextlib import ExitStack, closing
 from pathlib import Path
 
 from tests.cluster.mesh_programs import describe_all
 from tests.cluster.store_cluster import Application, Node, Store, StoreCluster, wait_until
-from tests.support import forking
 from tests.workflows import evidence
 from tests.workflows.provider import Provider
 
@@ -75,12 +73,6 @@ class Shop(StoreCluster):
     def wait_for_runs(self, state: str, count: int) -> None:
         """Wait until exactly `count` runs are in a stored state."""
         wait_until(lambda: self.count_runs(state) == count, f"{count} runs are {state}", PATIENCE)
-
-    def resume(self) -> None:
-        """Resume the blocked runs, as an operator does."""
-        command = ["workflows", "resume", "--all", "--yes"]
-        result = forking.meshc(command, self.folder, os.environ | {"MESH_STORE": self.url})
-        assert result.returncode == 0, result.stdout + result.stderr
 
     def assert_no_repeats(self, prefix: str) -> str:
         """Assert that no request with such a subject was repeated, and return a summary.

@@ -269,10 +269,13 @@ def poison(shop: Shop, runs: int) -> str:
 
 
 def unpatched_upgrade(shop: Shop, orders: int) -> str:
-    """Add a step without `Workflow.patched`, roll back, and resume the runs that were blocked."""
+    """Add a step without `Workflow.patched`, before any run is affected, and roll back."""
     early, late, fresh = (_ids(f"unpatched-{name}", orders) for name in ("early", "late", "fresh"))
     shop.build = "old"
     shop.grow(len(shop.nodes) or 3)
+    # The store admits the build now. With the runs below, it would refuse it.
+    shop.replace(shop.nodes[-1], "unpatched")
+    shop.replace(shop.nodes[-1], "old")
     *others, last = shop.nodes
     shop.gather("checkout", early + late)
     shop.wait_for_runs("waiting", 2 * orders)
@@ -294,7 +297,7 @@ def unpatched_upgrade(shop: Shop, orders: int) -> str:
 
     # One node with the old build suffices, because the others offer the runs to it.
     shop.replace(shop.nodes[0], "old")
-    shop.resume()
+    shop.wait_for_runs("blocked", 0)
     results |= shop.gather("await-orders", late)
     assert set(results.values()) == {SHIPPED}, results
     requests = shop.provider.requests("unpatched")

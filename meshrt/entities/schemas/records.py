@@ -57,7 +57,7 @@ class History:
     @property
     def marks(self) -> list[Evidence]:
         """The items in `absent` of all entries."""
-        return [mark for entry in self.entries for mark in entry.absent]
+        return [mark for entry in self.entries for mark in sorted(entry.absent)]
 
     def records(self) -> list[Record]:
         """Return the record of each `readable` entry."""
@@ -125,7 +125,7 @@ class History:
 async def read_marks(store: SqlStore) -> list[Evidence]:
     """Return `History.marks` without reading any schema."""
     rows = await schema_table.read_index(store) if schema_table.exists(store) else []
-    return [mark for row in rows for mark in _parse_absent(row.absent)]
+    return [mark for row in rows for mark in sorted(_parse_absent(row.absent))]
 
 
 async def read_schema(store: SqlStore, digest: str) -> Schema | None:

@@ -167,7 +167,7 @@ class Checker:
         marked = [
             e.operation.name for e in entries if e.operation == Operation(PATCH, e.operation.name)
         ]
-        for patch in {*build.patches, *build.deprecated}:
+        for patch in sorted({*build.patches, *build.deprecated}):
             names = old_paths if patch in build.patches else marked
             if run.problem or any(is_among(name, [patch]) for name in names):
                 self._obstacles[workflow.name, patch] += 1

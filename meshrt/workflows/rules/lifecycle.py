@@ -423,13 +423,14 @@ class Lifecycle:
     def _wait(self, operation: Operation, ms: int, target: Address | None) -> Verdict:
         record = self._record
         context = self._context
-        is_new = self._reach(operation)
-        # The replay permits another duration only under `Workflow.accept_duration`.
-        record.due = min(record.reached + max(ms, 0), NEVER)
-        record.is_notified |= context.now < record.due and _has_signal(record)
-        if is_new:
+        pending = record.pending
+        if self._reach(operation):
             record.is_notified = bool(target) or _has_signal(record)
             self._check_signal_types(signal.name for signal in record.signals)
+        # The replay permits another duration only under `Workflow.accept_duration`.
+        if pending != operation:
+            record.due = min(record.reached + max(ms, 0), NEVER)
+            record.is_notified |= context.now < record.due and _has_signal(record)
         if record.must_cancel:
             return CANCEL
         if record.is_notified:

@@ -366,7 +366,7 @@ WORKFLOW_CHANGES = [
     ),
     (
         ("fn deliver() = ", f"{LABEL}fn deliver() = label() <> "),
-        ["staged: step Main.label was added"],
+        ["safe: step Main.label was added"],
     ),
     (
         ("fn deliver", f"{LABEL}@workflow fn other() = label()\n\nfn deliver"),
@@ -413,10 +413,9 @@ def test_changes_of_workflows_steps_and_signals(
     assert sorted(compare(SAGA, edited(SAGA, *edits))) == sorted(expected)
 
 
-def test_command_points_to_the_check_of_unfinished_runs(
-    tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
-    path = tmp_path / "saga.mpl"
-    path.write_text(SAGA)
-    assert main(["compat", str(path), str(path)]) == 0
-    assert capsys.readouterr().out.endswith(f"run `meshc workflows check {path}`.\n")
+def test_command_compares_the_bodies(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    paths = [tmp_path / "old.mpl", tmp_path / "new.mpl"]
+    for ms, path in enumerate(paths):
+        path.write_text(f"@workflow fn nap() = Workflow.sleep({ms})\n")
+    assert main(["compat", *map(str, paths)]) == 1
+    assert "new.mpl:1:22: breaking: duration of Workflow.sleep" in capsys.readouterr().out

@@ -142,10 +142,10 @@ def test_check_gives_up_on_a_workflow_that_loops(program: Program) -> None:
     assert ["was skipped" in text for text in problems(program)] == [False, False, False, True]
 
 
-def test_check_accepts_a_removed_patch(program: Program) -> None:
+def test_check_reports_a_removed_patch(program: Program) -> None:
     program.run(partial(patched, "fix"), now, receive)
     program.workflow(now, receive)
-    assert problems(program) == []
+    assert "is `patch fix`" in problems(program)[0]
 
 
 def test_check_ignores_a_run_whose_cancellation_is_forced(program: Program) -> None:

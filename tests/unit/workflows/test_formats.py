@@ -124,6 +124,7 @@ MESSAGES = [
     requests.ForgetCrashes(),
     requests.NoteOutage(member=1),
     requests.Excuse(member=1, cause="e"),
+    requests.Revisit(version="v"),
     limits.Acquire(waiter=WAITER, concurrency=1, rate=2),
     limits.Renew(ticket="old", waiter=WAITER),
     limits.Start(ticket="ticket", concurrency=1, rate=2),

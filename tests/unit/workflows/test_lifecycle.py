@@ -356,10 +356,10 @@ def test_only_the_parent_cancels_a_child() -> None:
     owner = after(SLEEP)
     owner.record.parent = Parent(*OTHER, "parent", 0)
     for uid, state in ("stranger", "waiting"), ("parent", "cancelled"):
-        assert owner.record.indexed[-1] == "parent"
+        assert owner.record.indexed[3] == "parent"
         owner.rules.cancel(False, uid)
         assert owner.record.state == state
-    assert owner.record.indexed[-1] == ""
+    assert owner.record.indexed[3] == ""
 
 
 def test_only_a_forced_cancellation_stops_compensations() -> None:

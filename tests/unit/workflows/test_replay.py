@@ -126,20 +126,13 @@ def test_missing_entry_blocks_the_run(program: Program) -> None:
     assert program.effects == ["pay", "pay"]
 
 
-@pytest.mark.parametrize(
-    ("has_workflow", "is_leaving", "state"),
-    [(True, False, "offered"), (True, True, "completed"), (False, False, "completed")],
-)
-def test_only_the_last_host_skips_an_unknown_patch(
-    program: Program, has_workflow: bool, is_leaving: bool, state: str
-) -> None:
+def test_run_with_an_unknown_patch_is_offered_and_then_blocked(program: Program) -> None:
     run = program.run(partial(patched, "fix"), receive)
-    flow = program.workflow(receive)
-    program.add_peer(7, *[flow] * has_workflow, is_leaving=is_leaving)
+    program.add_peer(7, program.workflow(receive))
     run.signal()
-    assert run.state == state
+    assert run.state == "offered"
     program.wait(2000)
-    assert run.state == "completed"
+    assert run.state == "blocked"
 
 
 @pytest.mark.parametrize("is_leaving", [False, True])
@@ -267,11 +260,11 @@ def test_changed_parameter_type_blocks_a_run(program: Program) -> None:
     assert "but this build has (Int) -> ()" in run.record.error
 
 
-def test_unknown_patch_is_skipped_after_the_other_host_has_refused_the_run(
+def test_owner_continues_a_run_that_the_other_host_has_refused(
     program: Program,
 ) -> None:
     run = program.run(partial(patched, "fix"), receive)
-    program.add_peer(7, program.workflow(receive))
+    program.add_peer(7, program.workflow(partial(patched, "fix"), receive))
     with program.without_slots():
         run.signal()
         run.request("claim", 7, "peer", 1)

@@ -137,8 +137,6 @@ def test_changed_result_type_blocks_a_run() -> None:
         ("a wait b", "a wait patched:c b", "a c b"),
         ("a wait b", "a patch:c wait patched:c b", "a b"),
         ("patched:c a wait b", "patched:c a wait patched:c b", "c a c b"),
-        ("patched:c a wait b", "c a wait b", "c a b"),
-        ("patch:x patched:c wait b", "patched:c wait b", "c b"),
     ],
 )
 def test_patch_is_false_only_for_runs_that_had_passed_it(old: str, new: str, effects: str) -> None:

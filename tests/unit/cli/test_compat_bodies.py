@@ -1,0 +1,129 @@
+"""The versions of workflows, and their comparison by `meshc compat OLD NEW`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+
+import pytest
+
+from meshc.build.pipeline import analyse_program
+from meshc.discovery import discover
+from meshc.tools.compat_bodies import body_differences
+from meshc.types.typed import TypedModule
+
+PRELUDE = """
+let day = 86400000
+@step fn mail(text :: String) = println(text)
+@step fn count() = 3
+fn notify(text) = mail(text)
+fn twice(action) do
+  action()
+  action()
+end
+fn repeat(0, _text) = ()
+fn repeat(n, text) do
+  mail(text)
+  repeat(n - 1, text)
+end
+"""
+A, B = 'mail("a")', 'mail("b")'
+PATCH = f'if Workflow.patched("p") do {B} else {A} end'
+DEPRECATED = f'Workflow.deprecate_patch("p"); {B}'
+CHANGED = "breaking: operations of workflow Main.flow may have changed without a patch"
+ARGUMENTS = "breaking: arguments of mail in workflow Main.flow may have changed"
+ADDED = 'safe: patch "p" of workflow Main.flow was added'
+
+
+def build(folder: Path, body: str, prelude: str = PRELUDE) -> Sequence[TypedModule]:
+    path = folder / "main.mpl"
+    path.write_text(prelude + f"@workflow fn flow(n :: Int) do; {body}; end; ".replace("; ", "\n"))
+    return analyse_program(discover(str(path)), needs_main=False).modules
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "expected"),
+    [
+        (A, 'notify("a")', ""),
+        (A, 'let text = "a"; println("${text} ${n}"); text |> mail', ""),
+        (f"if count() > n do {A} end", f"let m = count(); if m > n do {A} end", ""),
+        ("Workflow.sleep(2 * day)", "Workflow.sleep(172800000)", ""),
+        (f'if n > 0 do return "x" end; {A}; "y"', f'if n > 0 do return "z" end; {A}; "w"', ""),
+        (A, B, ARGUMENTS),
+        ('notify("a")', 'notify("b")', ARGUMENTS),
+        (f"Workflow.on_failure(fn -> {A} end)", f"Workflow.on_failure(fn -> {B} end)", ARGUMENTS),
+        (
+            'let a = count(); let _b = count(); mail("${a}")',
+            'let _a = count(); let b = count(); mail("${b}")',
+            ARGUMENTS,
+        ),
+        (A, f"Workflow.accept_arguments(fn -> {B} end)", "safe: arguments"),
+        (f"Workflow.accept_arguments(fn -> {B} end)", B, "staged: the old arguments"),
+        ("Workflow.sleep(day)", "Workflow.sleep(5)", "accept_duration(86400000, fn"),
+        ("Workflow.sleep(1)", "Workflow.accept_duration(1, fn -> Workflow.sleep(5) end)", "safe"),
+        (
+            "Workflow.sleep(1)",
+            "Workflow.accept_duration(2, fn -> Workflow.sleep(5) end)",
+            "breaking",
+        ),
+        (f"Workflow.sleep(1); {A}; Workflow.sleep(day)", "Workflow.sleep(day)", CHANGED),
+        (f"{A}; {B}", f"{B}; {A}", CHANGED),
+        (
+            "for d in [1, 9] do Workflow.sleep(d) end",
+            "for d in [9] do Workflow.sleep(d) end",
+            CHANGED,
+        ),
+        ('["a", "b"].map(mail)', '["b"].map(mail)', CHANGED),
+        ('repeat(2, "a")', 'repeat(1, "a")', CHANGED),
+        (f"twice(fn -> {A} end)", f"(fn -> {A} end)()", CHANGED),
+        (f"if n > 0 do {A} end", f"if n > 1 do {A} end", CHANGED),
+        (f"if n > 0 do return () end; {A}", A, CHANGED),
+        (f"if n > 0 do {A} else () end", f"if n > 0 do () else {A} end", CHANGED),
+        ("n > 0 and count() > 0", "count() > 0 and n > 0", CHANGED),
+        (A, f"{A}; {B}", "staged: workflow Main.flow has further operations"),
+        (A, PATCH, ADDED),
+        (A, 'mail(if not Workflow.patched("p") do "a" else "b" end)', ADDED),
+        (A, f'if n > 0 and Workflow.patched("p") do {B} end; {A}', ADDED),
+        (A, f'case Workflow.patched("p") do; true -> {B}; false -> {A}; end', ADDED),
+        (A, f"count(); {PATCH}", f"{ADDED}|{CHANGED}"),
+        (PATCH, B, 'deprecate_patch("p")'),
+        (PATCH, DEPRECATED, "staged: patch"),
+        (PATCH, DEPRECATED.replace(B, A), f"staged: patch|{ARGUMENTS}"),
+        (DEPRECATED, B, "staged: deprecated patch"),
+    ],
+)
+def test_edit_is_classified(tmp_path: Path, old: str, new: str, expected: str) -> None:
+    changes = body_differences(build(tmp_path, old), build(tmp_path, new))
+    lines = [f"{change.severity}: {change.text}: {change.advice}" for change in changes]
+    parts = [*filter(None, expected.split("|"))]
+    assert len(lines) == len(parts) and all(map(str.__contains__, lines, parts)), lines
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "is_same"),
+    [
+        ("println(text)", "print(text)", True),
+        ("@step fn mail", "@step(retries: 1) fn mail", True),
+        ("text", "subject", True),
+        ("86400000", "1", False),
+        ("= mail(text)", '= mail(text <> "!")', False),
+        ("@step fn mail", '@stored("Main.post") @step fn mail', False),
+    ],
+)
+def test_version_covers_the_code_outside_of_steps(
+    tmp_path: Path, old: str, new: str, is_same: bool
+) -> None:
+    first, second = (
+        build(tmp_path, 'notify("a"); Workflow.sleep(day)', prelude)[-1].workflows[0].version
+        for prelude in (PRELUDE, PRELUDE.replace(old, new))
+    )
+    assert (first == second) == is_same
+
+
+def test_exponential_inlining_is_cut_off(tmp_path: Path) -> None:
+    helpers = "".join(f"fn f{n + 1}() = f{n}() + f{n}()\n" for n in range(60))
+    old, new = (
+        build(tmp_path, "f60()", f"{PRELUDE}fn f0() = {first}\n{helpers}")
+        for first in ("count()", "count() + count()")
+    )
+    assert [change.severity for change in body_differences(old, new)] == ["breaking"]

@@ -1,0 +1,76 @@
+"""Real programs that start on a store with the runs of another build."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+from subprocess import CompletedProcess
+
+import pytest
+
+from tests.support import forking
+from tests.unit.store.old_store import OldStore
+from tests.upgrade.record_in_flight import FOLDER
+
+PROGRAM = """
+@entity service Starts do
+  fn init() = 0
+
+  call Add() :: Int do |count|
+    (count + 1, count + 1)
+  end
+end
+
+let starts = Starts.add()
+let subject = ["old"].join("")
+
+@step fn mail(text :: String) = println(text)
+
+@workflow fn order() do
+  mail(subject)
+  Workflow.sleep(86400000)
+end
+
+fn main() do
+  Workflow.start("${starts}", order)
+end
+"""
+
+
+def run(folder: Path, store: str, source: str, command: str = "run") -> CompletedProcess[str]:
+    (folder / "main.mpl").write_text(source)
+    return forking.meshc([command, "main.mpl"], folder, os.environ | {"MESH_STORE": store})
+
+
+@pytest.mark.parametrize("kind", ["sqlite", pytest.param("postgres", marks=pytest.mark.external)])
+def test_build_is_checked_again_after_a_let_that_uses_the_store(
+    tmp_path: Path, kind: str, request: pytest.FixtureRequest
+) -> None:
+    store = f"sqlite:{tmp_path}/store.db" if kind == "sqlite" else request.getfixturevalue(kind)
+    assert run(tmp_path, store, PROGRAM).stdout == "old\n"
+    changed = PROGRAM.replace('"old"', '"new"')
+    refused = run(tmp_path, store, changed)
+    assert (refused.returncode, refused.stdout) == (1, "")
+    assert "main.mpl:16: operation 1" in refused.stderr and "accept_arguments" in refused.stderr
+    assert "accept_arguments" in run(tmp_path, store, changed, "compat").stdout
+    repaired = changed.replace(
+        "mail(subject)", "Workflow.accept_arguments(fn -> mail(subject) end)"
+    )
+    assert run(tmp_path, store, repaired).stdout == "new\n"
+
+
+def test_refused_build_does_not_migrate_the_store(tmp_path: Path) -> None:
+    store = OldStore(f"sqlite:{tmp_path}/store.db", 4).setting
+    source = (FOLDER / "main.mpl").read_text().replace("Workflow.sleep(", "Workflow.sleep(1 + ")
+    refused = run(tmp_path, store, source)
+    assert refused.returncode == 1 and "has the duration" in refused.stderr
+    assert "has not migrated the store" in refused.stderr
+
+
+@pytest.mark.slow
+def test_body_that_loops_in_the_check_does_not_hang_the_start(tmp_path: Path) -> None:
+    store = f"sqlite:{tmp_path}/store.db"
+    source = PROGRAM.replace("let starts = Starts.add()", "").replace("starts}", "Starts.add()}")
+    run(tmp_path, store, source)
+    loop = '  while Workflow.id() == "1" do\n    ()\n  end\n  mail(subject)'
+    assert run(tmp_path, store, source.replace("  mail(subject)", loop)).stdout == "old\n"
