@@ -220,7 +220,7 @@ async def add_runs(store: SqlStore, first: int, last: int) -> None:
         ("journal", "'Cart', $3, 'steps', n, $3, 0"),
         ("journal", f"'Cart', {as_bytes}, 'steps', 0, $3, 0"),
         ("trims", f"'Cart', {as_bytes}, 'steps', 0"),
-        ("runs", f"'Cart', {as_bytes}, '', 'running', n, 0, 'parent'"),
+        ("runs", f"'Cart', {as_bytes}, '', 'running', n, 0, 'parent', ''"),
         ("requests", f"'Cart', $3, {as_bytes}, $3, $3, {NEVER}, 0, ''"),
         ("journal", f"'Run', $3, '{UID}', n, $3, 0"),
         ("journal", f"'Run', $3, substr(n || '{UID}', 1, 32), 0, $3, 0"),
