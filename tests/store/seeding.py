@@ -55,6 +55,17 @@ def seed(path: Path, entities: int, runs: int, due_timers: int) -> None:
                 _insert(database, [row])
 
 
+def multiply_runs(database: sqlite3.Connection, ids: list[str], count: int) -> None:
+    """Add `count` copies of the runs with these ids, which keep their deadlines."""
+    rows = [row for kind in _TABLES for row in _take(database, kind)]
+    _insert(database, rows)
+    templates = [[row for row in rows if row.key == encode_key(id_)] for id_ in ids]
+    for n in range(count):
+        template = templates[n % len(ids)]
+        due = Record.from_stored(decode_term(template[0].state)).due
+        _insert(database, _copy_of_run(template, n, due))
+
+
 def _write_templates(path: Path) -> None:
     command = [*forking.MESHC, "run", str(PROGRAM), "--", "seed"]
     environment = os.environ | {"MESH_STORE": f"sqlite:{path}"}
@@ -100,7 +111,7 @@ def _moved(row: Any, key: str) -> Any:
 
 
 def _copy_of_run(rows: list[Any], number: int, now: int) -> Iterator[Any]:
-    """Yield the rows of another run, whose sleep is over. The first of `rows` is the record."""
+    """Yield the rows of another run that sleeps until `now`. The first of `rows` is the record."""
     record, uid = Record.from_stored(decode_term(rows[0].state)), f"{number:032x}"
     for row in rows:
         if isinstance(row, StateRow):
