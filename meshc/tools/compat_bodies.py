@@ -34,6 +34,7 @@ class _Body:
         self._table = TypeTable(by_name, has_places=True)
         self._ref = function.ref
         self.version = Version.from_json(function.version)
+        self.may_compensate = function.may_compensate
         self.subject = f"workflow {module.name}.{function.ref.name}"
         self.place = self.place_of(module, function.definition.name_span)
 
@@ -49,7 +50,7 @@ def body_differences(old: Sequence[TypedModule], new: Sequence[TypedModule]) -> 
     earlier = {function.stored_name: function for module in old for function in module.workflows}
     changes: list[Difference] = []
     for function in (function for module in new for function in module.workflows):
-        if earlier.get(function.stored_name, function).version != function.version:
+        if function.stored_name in earlier:
             before, after = _Body(old, earlier[function.stored_name]), _Body(new, function)
             changes += [*_patches(before.version, after), *_operations(before, after)]
     return list(dict.fromkeys(changes))
@@ -76,8 +77,16 @@ def _operations(before: _Body, after: _Body) -> Iterator[Difference]:
     old_names, new_names = set(before.version.patches), set(after.version.patches)
     old = before.outline(dict.fromkeys(old_names - new_names, True))
     new = after.outline({name: name in before.version.deprecated for name in new_names - old_names})
+    for (struct, field), digest in new.defaults.items():
+        if old.defaults.get((struct, field), digest) != digest:
+            text = f"{after.subject} uses the changed default of {struct}.{field}"
+            yield Difference("breaking", text, "write the old value in its literals", after.place)
     if new.version.has_same_operations(old.version):
         yield from _arguments(old, new, after)
+        if before.may_compensate and old.result != new.result:
+            text = f"result of {after.subject} changed, and decides whether it compensates"
+            advice = f"if an `Err` has become an `Ok`, {versions.ADD_PATCH}"
+            yield Difference("staged", text, advice, after.place)
     elif _starts_with(new.events, old.events) and _starts_with(
         new.version.arguments, old.version.arguments
     ):

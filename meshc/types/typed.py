@@ -248,6 +248,8 @@ class TypedModule:
     services: list[Service] = field(default_factory=list)
     supervisors: list[syntax.SupervisorDef] = field(default_factory=list)
     workflows: list[DurableFunction] = field(default_factory=list)
+    # The digest of the impls here that each workflow of an earlier module may call.
+    workflow_impls: dict[str, str] = field(default_factory=dict)
     steps: list[DurableFunction] = field(default_factory=list)
     signals: list[SignalDeclaration] = field(default_factory=list)
     types: dict[syntax.Node, Type] = field(default_factory=dict)

@@ -6,6 +6,7 @@ import json
 import re
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
+from hashlib import blake2b
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 if TYPE_CHECKING:
@@ -13,6 +14,9 @@ if TYPE_CHECKING:
 
 ADMITTED: Final = "admitted"
 """The kind of the mark for a version of the workflow `name`. `detail` has its number and text."""
+
+DEPLOYED: Final = "deployed"
+"""The kind of the mark whose `detail` is the digest of the version in a record's last admission."""
 
 ACCEPT_ARGUMENTS: Final = "wrap the call in `Workflow.accept_arguments(fn -> … end)`"
 ACCEPT_DURATION: Final = "wrap the wait in `Workflow.accept_duration({}, fn -> … end)`"
@@ -37,6 +41,8 @@ class Version(NamedTuple):
         patches, deprecated: The names that it passes to `Workflow.patched`, and to
             `Workflow.deprecate_patch`. A `*` is a computed part.
         accepts_durations: Whether it calls `Workflow.accept_duration`.
+        old_paths: For each of `patches`, the `fingerprint` of the body with only its old path.
+        accepted: A hash of the changes that it accepts at each of `arguments`.
     """
 
     digest: str = ""
@@ -46,6 +52,8 @@ class Version(NamedTuple):
     patches: Sequence[str] = ()
     deprecated: Sequence[str] = ()
     accepts_durations: bool = False
+    old_paths: Sequence[str] = ()
+    accepted: str = ""
 
     def to_json(self) -> str:
         """Return the text for generated code and for the store."""
@@ -55,15 +63,27 @@ class Version(NamedTuple):
     def from_json(text: str) -> Version:
         """Invert `to_json`, and ignore any fields of a later release. Raises `ValueError`."""
         match fields := json.loads(text):
-            case [str(), str(), [*arguments], str(), [*patches], [*deprecated], bool(), *_]:
+            case [str(), str(), [*arguments], str(), [*patches], [*deprecated], bool(), list(), *_]:
                 if all(isinstance(item, str) for item in (*arguments, *patches, *deprecated)):
                     return Version(*fields[: len(Version._fields)])
         raise ValueError("the version is malformed")
 
-    def is_equivalent(self, other: Version) -> bool:
-        """Return whether the two are known to have the same operations and results."""
-        has_same_values = [*self.arguments, self.result] == [*other.arguments, other.result]
-        return self.structure == other.structure and has_same_values
+    @property
+    def fingerprint(self) -> str:
+        """A hash that two versions share if they evidently have the same operations and results."""
+        return _hash(self.structure, *self.arguments, self.result)
+
+    def is_refactoring_of(self, other: Version) -> bool:
+        """Return whether the two evidently replay the same journals."""
+        return self._replace(digest=other.digest).to_json() == other.to_json()
+
+    def with_impls(self, digests: Iterable[str]) -> Version:
+        """Return the version of a body that may also run the impls with these digests."""
+        if not (impls := sorted(digests)):
+            return self
+        return self._replace(
+            digest=_hash(self.digest, *impls), structure=_hash(self.structure, *impls)
+        )
 
     def has_same_operations(self, old: Version) -> bool:
         """Return whether at most the arguments of steps and the durations of waits have changed.
@@ -74,6 +94,10 @@ class Version(NamedTuple):
             return False
         changed = [(a, b) for a, b in zip(old.arguments, self.arguments, strict=True) if a != b]
         return not {before for before, _ in changed} & {after for _, after in changed}
+
+
+def _hash(*parts: str) -> str:
+    return blake2b(ascii(parts).encode(), digest_size=8).hexdigest()
 
 
 def admitted_versions(marks: Iterable[Evidence], workflow: str) -> dict[str, Version]:
@@ -97,33 +121,50 @@ class PatchHistory(NamedTuple):
     Attributes:
         in_build: The patches of the replaying build, including the deprecated ones.
         retired_by_run: Those of them that the run's version had retired.
+        dropped_by_run: Those of which that version may have had only the new path. The removal of
+            a patch that was not deprecated looks like its reversal.
         retired_by_build: The patches that the build has retired.
     """
 
     in_build: frozenset[str] = frozenset()
     retired_by_run: frozenset[str] = frozenset()
+    dropped_by_run: frozenset[str] = frozenset()
     retired_by_build: frozenset[str] = frozenset()
 
 
 def patch_history(admitted: dict[str, Version], build: Version, digest: str) -> PatchHistory:
     """Return the facts with which `build` replays a run that the version `digest` has advanced."""
     versions = admitted | {build.digest: build}
-    by_run = _retired(versions, versions[digest]) if digest in versions else frozenset()
     in_build = frozenset([*build.patches, *build.deprecated])
-    return PatchHistory(in_build, by_run & in_build, _retired(versions, build))
+    retired_by_build, _ = _former_patches(versions, build)
+    if (version := versions.get(digest)) is None:
+        return PatchHistory(in_build, retired_by_build=retired_by_build)
+    retired, dropped = _former_patches(versions, version)
+    paths = zip(build.patches, build.old_paths, strict=False)
+    reverted = {name for name, fingerprint in paths if fingerprint == version.fingerprint}
+    return PatchHistory(
+        in_build, in_build & retired, (in_build & dropped) - reverted, retired_by_build
+    )
 
 
-def _retired(versions: dict[str, Version], version: Version) -> frozenset[str]:
-    """Return the patches of which `version` may have only the new path."""
-    names: set[str] = set()
+def _former_patches(
+    versions: dict[str, Version], version: Version
+) -> tuple[frozenset[str], frozenset[str]]:
+    """Return the patches that `version` has retired, and all earlier patches that it lacks."""
+    retired: set[str] = set()
+    earlier: set[str] = set()
+    fingerprint = version.fingerprint
     is_earlier = True
     for other in versions.values():
-        if other.is_equivalent(version):
+        if is_same := other.fingerprint == fingerprint:
             is_earlier = False
-            names.update(other.deprecated)
-        elif is_earlier:
-            names.update(other.patches, other.deprecated)
-    return frozenset(names.difference(version.patches))
+        if is_earlier:
+            earlier.update(other.patches)
+        if is_earlier or is_same:
+            earlier.update(other.deprecated)
+            retired.update(other.deprecated)
+    current = set(version.patches)
+    return frozenset(retired - current), frozenset(earlier - current)
 
 
 def is_among(name: str, patterns: Iterable[str]) -> bool:

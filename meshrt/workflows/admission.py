@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from meshrt.entities.interface.runtime import BuildRefused, Task
 from meshrt.loading.loader import EVALUATING_LETS
-from meshrt.schema.versions import ADMITTED, admitted_versions
+from meshrt.schema.versions import ADMITTED, DEPLOYED, admitted_versions
 from meshrt.store.tables import SqlStore
 from meshrt.system.settings import SCHEMA_CHECK
 from meshrt.workflows.registry import WORKFLOWS, Workflow
@@ -49,12 +49,13 @@ class ReplayCheck:
         if any(workflow not in self._checked for workflow in workflows):
             self._checked = workflows
             yield from self._check(marks, only_warns)
+        if self._is_provisional:
+            return [*{mark.name: mark for mark in marks if mark.kind == DEPLOYED}.values()]
         number = sum(mark.kind == ADMITTED for mark in marks)
         return [
             Evidence(ADMITTED, workflow.name, f"{number} {workflow.version.to_json()}")
             for workflow in workflows
-            if not self._is_provisional
-        ]
+        ] + [Evidence(DEPLOYED, w.name, w.version.digest) for w in new_workflows(())]
 
     def _check(self, marks: Sequence[Evidence], only_warns: bool) -> Task[None]:
         from meshrt.workflows.admin.build_check import BuildCheck
@@ -73,7 +74,8 @@ class ReplayCheck:
                 "`meshc workflows check` lists the runs. You can also let the previous build "
                 "finish or cancel them.",
                 f"{SCHEMA_CHECK}=warn starts this build anyway. Those runs are then blocked while "
-                "no running build can replay them.",
+                "no running build can replay them. Use it if they belong to a build that you have "
+                "rolled back, because no edit may then suit all runs.",
             ]
             raise BuildRefused("\n".join(lines))
         for finding in findings:

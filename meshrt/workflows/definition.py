@@ -37,6 +37,10 @@ __mesh_preload__ = ("meshrt.workflows.evidence", "meshrt.workflows.upgrade")
 
 _STEPS_WITH_NESTED_KEYS: Final[set[str]] = set()
 
+# For each workflow, the version that its own module defines, and the digests of `define_impls`.
+_VERSIONS: Final[dict[str, Version]] = {}
+_IMPLS: Final[dict[str, dict[str, str]]] = {}
+
 
 def _add_sources() -> None:
     from meshrt.workflows.evidence import add_sources
@@ -71,7 +75,8 @@ def define_workflow(
     """
     SOURCE_NAMES[TYPE_PREFIX + name, ""] = source_name or name
     if version:
-        options["version"] = Version.from_json(version)
+        _VERSIONS[name] = Version.from_json(version)
+        options["version"] = _VERSIONS[name].with_impls(_IMPLS.get(name, {}).values())
     workflow = Workflow(name, function, parameters, result_type, **options)
     records.host(workflow)
     if not is_registered(limits.TYPE):
@@ -82,6 +87,14 @@ def define_workflow(
 
         schedules.host()
     return workflow
+
+
+def define_impls(name: str, module: str, digest: str) -> None:
+    """Extend the version of a workflow with the impls that it may call in a later `module`."""
+    impls = _IMPLS.setdefault(name, {})
+    impls[module] = digest
+    if (workflow := WORKFLOWS.get(TYPE_PREFIX + name)) is not None:
+        records.host(workflow._replace(version=_VERSIONS[name].with_impls(impls.values())))
 
 
 def define_step(

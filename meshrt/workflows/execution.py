@@ -109,7 +109,8 @@ class Execution:
         self._path = journal.Path()
         self._is_compensating = False
         self._attempt = attempt
-        self._compensations: list[Callable[[], Any]] = []
+        # Each has the changes that were accepted at its registration.
+        self._compensations: list[tuple[Callable[[], Any], list[bytes]]] = []
         self.patches: dict[str, bool] = {}
 
     @property
@@ -219,7 +220,8 @@ class Execution:
             yield from self._live.cancel_children(me)
         try:
             while self._compensations:
-                result = yield from call(me, self._compensations.pop())
+                compensation, self._replay.accepted = self._compensations.pop()
+                result = yield from call(me, compensation)
                 if result.__class__ is Err and not self.is_replaying:
                     text = f"a compensation returned {error_text(result)}"
                     address = Address(self._workflow.type, self.id)
@@ -231,7 +233,7 @@ class Execution:
 
     def on_failure(self, compensation: Callable[[], Any]) -> None:
         """Register a compensation."""
-        self._compensations.append(compensation)
+        self._compensations.append((compensation, self._replay.accepted.copy()))
         if self._attempt is not None:
             self._attempt.has_compensations = True
 

@@ -97,7 +97,7 @@ async def _replay(
         return []
     async with aclosing(await existing_store(setting, read_only=True)) as store:
         marks = await read_marks(store)
-        if all(
+        if not any(module.workflow_impls for module in modules) and all(
             Version.from_json(function.version).digest
             in admitted_versions(marks, function.stored_name)
             for function in workflows

@@ -56,7 +56,7 @@ class History:
 
     @property
     def marks(self) -> list[Evidence]:
-        """The items in `absent` of all entries."""
+        """The items in `absent` of all entries, in their order."""
         return [mark for entry in self.entries for mark in sorted(entry.absent)]
 
     def records(self) -> list[Record]:
@@ -125,6 +125,7 @@ class History:
 async def read_marks(store: SqlStore) -> list[Evidence]:
     """Return `History.marks` without reading any schema."""
     rows = await schema_table.read_index(store) if schema_table.exists(store) else []
+    rows.sort(key=lambda row: row.used)
     return [mark for row in rows for mark in sorted(_parse_absent(row.absent))]
 
 

@@ -6,8 +6,8 @@ blocked run does not count, and neither does a damaged one, which no build can c
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Awaitable, Callable, Generator, Sequence
+from dataclasses import dataclass
 from functools import partial
 from time import monotonic
 from typing import Any, Final, NamedTuple, TypeVar
@@ -20,7 +20,6 @@ from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.schema.evidence import Evidence
-from meshrt.schema.versions import admitted_versions
 from meshrt.store.interface import StoreFailure
 from meshrt.store.pace import BATCH
 from meshrt.store.queries import run_lists
@@ -30,7 +29,7 @@ from meshrt.terms.stored import UnreadableState
 from meshrt.values.preemption_marks import preemptible_passthrough
 from meshrt.workflows import logs, queries
 from meshrt.workflows.admin import runs
-from meshrt.workflows.admin.dry_run import DryRun, Problem
+from meshrt.workflows.admin.dry_run import DryRun, Lineage, Problem
 from meshrt.workflows.registry import Workflow
 from meshrt.workflows.rules.record import FORCED, PUBLIC_STATES, RUNNING, SETTLED, Address
 
@@ -42,7 +41,7 @@ _BUDGET: Final = 4.0
 # The seconds of one statement that count, so that an outage does not use up the budget.
 _MAX_CHARGE: Final = 1.0
 
-# The seconds that the replays of a batch may take, and the pause after a batch in the background.
+# The seconds that the replay of one run may take, and the pause after a batch in the background.
 _TIMEOUT: Final = 10.0
 _PAUSE: Final = 0.1
 
@@ -50,6 +49,8 @@ _PAUSE: Final = 0.1
 _SLICE: Final = 0.02
 
 _MAX_COHORTS: Final = 20_000
+
+_VARIANTS: Final = ". The value differs between the runs, so write the expression that computed it"
 
 _STATES: Final = [state for state in PUBLIC_STATES if state not in SETTLED]
 
@@ -59,6 +60,16 @@ class Finding(NamedTuple):
 
     text: str
     advice: str
+
+
+@dataclass
+class _Group:
+    """The runs that need one kind of edit at one line. The first has `id` and `problem`."""
+
+    id: str
+    problem: Problem
+    count: int = 0
+    has_variants: bool = False
 
 
 class BuildCheck:
@@ -80,11 +91,9 @@ class BuildCheck:
     ) -> None:
         self._store = store
         self._workflows = {workflow.type: workflow for workflow in workflows}
-        self._versions = {w.type: admitted_versions(marks, w.name) for w in workflows}
+        self._lineages = {w.type: Lineage(w, marks) for w in workflows}
         self._is_offline = is_offline
-        # The first run with a problem, and the number of such runs, by workflow and source line.
-        self._examples: dict[tuple[str, str, int], tuple[str, Problem]] = {}
-        self._counts: Counter[tuple[str, str, int]] = Counter()
+        self._groups: dict[tuple[str, str, int, str], _Group] = {}
         self._pause = 0.0
         self._task = self._check_all()
         self.runs = 0
@@ -112,14 +121,13 @@ class BuildCheck:
     def take_findings(self) -> list[Finding]:
         """Return the findings since the last call."""
         findings = []
-        for group, (id_, problem) in sorted(self._examples.items()):
-            type_, file, line = group
-            affected = logs.title(Address(type_, id_))
-            if others := self._counts.pop(group) - 1:
-                affected += f" and {others} more"
+        for (type_, file, line, _), group in sorted(self._groups.items()):
+            problem = group.problem
+            affected = logs.title(Address(type_, group.id))
+            affected += f" and {group.count - 1} more" if group.count > 1 else ""
             text = f"{file}:{line}: {hide_passwords(problem.text)} (affects at least {affected})"
-            findings.append(Finding(text, problem.advice))
-        self._examples = {}
+            findings.append(Finding(text, problem.advice + _VARIANTS * group.has_variants))
+        self._groups = {}
         return findings
 
     def _read(self, query: Callable[..., Awaitable[T]], *arguments: object) -> Task[T | None]:
@@ -158,11 +166,14 @@ class BuildCheck:
         if not keys or (workflow := self._workflows.get(type)) is None:
             return
         stored = yield from self._read(runs.find_runs, [(type, key) for key in keys])
+        # After a rollback, a refactoring is no worse than the version that it replaces.
+        equivalent = self._lineages[type].equivalent
         records = {
             run.key: record
             for run in stored or ()
             if (record := run.record) and record.state in _STATES
             if record.cancellation != FORCED and record.version != workflow.version.digest
+            if not equivalent or record.version in equivalent
         }
         journals = (yield from self._read(queries.start_journals, type, records)) or {}
         batch: list[DryRun] = []
@@ -175,7 +186,7 @@ class BuildCheck:
                 yield 0.0
             if is_read:
                 batch.append(
-                    DryRun(workflow, runs.id_of(key), record, entries, self._versions[type])
+                    DryRun(workflow, runs.id_of(key), record, entries, self._lineages[type])
                 )
             if not is_small:
                 # Only one large journal is in memory at a time.
@@ -187,39 +198,44 @@ class BuildCheck:
     def _replay(self, type: str, batch: Sequence[DryRun]) -> Task[None]:
         if type not in self._workflows:
             return
-        if not self._is_offline:
-            yield from _run_in_process(batch)
+        if self._is_offline:
+            for run in batch:
+                if type in self._workflows:
+                    run.run_offline(_TIMEOUT)
+                    self._count(type, run)
+            return
+        # A process is preempted, and can be killed if a body loops.
+        exited = trio.Event()
+        spawn(self._run_all, type, batch).at_exit(lambda _process: exited.set())
+        while not exited.is_set():
+            yield 0.0
+            yield partial(_wait_briefly, exited)
+
+    @preemptible_passthrough
+    def _run_all(
+        self, me: Process, type: str, batch: Sequence[DryRun]
+    ) -> Generator[Any, Any, None]:
         for run in batch:
-            if self._is_offline:
-                run.run_offline(_TIMEOUT)
-            self.runs += 1
-            if (problem := run.problem) is not None:
-                group = type, problem.file, problem.line
-                self._examples.setdefault(group, (run.id, problem))
-                self._counts[group] += 1
-            if not run.is_finished:
-                del self._workflows[type]
-                return
+            timer = scheduler.timers.start(monotonic() + _TIMEOUT, lambda _: me.interrupt(KILLED))
+            try:
+                yield from run.run(me)
+            finally:
+                scheduler.timers.cancel(timer)
+                self._count(type, run)
 
-
-def _run_in_process(batch: Sequence[DryRun]) -> Task[None]:
-    """Replay runs in a process, which is preempted and can be killed if a body loops."""
-    exited = trio.Event()
-    process = spawn(_run_all, batch)
-    timer = scheduler.timers.start(monotonic() + _TIMEOUT, lambda _timer: process.interrupt(KILLED))
-    process.at_exit(lambda _process: exited.set())
-    while not exited.is_set():
-        yield 0.0
-        yield partial(_wait_briefly, exited)
-    scheduler.timers.cancel(timer)
+    def _count(self, type: str, run: DryRun) -> None:
+        self.runs += 1
+        if not run.is_finished:
+            del self._workflows[type]
+        if (problem := run.problem) is not None:
+            remedy, *_ = problem.advice.partition("(")
+            group = self._groups.setdefault(
+                (type, problem.file, problem.line, remedy), _Group(run.id, problem)
+            )
+            group.count += 1
+            group.has_variants |= problem.advice != group.problem.advice
 
 
 async def _wait_briefly(event: trio.Event) -> None:
     with trio.move_on_after(_SLICE):
         await event.wait()
-
-
-@preemptible_passthrough
-def _run_all(me: Process, batch: Sequence[DryRun]) -> Generator[Any, Any, None]:
-    for run in batch:
-        yield from run.run(me)

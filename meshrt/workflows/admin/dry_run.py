@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Generator, Sequence
+from functools import cache, partial
 from typing import Any, Final, NamedTuple
 
 from meshrt.process.core.process import Process
 from meshrt.process.offline import CpuTimeout, as_process, cpu_limit
-from meshrt.schema.versions import Version, patch_history
+from meshrt.schema.evidence import Evidence
+from meshrt.schema.versions import DEPLOYED, admitted_versions, patch_history
 from meshrt.values.preemption_marks import preemptible_passthrough
 from meshrt.workflows.execution import Execution, source_of
 from meshrt.workflows.registry import Workflow
@@ -31,8 +33,24 @@ class Problem(NamedTuple):
     advice: str = ""
 
 
+class Lineage:
+    """The versions of a loaded workflow that the store with `marks` has admitted.
+
+    Attributes:
+        equivalent: The digests of the versions of which the loaded one is a refactoring. It is
+            empty unless the last node has started with one of them.
+    """
+
+    def __init__(self, workflow: Workflow, marks: Sequence[Evidence]) -> None:
+        self.versions = admitted_versions(marks, workflow.name)
+        self.patch_history = cache(partial(patch_history, self.versions, workflow.version))
+        deployed = [m.detail for m in marks if (m.kind, m.name) == (DEPLOYED, workflow.name)]
+        same = {v.digest for v in self.versions.values() if workflow.version.is_refactoring_of(v)}
+        self.equivalent = same if same.intersection(deployed[-1:]) else set()
+
+
 class DryRun:
-    """The replay of the journal `entries`. `versions` are those that the store has admitted.
+    """The replay of the journal `entries`.
 
     Attributes:
         problem: The reason why the build cannot continue the run, or None.
@@ -45,13 +63,13 @@ class DryRun:
         id: str,
         record: Record,
         entries: Sequence[Entry],
-        versions: dict[str, Version],
+        lineage: Lineage,
     ) -> None:
         self._workflow = workflow
-        self._old = versions.get(record.version)
+        self._old = lineage.versions.get(record.version)
         has_advanced = record.operation or len(entries) > 1
         self._note = _UNVERSIONED if has_advanced and not record.version else ""
-        history = patch_history(versions, workflow.version, record.version)
+        history = lineage.patch_history(record.version)
         self.execution = Execution(workflow, id, record, entries, None, history)
         self.id = id
         code = workflow.function.__code__

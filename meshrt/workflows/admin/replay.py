@@ -13,14 +13,14 @@ from typing import Final, NamedTuple
 from meshrt.entities.interface import admin as messages
 from meshrt.entities.interface.schemas import read_marks
 from meshrt.process.offline import CpuTimeout, as_process, cpu_limit
-from meshrt.schema.versions import Version, admitted_versions, is_among
+from meshrt.schema.versions import is_among
 from meshrt.store.pace import BATCH
 from meshrt.store.queries.message_table import MessageFilter, Pending
 from meshrt.store.tables import SqlStore
 from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows import queries
 from meshrt.workflows.admin import details, runs
-from meshrt.workflows.admin.dry_run import DryRun, Problem
+from meshrt.workflows.admin.dry_run import DryRun, Lineage, Problem
 from meshrt.workflows.admin.runs import StoredRun
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules.journal import PATCH, Entry, Operation
@@ -70,13 +70,13 @@ class Checker:
         self._timeout = timeout
         self._timeouts: Counter[str] = Counter()
         self._obstacles: Counter[tuple[str, str]] = Counter()
-        self._versions: dict[str, dict[str, Version]] = {}
+        self._lineages: dict[str, Lineage] = {}
         self.runs = self.casts = 0
 
     async def verdicts(self) -> AsyncGenerator[Verdict, None]:
         """Check each stored start and signal, and each unfinished run."""
         marks = await read_marks(self._store)
-        self._versions = {w.name: admitted_versions(marks, w.name) for w in WORKFLOWS.values()}
+        self._lineages = {w.name: Lineage(w, marks) for w in WORKFLOWS.values()}
         # The casts come first, so that the scan of the runs sees any that is handled in between.
         async for page in messages.scan(self._store, MessageFilter()):
             ids = [
@@ -159,7 +159,7 @@ class Checker:
     ) -> list[Problem]:
         if self._timeouts[workflow.name] >= _MAX_TIMEOUTS:
             return [Problem(f"the replay was skipped, because {_MAX_TIMEOUTS} others timed out")]
-        run = DryRun(workflow, id, record, entries, self._versions[workflow.name])
+        run = DryRun(workflow, id, record, entries, self._lineages[workflow.name])
         run.run_offline(self._timeout)
         self._timeouts[workflow.name] += not run.is_finished
         build = workflow.version

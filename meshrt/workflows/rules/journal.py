@@ -176,7 +176,7 @@ class Mismatch(BaseException):
 def old_path_mismatch(name: str) -> Mismatch:
     """Return the error for a patch that was deprecated too early."""
     return Mismatch(
-        f"the run has taken the old path of the patch `{name}`, which this build lacks",
+        f"the run may have taken the old path of the patch `{name}`, which this build lacks",
         f'keep `Workflow.patched("{name}")` and both paths until such runs have finished',
     )
 
@@ -232,15 +232,14 @@ class Replay:
                 return True
             if not self._is_removed_patch(entry.operation):
                 break
-        was_retired = is_among(name, self._patches.retired_by_run)
-        if was_retired and not is_deprecated:
+        if not is_deprecated and is_among(name, self._patches.dropped_by_run):
             raise Mismatch(
                 f"the run has passed the patch `{name}` under a build that had removed it, so it "
                 "may have taken either path",
-                "if that build had the old path, use another name for the patch. Otherwise keep "
-                "only the new path",
+                "if that build had the old path, add the patch to its code without any other edit, "
+                "or use another name for the patch. Otherwise keep only the new path",
             )
-        if is_deprecated and not was_retired:
+        if is_deprecated and not is_among(name, self._patches.retired_by_run):
             raise old_path_mismatch(name)
         return is_deprecated
 

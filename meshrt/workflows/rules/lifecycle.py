@@ -503,9 +503,8 @@ class Lifecycle:
         """Let a new host try a stranded run, or let `version` compute the deadline of a wait."""
         record = self._record
         is_untried = self._context.member not in record.refused
-        if record.is_stranded and self._has_willing_host():
-            self._unblock()
-        elif record.state == WAITING and record.version != version and is_untried:
+        is_outdated = record.state == WAITING and record.version != version and is_untried
+        if is_outdated or (record.is_stranded and self._has_willing_host()):
             self.activate()
 
     def _restart(self, arguments: bytes) -> Verdict:
@@ -623,7 +622,9 @@ class Lifecycle:
         elif record.is_compensating:
             return
         else:
-            level = ABANDONED if record.state == BLOCKED else REQUESTED
+            # The build that compensates a stranded run can also finish its step.
+            can_finish = record.is_stranded and record.is_protected and record.has_compensations
+            level = ABANDONED if record.state == BLOCKED and not can_finish else REQUESTED
             record.cancellation = max(record.cancellation, level)
         if record.state == RUNNING or not (is_forced or record.must_cancel):
             return
@@ -660,11 +661,8 @@ class Lifecycle:
             self._limit_crashes(MAX_RUN_CRASHES - 1)
             record.has_current_keys |= record.error == CHANGED_KEYS
             record.refused = ()
-            self._unblock()
-
-    def _unblock(self) -> None:
-        self._record.cancellation = min(self._record.cancellation, REQUESTED)
-        self.activate()
+            record.cancellation = min(record.cancellation, REQUESTED)
+            self.activate()
 
     def subscribe(self, watcher: Address) -> None:
         """Notify the run `watcher` when this one is settled."""

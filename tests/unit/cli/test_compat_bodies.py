@@ -11,11 +11,18 @@ from meshc.build.pipeline import analyse_program
 from meshc.discovery import discover
 from meshc.tools.compat_bodies import body_differences
 from meshc.types.typed import TypedModule
+from meshrt.schema.versions import Version, patch_history
 
 PRELUDE = """
 let day = 86400000
 @step fn mail(text :: String) = println(text)
 @step fn count() = 3
+struct Plan do
+  days :: Int = 30
+  hours :: Int = 0
+end
+@step fn book(_plan :: Plan) = ()
+fn length(plan) = plan.days
 fn notify(text) = mail(text)
 fn twice(action) do
   action()
@@ -30,6 +37,7 @@ end
 A, B = 'mail("a")', 'mail("b")'
 PATCH = f'if Workflow.patched("p") do {B} else {A} end'
 DEPRECATED = f'Workflow.deprecate_patch("p"); {B}'
+UNDO = f"Workflow.on_failure(fn -> {A} end)"
 CHANGED = "breaking: operations of workflow Main.flow may have changed without a patch"
 ARGUMENTS = "breaking: arguments of mail in workflow Main.flow may have changed"
 ADDED = 'safe: patch "p" of workflow Main.flow was added'
@@ -81,6 +89,12 @@ def build(folder: Path, body: str, prelude: str = PRELUDE) -> Sequence[TypedModu
         (f"if n > 0 do {A} else () end", f"if n > 0 do () else {A} end", CHANGED),
         ("n > 0 and count() > 0", "count() > 0 and n > 0", CHANGED),
         (A, f"{A}; {B}", "staged: workflow Main.flow has further operations"),
+        (A, f'if n > 0 do panic("no") end; {A}', CHANGED),
+        (
+            f"{UNDO}; if n > 0 do Ok(1) else Err(1) end",
+            f"{UNDO}; if n > 1 do Ok(1) else Err(1) end",
+            "staged: result",
+        ),
         (A, PATCH, ADDED),
         (A, 'mail(if not Workflow.patched("p") do "a" else "b" end)', ADDED),
         (A, f'if n > 0 and Workflow.patched("p") do {B} end; {A}', ADDED),
@@ -127,3 +141,30 @@ def test_exponential_inlining_is_cut_off(tmp_path: Path) -> None:
         for first in ("count()", "count() + count()")
     )
     assert [change.severity for change in body_differences(old, new)] == ["breaking"]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "count"),
+    [
+        ("Int = 30", "Int = 3", 1),
+        ("plan.days", "plan.hours", 1),
+        ("  hours", "  more :: Int = 1\n  hours", 0),
+    ],
+)
+def test_fields_count_as_far_as_they_change_a_value(
+    tmp_path: Path, old: str, new: str, count: int
+) -> None:
+    body = "book(Plan {}); Workflow.sleep(length(Plan {}))"
+    builds = (build(tmp_path, body, prelude) for prelude in (PRELUDE, PRELUDE.replace(old, new)))
+    assert len(body_differences(*builds)) == count
+
+
+def test_reverted_patch_can_be_added_again(tmp_path: Path) -> None:
+    bodies = PATCH, f"{A}; count()", f"{PATCH}; count()", f"{DEPRECATED}; count()"
+    first, reverted, again, deprecated = (
+        Version.from_json(build(tmp_path, body)[-1].workflows[0].version) for body in bodies
+    )
+    admitted = {version.digest: version for version in (first, reverted)}
+    assert patch_history(admitted, first, reverted.digest).dropped_by_run == {"p"}
+    assert not patch_history(admitted, again, reverted.digest).dropped_by_run
+    assert not patch_history(admitted, deprecated, reverted.digest).retired_by_run

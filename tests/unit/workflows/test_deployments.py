@@ -33,6 +33,7 @@ from tests.unit.workflows.program import (
     now,
     panic,
     patched,
+    pause,
     receive,
     sleep,
     start,
@@ -165,6 +166,15 @@ def test_acceptance_covers_only_what_it_names(program: Program, change: str) -> 
     assert f"operation {1 + (change == 'later step')} of the journal" in run.record.error
 
 
+def test_acceptance_covers_the_compensations_that_it_registers(program: Program) -> None:
+    refund = program.step("refund", failures=1)
+    run = program.run(partial(api.on_failure, partial(refund, 1)), lambda: Err(1))
+    register = partial(api.on_failure, partial(refund, 2))
+    program.workflow(partial(accept_arguments, register), lambda: Err(1))
+    program.advance(1000)
+    assert (run.state, program.effects) == ("completed", ["refund 1", "refund 2"])
+
+
 def test_compensation_does_not_become_a_part_of_the_body(program: Program) -> None:
     refund = program.step("refund", failures=1)
     run = program.run(partial(api.on_failure, refund), lambda: Err(1))
@@ -218,9 +228,21 @@ def test_cancelled_stranded_run_finishes_its_step_before_it_compensates(
     deploy("2", receive, is_forced=True)
     program.advance(1000)
     run.cancel()
-    assert "cannot be compensated" in run.record.error
+    assert run.state == "blocked"
     deploy("1", *body)
     assert (run.result, program.effects) == (CANCELLED, ["pay", "pay", "refund", "release"])
+
+
+def test_failed_step_stays_abandoned_while_its_run_is_stranded(
+    program: Program, deploy: Deployer
+) -> None:
+    body = program.undo(), program.step("pay", failures=1, retries=0)
+    run = program.start(deploy("1", *body))
+    deploy("2", receive)
+    run.cancel()
+    assert "cannot be compensated" in run.record.error
+    deploy("1", *body)
+    assert (run.result, program.effects) == (CANCELLED, ["pay", "undo"])
 
 
 # Patches.
@@ -361,3 +383,22 @@ def test_check_during_the_lets_admits_no_version(
         deploy("2", panic)
     with pytest.raises(BuildRefused, match="panics before it"):
         deploy("2", panic)
+
+
+def test_refactoring_starts_after_a_rollback(program: Program, deploy: Deployer) -> None:
+    deploy("1", receive)
+    program.start(deploy("2", now, receive))
+    with pytest.raises(BuildRefused):
+        deploy("3", receive, structure="1")
+    deploy("1", receive)
+    deploy("3", receive, structure="1")
+
+
+def test_slow_replays_refuse_a_build_before_their_batch_has_finished(
+    program: Program, deploy: Deployer
+) -> None:
+    flow = deploy("1", sleep)
+    for ms in range(1, 9):
+        program.start(flow, str(ms), ms)
+    with pytest.raises(BuildRefused, match="write the expression that computed it"):
+        deploy("2", lambda ms: (pause(1000), sleep(2 * ms)), structure="1", result="other")

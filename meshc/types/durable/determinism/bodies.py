@@ -7,13 +7,14 @@ from collections.abc import Iterator
 from meshc.diagnostics.diagnostic import Label
 from meshc.source import Span
 from meshc.types.constraints.solver import Context
-from meshc.types.declarations.reachable_code import Modules, Step, Use
+from meshc.types.declarations.reachable_code import Modules, Step, Use, definitions_of
+from meshc.types.durable.determinism.code_digest import code_digest
 from meshc.types.durable.determinism.effects import Effect, class_of, effect_of
-from meshc.types.durable.determinism.outline import outline_of
+from meshc.types.durable.determinism.outline import version_of
 from meshc.types.durable.determinism.placement import report_misplaced
 from meshc.types.durable.determinism.possible_code import PossibleCode, initializers, is_checked
 from meshc.types.durable.determinism.top_level_values import startup_effects
-from meshc.types.environment.refs import GlobalRef, library_name
+from meshc.types.environment.refs import FunctionRef, GlobalRef, library_name
 from meshc.types.typed import Function, TypedModule
 from meshrt.library.determinism import Determinism
 
@@ -38,8 +39,7 @@ def check_determinism(cx: Context, modules: Modules) -> None:
                     library_name(use.ref).partition("/")[0] == "Workflow.on_failure" for use in code
                 )
                 if not reported:
-                    outline = outline_of(cx.world.whole, modules, declared.ref, {})
-                    declared.version = outline.version.to_json()
+                    declared.version = version_of(cx.world.whole, modules, declared.ref).to_json()
     _check_foreign_impls(cx, modules)
 
 
@@ -53,6 +53,20 @@ def _check_foreign_impls(cx: Context, modules: Modules) -> None:
     for other in [m.name for m in cx.world.program.having("uses_workflows")] if impls else ():
         if not is_checked(modules, other):
             continue
+        for declared in modules[other].workflows:
+            code = PossibleCode(cx.world.whole, modules)
+            refs = (
+                use.ref
+                for use in code.add_clauses(
+                    definitions_of(modules[other], declared.ref), modules[other]
+                )
+            )
+            if own := dict.fromkeys(
+                r for r in refs if isinstance(r, FunctionRef) and r.module == name
+            ):
+                methods = [definitions_of(cx.typed, ref) for ref in own]
+                digest = code_digest(cx.world.whole, modules, methods, None)
+                cx.typed.workflow_impls[declared.stored_name] = digest
         for workflow in _workflows(modules[other]):
             if any(_violations(cx, modules, modules[other], workflow, hidden_module=name)):
                 continue

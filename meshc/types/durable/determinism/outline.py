@@ -26,6 +26,7 @@ from meshc.types.durable.determinism.possible_code import (
 )
 from meshc.types.durable.determinism.top_level_values import recorded_operation
 from meshc.types.durable.options import ARITHMETIC
+from meshc.types.environment.declarations import StructInfo
 from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import ClientRef, FunctionRef, GlobalRef, LocalRef, library_name
 from meshc.types.terms.term import UNIT, TFun, built_in_name
@@ -43,7 +44,7 @@ class _Effect(Flag):
     NONE = 0
     # `return`, `?`, `break` or `continue`.
     EXIT = 1
-    # A call of a function value that is not known here.
+    # A call of a function value that is not known here, or of `panic`.
     CALL = 2
     OPERATION = 4
 
@@ -79,15 +80,31 @@ class Site(NamedTuple):
 
 
 class Outline(NamedTuple):
-    """A version, the site of each of its `arguments`, and the hashes of its top-level events."""
+    """A version without its digest, and the site of each of its `arguments`.
+
+    Attributes:
+        events: The hashes of the events that are not nested in others.
+        defaults: The hash of each default that a literal uses, by struct and field.
+        result: The hash of the result, without the defaults.
+    """
 
     version: Version
     sites: list[Site]
     events: list[str]
+    defaults: dict[tuple[str, str], str]
+    result: str
 
 
 # A computation that yields those on which it depends, and receives their values.
 _Task = Generator[Any, _Value, _Value]
+
+
+def version_of(world: GlobalEnv, modules: Modules, workflow: FunctionRef) -> Version:
+    """Return the version of a workflow of `modules.current`."""
+    version = outline_of(world, modules, workflow, {}).version
+    digest = code_digest(world, modules, [definitions_of(modules.current, workflow)], None)
+    paths = [outline_of(world, modules, workflow, {name: False}) for name in version.patches]
+    return version._replace(digest=digest[:16], old_paths=[p.version.fingerprint for p in paths])
 
 
 def outline_of(
@@ -107,15 +124,22 @@ def outline_of(
             stack.pop()
             result = end.value
     version = Version(
-        code_digest(world, modules, [clauses], None)[:16],
+        "",
         _combine(*evaluator.trace).digest,
         [site.digest[:8] for site in evaluator.sites],
-        result.digest,
+        _combine(result, sorted(evaluator.defaults.items())).digest,
         sorted(evaluator.patches),
         sorted(evaluator.deprecated),
         evaluator.accepts_durations,
+        accepted=_combine([site.accepted for site in evaluator.sites]).digest,
     )
-    return Outline(version, evaluator.sites, [event.digest for event in evaluator.trace])
+    return Outline(
+        version,
+        evaluator.sites,
+        [event.digest for event in evaluator.trace],
+        evaluator.defaults,
+        result.digest,
+    )
 
 
 def _combine(*parts: object, effect: _Effect = _Effect.NONE) -> _Value:
@@ -144,6 +168,7 @@ class _Evaluator(Writer):
         self.patches: set[str] = set()
         self.deprecated: set[str] = set()
         self.accepts_durations = False
+        self.defaults: dict[tuple[str, str], str] = {}
         self._assumed = assumed
         self._module = modules.current
         self._variables: dict[str, _Value] = {}
@@ -249,11 +274,19 @@ class _Evaluator(Writer):
         return (yield self._expression(node))
 
     def _expression(self, node: tree.Node) -> _Task:
+        self._defaults, self._generic_fields = {}, {}
         items = [*self._node(self._module, node)]
+        fields = self._defaults.copy()
+        declarations = [*self._structural_parts(), *self._generic_fields]
+        for key, (info, name) in fields.items():
+            if key not in self.defaults:
+                self.defaults[key] = ""
+                self.defaults[key] = (yield self._default(info, name)).digest
         if isinstance(node, tree.StructLiteral):
             # These are the omitted fields. A new field with a default changes no operation.
             del items[-1]
-        declarations = self._structural_parts()
+        else:
+            declarations += [self.defaults[key] for key in fields]
         values = yield from self._parts(items)
         if isinstance(node, tree.Binary) and node.op in ARITHMETIC:
             left, right = (value.constant for value in values[-2:])
@@ -268,6 +301,13 @@ class _Evaluator(Writer):
             texts = (part if isinstance(part, str) else "*" for part in node.parts)
             return value._replace(pattern="".join(texts))
         return value
+
+    def _default(self, info: StructInfo, name: str) -> _Task:
+        if info.module is None or not is_checked(self._modules, info.module):
+            return _UNIT
+        complete = self._modules[info.module].interface.types[info.name]
+        assert isinstance(complete, StructInfo)
+        return (yield self._within(GlobalRef(info.module, ""), self._part(complete.defaults[name])))
 
     def _structural_parts(self) -> list[object]:
         """Return the declarations that the last node formats, encodes or compares."""
@@ -451,6 +491,8 @@ class _Evaluator(Writer):
         order = sorted(operands, key=lambda operand: operand is not getattr(node, "left", None))
         values = dict(zip(order, (yield from self._parts(order)), strict=True))
         arguments = [values[operand] for operand in operands]
+        if name == "panic":
+            return _Value(self._emit(name, effect=_Effect.CALL).digest)
         if name == "Workflow.deprecate_patch":
             self.deprecated.add(arguments[0].pattern)
             return _UNIT
