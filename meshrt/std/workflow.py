@@ -91,7 +91,7 @@ def signal(
 
 @mesh("Workflow.cancel", "(Run<T>) -> ()", suspends=True)
 def cancel(me: Process, run: Run) -> Generator[Any, Any, None]:
-    """Cancel a run and the runs that it has started, and run their compensations.
+    """Cancel a run and the runs that it has started, and run their compensations, children first.
 
     A wait is interrupted at once. A running step finishes first, unless it is `interruptible`. The
     call does not wait for this, so use `Workflow.await` to learn the outcome. Cancelling a finished

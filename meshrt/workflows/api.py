@@ -174,7 +174,7 @@ def _explain_timeout(me: Process, run: Run, ms: int) -> Generator[Any, Any, None
         if record and is_waiting and (delay := record.due - driver.clock.wall()) <= ms:
             text = (
                 f"`Workflow.await` timed out, because the run `{run.id}` waits for {delay} ms at "
-                f"`{record.operation}`. In a test, only `Entity.advance` moves its clock"
+                f"`{record.shown_operation}`. In a test, only `Entity.advance` moves its clock"
             )
             log.write("warning", text, logger="mesh.workflows")
 

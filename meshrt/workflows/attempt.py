@@ -7,7 +7,7 @@ an effect or waits. One advance (`rules.lifecycle`) then commits the outcome and
 from __future__ import annotations
 
 import random
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Iterable
 from functools import partial
 from time import monotonic
 from typing import Any, Final, NamedTuple
@@ -60,6 +60,7 @@ from meshrt.workflows.rules.commands import (
 from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Operation, Outcome
 from meshrt.workflows.rules.lifecycle import CHANGED_KEYS
 from meshrt.workflows.rules.record import (
+    CANCELLED,
     FINISHED,
     ISOLATED,
     Address,
@@ -152,6 +153,8 @@ class Attempt:
         self._error = self._traceback = ""
         self._has_old_keys = False
         self._was_interrupted = False
+        self._has_children = assignment.record.has_children
+        self._is_stopping_children = False
         self._adopt(assignment)
 
     def _adopt(self, assignment: Assignment) -> None:
@@ -195,6 +198,7 @@ class Attempt:
         self._error = reply.error
         self._traceback = reply.traceback
         self._has_old_keys = reply.has_old_keys
+        self._is_stopping_children = reply.is_stopping_children
         if reply.trace != record.trace:
             record.trace = reply.trace
             for instrument in INSTRUMENTS:
@@ -494,6 +498,7 @@ class Attempt:
 
         Its reply stays in the store until the journal has it, however long that takes.
         """
+        self._has_children |= operation.kind == journal.START
         while (yield from self._begin(me, operation)):
             # No id of a program starts with this byte, because it is not valid UTF-8.
             request_id = fields.id or b"\xff" + f"{self.record.uid}-{self._position}".encode()
@@ -588,6 +593,9 @@ class Attempt:
         while verdict == PROCEED and (verdict := (yield from wait())) != CANCEL:
             try:
                 record = yield from client.read_record(me, self._driver, address, ReadResult())
+                if record is not None and (yield from self._is_awaited_by(me, record)):
+                    # Each would wait for the other, so the ancestor counts as finished.
+                    record.state = CANCELLED
             except EntityCallFailed:
                 # The next wait subscribes to the run, which replies when it is available.
                 continue
@@ -603,6 +611,19 @@ class Attempt:
         # The run may still finish. If the body panics at this error, a resumption reads it again.
         self._has_failure |= not is_final
         return self._conclude(operation, journal.RETURNED, encode_term(result))
+
+    def _is_awaited_by(self, me: Process, other: Record) -> Generator[Any, Any, bool]:
+        """Return whether a cancelled ancestor waits for the compensations of this run."""
+        if not (self.is_compensating and other.is_stopping_children) or other.has_outcome:
+            return False
+        parent = self.record.parent
+        while parent is not None and parent.uid != other.uid:
+            read = partial(client.read_record, me, self._driver, parent.address, ReadStatus())
+            record = yield from client.persistently(me, self._driver, read)
+            if record is None or record.uid != parent.uid or record.state in FINISHED:
+                return False
+            parent = record.parent
+        return parent is not None
 
     # The end of a body.
 
@@ -648,19 +669,53 @@ class Attempt:
         """
         yield from self._advance(me, commands.Release(_storable(cause)))
 
-    def cancel_children(self, me: Process) -> Generator[Any, Any, None]:
-        """Cancel the unfinished runs that this one has started."""
-        find = partial(run_index.children, uid=self.record.uid)
-        after = ("", b"")
-        while page := (yield from client.query(me, self._driver, partial(find, after=after))):
-            children = tuple(Address(run.type, str(decode_key(run.key))) for run in page)
-            yield from self._advance(me, commands.CancelChildren(children))
-            after = page[-1].type, page[-1].key
-
     def finish(self, me: Process, result: bytes | None) -> Generator[Any, Any, None]:
         """Complete the run with a serialized result, or without one as cancelled."""
         yield from self._make_room(me, len(result or b""))
         yield from self._advance(me, commands.Finish(result))
+
+    # Children.
+
+    def unfinished_children(
+        self, me: Process, after: Address | None = None
+    ) -> Generator[Any, Any, tuple[Address, ...]]:
+        """Return the next page of the unfinished runs that this one has started."""
+        if not self._has_children:
+            return ()
+        start = (after.type, encode_key(after.id)) if after else ("", b"")
+        find = partial(run_index.children, uid=self.record.uid, after=start)
+        page = yield from client.query(me, self._driver, find)
+        return tuple(Address(run.type, str(decode_key(run.key))) for run in page)
+
+    def cancel_children(self, me: Process) -> Generator[Any, Any, None]:
+        """Cancel the unfinished runs that this one has started."""
+        after = None
+        while page := (yield from self.unfinished_children(me, after)):
+            yield from self._advance(me, commands.CancelChildren(page))
+            after = page[-1]
+
+    def stop_children(self, me: Process) -> Generator[Any, Any, None]:
+        """Cancel the children and wait for them, if the run was cancelled during its body."""
+        if (yield from self.unfinished_children(me)):
+            # The body has not seen the cancellation if it has returned the `Err` of its last step.
+            yield from self._advance(me, commands.Note())
+            if self._is_stopping_children:
+                yield from self.cancel_children(me)
+                yield from self.await_all_children(me)
+
+    def await_all_children(self, me: Process) -> Generator[Any, Any, None]:
+        """Wait until the run has no unfinished child."""
+        while page := (yield from self.unfinished_children(me)):
+            # The last one was cancelled last, so one wait often covers the whole page.
+            yield from self._advance(me, commands.AwaitChild(page[-1]))
+
+    def await_children(self, me: Process, runs: Iterable[Address]) -> Generator[Any, Any, None]:
+        """Wait until none of `runs` is an unfinished child."""
+        for run in runs:
+            key = encode_key(run.id)
+            check = partial(run_index.has_child, uid=self.record.uid, type=run.type, key=key)
+            while (yield from client.query(me, self._driver, check)):
+                yield from self._advance(me, commands.AwaitChild(run))
 
 
 def _describe(process: Process, outcome: Any, is_late: bool) -> tuple[str, str]:

@@ -107,11 +107,13 @@ class Execution:
         self._arguments = entries[0].data
         self._replay = Replay(entries[1:], record.pending, history)
         self._path = journal.Path()
-        self._is_compensating = False
         self._attempt = attempt
         # Each has the changes that were accepted at its registration.
         self._compensations: list[tuple[Callable[[], Any], list[bytes]]] = []
         self.patches: dict[str, bool] = {}
+        self._is_compensating = self._has_compensated = False
+        # The runs that this journal has cancelled since the last effect of a compensation.
+        self._cancelled: list[Address] = []
 
     @property
     def is_replaying(self) -> bool:
@@ -144,7 +146,7 @@ class Execution:
             try:
                 result = yield from self._run_body(me)
                 if result is None or result.is_error:
-                    yield from self._compensate(me, is_cancelled=result is None)
+                    yield from self._compensate(me)
             except Blocked as failure:
                 yield from self._live.fail(me, str(failure))
             self._replay.finish()
@@ -187,6 +189,7 @@ class Execution:
                 self._compensations = []
                 self.patches = {}
                 self._path = journal.Path()
+                self._cancelled = []
         except _Cancelled:
             return None
         except Exception as failure:
@@ -212,12 +215,12 @@ class Execution:
         yield from attempt.fail(me, located(text, failure, self._workflow))
 
     @preemptible_in_callback
-    def _compensate(self, me: Process, *, is_cancelled: bool) -> Generator[Any, Any, None]:
-        self._is_compensating = True
+    def _compensate(self, me: Process) -> Generator[Any, Any, None]:
         if self._attempt is not None:
             self._attempt.begin_compensations()
-        if is_cancelled and not self.is_replaying:
-            yield from self._live.cancel_children(me)
+        self._is_compensating = True
+        if not self.is_replaying:
+            yield from self._live.stop_children(me)
         try:
             while self._compensations:
                 compensation, self._replay.accepted = self._compensations.pop()
@@ -231,6 +234,24 @@ class Execution:
         except Exception as failure:
             yield from self._on_panic(me, failure)
 
+    def _await_cancelled_children(self, me: Process) -> Generator[Any, Any, None]:
+        """Keep the next effect of a compensation from overtaking a child that is being stopped."""
+        if not self.is_replaying:
+            attempt = self._live
+            yield from attempt.await_children(me, reversed(self._cancelled))
+            if not self._has_compensated and (
+                others := (yield from attempt.unfinished_children(me))
+            ):
+                address = Address(self._workflow.type, self.id)
+                line = (
+                    f"{logs.title(address)} has returned `Err`, and compensates while its child, "
+                    f"{logs.title(others[0])}, continues. To stop the child first, register "
+                    "`Workflow.on_failure(fn -> Workflow.cancel(child) end)` last"
+                )
+                logs.write_failure("warning", "likely mistakes", address, line)
+        self._cancelled.clear()
+        self._has_compensated = True
+
     def on_failure(self, compensation: Callable[[], Any]) -> None:
         """Register a compensation."""
         self._compensations.append((compensation, self._replay.accepted.copy()))
@@ -243,6 +264,8 @@ class Execution:
         self, me: Process, operation: Operation, action: _Action[*Ts], *arguments: *Ts
     ) -> Generator[Any, Any, tuple[Entry, Any]]:
         """Return the operation's entry and its value. `action` is a method of `Attempt`."""
+        if self._is_compensating and operation.kind in (journal.STEP, journal.CALL, journal.START):
+            yield from self._await_cancelled_children(me)
         entry = self._replay.take(operation)
         if self._attempt is not None:
             self._attempt.path = self._path.extend(operation)
@@ -301,6 +324,7 @@ class Execution:
 
     def cancel(self, me: Process, address: Address) -> Later:
         """Cancel a run."""
+        self._cancelled.append(address)
         fields = client.fields_of(address, CancelRun())
         return self._request(me, _operation(journal.CANCEL, address), fields)
 

@@ -123,6 +123,9 @@ class Executor:
         if record.cancellation == FORCED:
             yield from attempt.cancel_children(me)
             yield from attempt.finish(me, None)
+        if record.awaited_child and record.is_stopping_children:
+            # A replay for each child would take quadratic time.
+            yield from attempt.await_all_children(me)
         workflow = WORKFLOWS[type_]
         entries = [] if input is None else [input]
         if error := "" if entries else (yield from self._read_journal(me, attempt, entries)):

@@ -46,5 +46,5 @@ def status_of(record: Record | None) -> Any:
     if record is None:
         return _NOT_FOUND
     state = _STATES[PUBLIC_STATES[record.state]]
-    operation = str(record.operation or "")
+    operation = str(record.shown_operation or "")
     return Ok(RunStatus(state, operation, record.error, record.attempts))

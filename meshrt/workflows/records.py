@@ -325,6 +325,7 @@ def _advance(turn: _Turn, request: Advance) -> Term:
         record.excused,
         record.traceback,
         has_old_keys=record.has_old_keys,
+        is_stopping_children=record.is_stopping_children,
     ).to_term()
 
 
@@ -356,6 +357,8 @@ def _grant(turn: _Turn, request: requests.Grant) -> None:
 def _subscribe(turn: _Turn, request: requests.Subscribe) -> None:
     if turn.record is None:
         turn.cast(request.watcher, requests.Notify())
+    elif request.parent_uid:
+        turn.rules.subscribe_parent(request.watcher, request.parent_uid)
     else:
         turn.rules.subscribe(request.watcher)
 

@@ -12,7 +12,7 @@ import trio
 from meshc.cli.output import terminal
 from meshc.cli.output.reports import Rejected, Report, counted
 from meshc.cli.output.terminal import Meter, changing
-from meshc.cli.workflows.inspection import run_row
+from meshc.cli.workflows.inspection import awaited_child_note, run_row
 from meshc.cli.workflows.selection import named_run, run_filter
 from meshrt.store.interface import Address
 from meshrt.store.pace import BATCH
@@ -49,7 +49,8 @@ async def cancel(store: SqlStore, options: argparse.Namespace) -> Report:
     def objection(run: StoredRun) -> str:
         if run.state in FINISHED:
             return f"is already {run.status}"
-        if options.force or run.record is None or not run.record.is_compensating:
+        record = run.record
+        if options.force or record is None or record.awaited_child or not record.is_compensating:
             return ""
         if run.state == BLOCKED:
             return f"is blocked in a compensation. Fix the cause and resume it, or else {_FORCE}"
@@ -90,7 +91,9 @@ async def _change_run(store: SqlStore, change: _Change, options: argparse.Namesp
             if latest.state == BLOCKED:
                 raise Rejected(f"the run `{latest.id}` {_blocked_again(change, latest)}")
             report["status"] = latest.status
-            if isinstance(change.request, CancelRun) and latest.state != CANCELLED:
+            if latest.record and latest.record.awaited_child:
+                report["note"] = awaited_child_note(latest.record.awaited_child)
+            elif isinstance(change.request, CancelRun) and latest.state != CANCELLED:
                 report["note"] = (
                     "The run has completed before the cancellation could stop it."
                     if latest.state == COMPLETED

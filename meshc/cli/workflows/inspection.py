@@ -31,7 +31,9 @@ from meshrt.workflows.rules.record import (
     RETRYING,
     TYPE_PREFIX,
     WAITING,
+    Address,
     Record,
+    short_name,
     split_signal_name,
 )
 
@@ -55,7 +57,7 @@ async def list_runs(store: SqlStore, options: argparse.Namespace) -> Report:
 
 def run_row(run: StoredRun) -> Report:
     """Return the columns of a run in a list."""
-    pending = run.record and run.record.operation
+    pending = run.record and run.record.shown_operation
     return {
         "workflow": run.workflow,
         "id": run.id,
@@ -95,7 +97,7 @@ async def show(store: SqlStore, options: argparse.Namespace) -> Report:
 
 
 def _summary(stored: details.Details, record: Record) -> Report:
-    pending, parent = record.operation, record.parent
+    pending, parent = record.shown_operation, record.parent
     is_completed, has_due = record.state == COMPLETED, record.state in (WAITING, RETRYING)
     return {
         "status": stored.run.status,
@@ -116,7 +118,17 @@ def _summary(stored: details.Details, record: Record) -> Report:
         "traceback": record.traceback or None,
         "cancellation": _CANCELLATIONS.get(record.cancellation),
         "compensating": record.is_compensating and stored.run.status in runs.UNFINISHED,
-    }
+    } | ({"note": awaited_child_note(record.awaited_child)} if record.awaited_child else {})
+
+
+def awaited_child_note(child: Address) -> str:
+    """Explain the wait of a run for a cancelled child, and the ways to end it."""
+    return (
+        f"The run continues when its child `{child.id}` of {short_name(child.type)} has finished. "
+        "Resume or cancel the child if it is blocked, and deploy its workflow if no program has "
+        "it. If it was deleted, cancel this run again. `cancel --force` finishes this run without "
+        "the wait and its compensations."
+    )
 
 
 def _tables(stored: details.Details, record: Record) -> Report:
@@ -168,7 +180,7 @@ def _typed(data: bytes | None, type: str) -> str:
 
 def _for_terminal(report: Report) -> Report:
     """Leave out the empty fields, shorten long values, and say what is missing."""
-    notes = []
+    notes = [report.pop("note")] if "note" in report else []
     entries, signals = report.get("journal", []), report.get("signals", [])
     if len(entries) < (length := report.pop("journal_length", 0)):
         notes.append(f"The journal has {length} operations. Pass --from or --limit to see others.")

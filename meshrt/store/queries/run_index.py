@@ -126,3 +126,9 @@ async def children(store: SqlStore, uid: str, after: tuple[str, bytes]) -> list[
         {_SELECT} WHERE parent <> '' AND parent = $1 AND (type, key) > ($2, $3)
         ORDER BY type, key LIMIT {PAGE_SIZE}"""
     return await store.select_records(IndexedRun, sql, uid, *after)
+
+
+async def has_child(store: SqlStore, uid: str, type: str, key: bytes) -> bool:
+    """Return whether a run is one of the `children` of the run `uid`."""
+    sql = "SELECT 1 FROM _mesh_store_runs WHERE type = $1 AND key = $2 AND parent = $3"
+    return bool(await store.select(sql, type, key, uid))

@@ -121,13 +121,13 @@ def _summary(run: StoredRun) -> Reply:
         "state": run.state,
         "since": run.since,
         "created": record and record.created,
-        "operation": str((record and record.operation) or ""),
+        "operation": str((record and record.shown_operation) or ""),
         "error": run.error,
     }
 
 
 def _describe(stored: details.Details, record: Record, show: _Show) -> Reply:
-    pending = record.operation
+    pending = record.shown_operation
     parent = record.parent
     return _summary(stored.run) | {
         "node": record.node,

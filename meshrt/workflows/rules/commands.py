@@ -82,6 +82,12 @@ class CancelChildren(Positional, tag="cancel_children"):
     children: tuple[Address, ...]
 
 
+class AwaitChild(Positional, tag="await_child"):
+    """Wait until a child has finished. This is no operation, so the journal does not change."""
+
+    child: Address
+
+
 class Fail(Positional, tag="fail", required=1):
     """Block the run, because its body has panicked or its pending operation has failed."""
 
@@ -115,6 +121,7 @@ Command = (
     | Release
     | Note
     | CancelChildren
+    | AwaitChild
     | Fail
     | Refuse
     | Restart
@@ -172,6 +179,7 @@ class AdvanceReply(Positional, required=6):
     excused: int = 0
     traceback: str = ""
     has_old_keys: bool = False
+    is_stopping_children: bool = False
 
 
 class Advance(Request[AdvanceReply], tag="advance"):

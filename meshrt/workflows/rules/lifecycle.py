@@ -321,6 +321,7 @@ class Lifecycle:
             # This is a repetition whose first verdict was lost. The next operation has not begun.
             self.activate()
             return STOPPED
+        record.awaited_child = None
         if progress.entries:
             for entry in progress.entries:
                 context.append(record.uid, record.position, entry)
@@ -365,6 +366,8 @@ class Lifecycle:
                 for child in command.children:
                     self._context.cast(child, requests.CancelRun(parent_uid=self._record.uid))
                 return PROCEED
+            case commands.AwaitChild():
+                return self._await_child(command.child)
             case commands.Fail():
                 self._record.traceback = command.traceback
                 return self._fail(command.error)
@@ -445,6 +448,18 @@ class Lifecycle:
         if target:
             context.cast(target, requests.Subscribe(context.address))
         return SUSPENDED
+
+    def _await_child(self, child: Address) -> Verdict:
+        record = self._record
+        context = self._context
+        self._pass_operation()
+        record.awaited_child = child
+        record.reached = context.now
+        record.due = NEVER
+        self._enter(WAITING)
+        context.cast(child, requests.Subscribe(context.address, record.uid))
+        # The wait for all children continues without a replay, so the executor need not stay.
+        return STOPPED if record.is_stopping_children else SUSPENDED
 
     def _retry(self, error: str, ms: int | None) -> Verdict:
         record = self._record
@@ -531,6 +546,8 @@ class Lifecycle:
             record.signals = ()
         self._enter(CANCELLED if result is None else COMPLETED)
         self._context.set_timer(self._context.retention)
+        if record.is_awaited and record.parent:
+            self._context.cast(record.parent.address, requests.Notify())
         return STOPPED
 
     def _block(self, error: str, refused: tuple[int, ...] = ()) -> None:
@@ -620,6 +637,9 @@ class Lifecycle:
         if is_forced:
             record.cancellation = FORCED
         elif record.is_compensating:
+            if record.awaited_child:
+                # A child that an operator has deleted sends no notification.
+                self.notify()
             return
         else:
             # The build that compensates a stranded run can also finish its step.
@@ -678,6 +698,18 @@ class Lifecycle:
                 self._context.append(record.watcher_stream, pages.stop, page)
                 record.watcher_pages = pages._replace(stop=pages.stop + 1)
 
+    def subscribe_parent(self, parent: Address, uid: str) -> None:
+        """Notify `parent` when this run has finished, or at once if it is not a child of `uid`."""
+        record = self._record
+        if record.state in FINISHED or not record.is_child_of(uid):
+            self._context.cast(parent, requests.Notify())
+            return
+        record.is_awaited = True
+        if record.operation and record.operation.kind == journal.AWAIT:
+            # It may await an ancestor, which now waits for it.
+            record.is_notified = True
+            self.notify()
+
     def notify_page(self, watchers: Iterable[Address], stop: int) -> None:
         """Notify the watchers of the first stored page, and continue up to the page `stop`."""
         record = self._record
@@ -698,7 +730,8 @@ class Lifecycle:
     def notify(self) -> None:
         """Handle the news that a run which this one has awaited is settled."""
         record = self._record
-        if record.state == WAITING and record.operation and record.operation.kind == journal.AWAIT:
+        operation = record.shown_operation
+        if record.state == WAITING and operation and operation.kind == journal.AWAIT:
             record.is_notified = True
             self.activate()
 

@@ -13,7 +13,7 @@ from meshrt.schema.source_names import type_title
 from meshrt.store.interface import INTERNAL_PREFIX
 from meshrt.store.shards import WORKFLOW_PREFIX
 from meshrt.terms.stored import UnreadableState
-from meshrt.workflows.rules.journal import STEP, WAITS, Operation, encode_duration
+from meshrt.workflows.rules.journal import AWAIT, STEP, WAITS, Operation, encode_duration
 from meshrt.workflows.rules.positional import Positional, Term
 
 TYPE_PREFIX: Final = WORKFLOW_PREFIX
@@ -150,6 +150,8 @@ class Record(Positional, required=36):
         version: The digest of the body that has last advanced the run. It is "" before the first
             advance, and after those of Mesh 0.3.0.
         path: The summary of its `journal.Path` at that time.
+        awaited_child: The child that must finish before the compensations continue, or None.
+        is_awaited: Whether this run is the `awaited_child` of its parent.
     """
 
     uid: str
@@ -198,6 +200,8 @@ class Record(Positional, required=36):
     outages: tuple[int, ...] = ()
     version: str = ""
     path: int = 0
+    awaited_child: Address | None = None
+    is_awaited: bool = False
 
     @staticmethod
     def from_stored(state: object) -> Record:
@@ -261,6 +265,19 @@ class Record(Positional, required=36):
         if self.is_compensating or not self.cancellation:
             return False
         return self.cancellation > REQUESTED or not self.is_protected
+
+    @property
+    def is_stopping_children(self) -> bool:
+        """Whether the body of a cancelled run is over, and its compensations have not begun."""
+        has_begun = self.operation or self.position > self.first_compensation
+        return bool(self.cancellation) and self.is_compensating and not has_begun
+
+    @property
+    def shown_operation(self) -> Operation | None:
+        """The pending operation, or the wait for `awaited_child`, which no journal has."""
+        if (child := self.awaited_child) is None:
+            return self.operation
+        return Operation(AWAIT, f"{child.type.removeprefix(TYPE_PREFIX)} {child.id}")
 
     @property
     def watcher_stream(self) -> str:

@@ -128,10 +128,14 @@ class Grant(Request[None], tag="grant"):
     ticket: str
 
 
-class Subscribe(Request[None], tag="subscribe"):
-    """Send `Notify` to `watcher` when the run is settled."""
+class Subscribe(Request[None], tag="subscribe", required=1):
+    """Send `Notify` to `watcher` when the run is settled.
+
+    With a `parent_uid`, send it when the run is not an unfinished child of that run.
+    """
 
     watcher: Address
+    parent_uid: str = ""
 
 
 class Notify(Request[None], tag="notify"):

@@ -173,18 +173,6 @@ def test_cancellation_reaches_all_children_and_no_other_run(
     assert [program.handle(child, id_).state for id_ in "abcd"] == [*["cancelled"] * 3, "waiting"]
 
 
-def test_parent_does_not_wait_for_the_steps_and_compensations_of_its_children(
-    program: Program,
-) -> None:
-    pay = program.step("pay", is_slow=True)
-    child = program.workflow(pay, program.undo(), receive, name="child")
-    run = program.run(partial(start, "a", child), receive)
-    run.cancel()
-    assert run.result == CANCELLED
-    pay.finish()
-    assert program.effects == ["pay", "undo"]
-
-
 def test_error_does_not_cancel_the_children(program: Program) -> None:
     child = program.workflow(receive, name="child")
     program.run(partial(start, "a", child), lambda: Err(1))

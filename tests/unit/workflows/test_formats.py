@@ -139,6 +139,7 @@ MESSAGES = [
     commands.Release(),
     commands.Note("e"),
     commands.CancelChildren((RUN,)),
+    commands.AwaitChild(RUN),
     commands.Fail("e"),
     commands.Refuse("e"),
     commands.Restart(b"a"),

@@ -392,7 +392,7 @@ end
 
 test("boundaries of a saga that is cancelled") do
   let is_wrapping = fn -> notes_of("begun", "wrap") != [] end
-  Sim.run(58, fn ->
+  Sim.run(76, fn ->
     check_boundary("lost1", Some(fn -> Sim.eventually("wrap", hour, is_wrapping) end))
   end)
 end

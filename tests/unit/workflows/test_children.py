@@ -1,0 +1,137 @@
+"""Parents and their children."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any
+
+import pytest
+
+from meshrt.node.wire import statuses
+from meshrt.values import Err, Ok
+from meshrt.values.structs.workflows import Run
+from meshrt.workflows import api
+from meshrt.workflows.registry import TailCall
+from tests.unit.workflows.program import (
+    CANCELLED,
+    HOUR,
+    Program,
+    await_run,
+    cancel,
+    receive,
+    start,
+    status,
+)
+from tests.unit.workflows.test_admin import problems
+
+ROOT = Run("Main.flow", "a", "()")
+
+
+@pytest.mark.parametrize("lost_reply", ["", "note", "cancel_children", "await_child"])
+def test_cancelled_parent_compensates_after_its_descendants(
+    program: Program, lost_reply: str
+) -> None:
+    pay = program.step("pay", is_slow=True)
+    leaf = program.workflow(pay, program.undo("leaf"), receive, name="leaf")
+    child = program.workflow(
+        program.undo("child"), partial(start, "c", leaf), receive, name="child"
+    )
+    run = program.run(program.undo("root"), partial(start, "b", child), receive)
+    program.fail(lost_reply, statuses.UNAVAILABLE, is_applied=True)
+    run.cancel()
+    program.wait(300)
+    assert (run.state, program.call(status, run.run)._0.operation) == ("waiting", "await child b")
+    assert problems(program) == []
+    pay.finish()
+    assert (run.result, program.effects) == (CANCELLED, ["pay", "leaf", "child", "root"])
+    assert program.call(status, run.run)._0.operation == ""
+
+
+def test_cancelled_parent_stops_its_children_if_its_last_step_returns_an_error(
+    program: Program,
+) -> None:
+    pay = program.step("pay", lambda: Err(1), is_slow=True)
+    child = program.workflow(program.undo("child"), receive, name="child")
+    run = program.run(program.undo("root"), partial(start, "a", child), pay)
+    run.cancel()
+    pay.finish()
+    assert (run.result, program.effects) == (Ok(Err(1)), ["pay", "child", "root"])
+
+
+def test_wait_for_children_of_all_rounds_needs_no_process_and_one_replay(program: Program) -> None:
+    child = program.workflow(partial(api.on_failure, receive), receive, name="child")
+    ids = [f"{number:02}" for number in range(20)]
+
+    def body(is_first: bool = True) -> Any:
+        program.effects.append("body")
+        for id_ in ids[:2] if is_first else ids[2:]:
+            start(id_, child)
+        return TailCall((False,)) if is_first else receive()
+
+    run = program.run(body)
+    run.cancel()
+    program.effects.clear()
+    for id_ in reversed(ids):
+        assert (run.state, program.processes) == ("waiting", [])
+        program.handle(child, id_).signal()
+    assert (run.result, program.effects) == (CANCELLED, ["body"])
+
+
+@pytest.mark.parametrize("way_out", ["resume", "force child", "delete", "force parent"])
+def test_parent_waits_idly_for_a_blocked_child(program: Program, way_out: str) -> None:
+    flow = program.workflow(program.undo("child", failures=1, retries=0), receive, name="child")
+    run = program.run(program.undo("root"), partial(start, "a", flow), receive)
+    child = program.handle(flow)
+    run.cancel()
+    program.restart()
+    program.advance(HOUR)
+    assert (run.state, program.requests.count("await_child")) == ("waiting", 1)
+    if way_out == "delete":
+        child.request("expire", child.record.uid)
+    actions = {"resume": child.resume, "force child": child.force_cancel, "delete": run.cancel}
+    actions.get(way_out, run.force_cancel)()
+    assert (run.result, "root" in program.effects) == (CANCELLED, way_out != "force parent")
+
+
+@pytest.mark.parametrize("has_failed", [False, True])
+def test_compensation_that_awaits_an_ancestor_does_not_deadlock(
+    program: Program, has_failed: bool
+) -> None:
+    results: list[Any] = []
+    undo = partial(api.on_failure, lambda: results.append(await_run(ROOT, HOUR)))
+    leaf = program.workflow(undo, partial(Err, 1) if has_failed else receive, name="leaf")
+    child = program.workflow(undo, partial(start, "a", leaf), receive, name="child")
+    run = program.run(partial(start, "a", child), receive)
+    run.cancel()
+    assert (run.result, results) == (CANCELLED, [CANCELLED] * 2)
+
+
+def test_child_can_cancel_and_await_its_parent(program: Program) -> None:
+    parts = receive, partial(cancel, ROOT), partial(await_run, ROOT, HOUR)
+    child = program.workflow(program.undo("child"), *parts, name="child")
+    run = program.run(program.undo("root"), partial(start, "a", child), receive)
+    program.handle(child).signal()
+    assert (run.result, program.effects) == (CANCELLED, ["child", "root"])
+
+
+@pytest.mark.parametrize("has_other", [False, True])
+def test_compensation_after_an_error_waits_for_the_cancelled_children(
+    program: Program, has_other: bool, capfd: pytest.CaptureFixture[str]
+) -> None:
+    undo = program.step("child", is_slow=True)
+    child = program.workflow(partial(api.on_failure, undo), receive, name="child")
+
+    def fan_out() -> Any:
+        for id_ in "ab":
+            api.on_failure(partial(cancel, start(id_, child)))
+        if has_other:
+            start("other", child)
+        return Err(1)
+
+    run = program.run(program.undo("root", failures=1), fan_out)
+    for _ in "ab":
+        assert (program.effects, problems(program)) == (["child", "child"], [])
+        undo.finish()
+    program.advance(1000)
+    assert run.result == Ok(Err(1))
+    assert capfd.readouterr().err.count("compensates while its child") == has_other
