@@ -20,7 +20,8 @@ def start(me: Process, id: str, workflow: Any, *arguments: Any) -> Generator[Any
     The workflow's arguments follow its name, as with `spawn`. If the workflow already has a run
     with this id, the call returns that run, and panics if its arguments differ. In the handler of
     an entity, the start is committed with the turn. In the body of a workflow, it starts a child
-    run, which is cancelled with its parent.
+    run, which is cancelled with its parent. The id of a child of an earlier round blocks the
+    parent.
 
     Example: Workflow.await(Workflow.start("order-1", checkout, 450), 5000) == Ok("paid 450")
     """

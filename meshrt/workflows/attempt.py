@@ -58,7 +58,7 @@ from meshrt.workflows.rules.commands import (
     Verdict,
 )
 from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Operation, Outcome
-from meshrt.workflows.rules.lifecycle import CHANGED_KEYS
+from meshrt.workflows.rules.lifecycle import CHANGED_KEYS, REUSED_CHILD_ID
 from meshrt.workflows.rules.record import (
     CANCELLED,
     FINISHED,
@@ -510,6 +510,9 @@ class Attempt:
                 else:
                     reply = yield from send()
             except EntityCallFailed as failure:
+                if operation.kind == journal.START and failure.text.endswith(REUSED_CHILD_ID):
+                    yield from self._advance(me, commands.Retract(_storable(failure.text)))
+                    break
                 if not client.is_transient(failure, self._driver):
                     description = journal.CallFailure(failure.status, _storable(failure.text))
                     return self._conclude(operation, journal.FAILED, encode_term(description))

@@ -88,6 +88,7 @@ def _command_text(command: Command, show: Show) -> str:
             return f"return {show(_decoded(data))}"
         case (
             commands.Note(error)
+            | commands.Retract(error)
             | commands.Fail(error)
             | commands.Refuse(error)
             | commands.Release(error)

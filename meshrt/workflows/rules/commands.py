@@ -88,6 +88,12 @@ class AwaitChild(Positional, tag="await_child"):
     child: Address
 
 
+class Retract(Positional, tag="retract"):
+    """Block the run before its pending operation, which had no effect. A fix may replace it."""
+
+    error: str
+
+
 class Fail(Positional, tag="fail", required=1):
     """Block the run, because its body has panicked or its pending operation has failed."""
 
@@ -122,6 +128,7 @@ Command = (
     | Note
     | CancelChildren
     | AwaitChild
+    | Retract
     | Fail
     | Refuse
     | Restart

@@ -63,6 +63,12 @@ from meshrt.workflows.rules.slots import MAX_RUN_CRASHES, is_culprit, lane_of
 NOT_FOUND: Final = "the run does not exist"
 """The reason why a request to an unknown run is refused."""
 
+REUSED_CHILD_ID: Final = (
+    "so it would not run again. Give each child its own id, for example with the number of the "
+    "round or with `Workflow.now()`. To refer to the earlier child, use `Workflow.handle`"
+)
+"""The end of the reason why a parent cannot start the child of an earlier journal again."""
+
 CHANGED_KEYS: Final = (
     "its step began under Mesh 0.3.0. It now uses `Workflow.idempotency_key(name)`, or a step that "
     "it may have called was removed, so it could repeat an effect under another key. Check the "
@@ -152,19 +158,17 @@ def start(
     types = request.parameters, request.result_type
     parent = request.parent
     if stored is not None:
+        first = stored.parent
+        if first and parent and first.address == parent.address and first != parent:
+            earlier = "round of this run" if first.uid == parent.uid else "run with this id"
+            child = f"the child `{context.address.id}`"
+            raise Refusal(f"an earlier {earlier} has already started {child}, {REUSED_CHILD_ID}")
         has_same_types = (stored.parameters, stored.result_type) == types
         if not (has_same_types and is_same_content(stored.digest, digest)):
             difference = REUSED_RUN_ID if has_same_types else "was started with other types"
             # A stored start that was retried would succeed when the run has expired.
             text = f"the run `{context.address.id}` exists, and {difference}"
             raise Refusal(text, max_attempts=1)
-        first = stored.parent
-        is_same_parent = first and parent and first._replace(base=parent.base) == parent
-        if is_same_parent and first != parent and stored.state in FINISHED:
-            context.warn(
-                "does not run again, although its parent has started it again after a tail call. "
-                "To start a new run in each round, make the round a part of its id"
-            )
         return stored
     uid = context.new_uid()
     now = context.now
@@ -368,6 +372,8 @@ class Lifecycle:
                 return PROCEED
             case commands.AwaitChild():
                 return self._await_child(command.child)
+            case commands.Retract():
+                return self._retract(command.error)
             case commands.Fail():
                 self._record.traceback = command.traceback
                 return self._fail(command.error)
@@ -485,6 +491,13 @@ class Lifecycle:
             record.isolated_position = record.position
         if not command.is_crash or self._survives_crash():
             self._enter(lane_of(record.crashes))
+        return STOPPED
+
+    def _retract(self, error: str) -> Verdict:
+        self._pass_operation()
+        if self._record.must_cancel:
+            return CANCEL
+        self._block(error)
         return STOPPED
 
     def _fail(self, error: str) -> Verdict:

@@ -15,7 +15,9 @@ from meshrt.workflows.registry import TailCall
 from tests.unit.workflows.program import (
     CANCELLED,
     HOUR,
+    WEEK,
     Program,
+    attempt,
     await_run,
     cancel,
     receive,
@@ -135,3 +137,45 @@ def test_compensation_after_an_error_waits_for_the_cancelled_children(
     program.advance(1000)
     assert run.result == Ok(Err(1))
     assert capfd.readouterr().err.count("compensates while its child") == has_other
+
+
+@pytest.mark.parametrize("earlier", ["finished", "running", "other arguments"])
+@pytest.mark.parametrize("is_fixed", [False, True])
+def test_reused_child_id_blocks_until_it_is_fixed_or_cancelled(
+    program: Program, earlier: str, is_fixed: bool
+) -> None:
+    bill = program.step("bill")
+    child = program.workflow(lambda _: (bill(), earlier == "running" and receive()), name="child")
+    undo = program.undo()
+    ids = ["a", "a"]
+
+    def body(day: int = 0) -> Any:
+        undo()
+        attempt(lambda: start(ids[day], child, day if earlier == "other arguments" else 0))
+        return None if day else TailCall((1,))
+
+    run = program.run(body)
+    run.resume()
+    assert run.state == "blocked"
+    assert "Give each child its own id" in run.record.error
+    if is_fixed:
+        ids[1] = "b"
+        assert problems(program) == []
+        run.resume()
+        assert (run.result, program.effects) == (Ok(None), ["bill", "bill"])
+    else:
+        run.cancel()
+        assert (run.result, program.effects) == (CANCELLED, ["bill", "undo"])
+
+
+def test_child_of_an_earlier_run_with_the_same_id_blocks_until_it_expires(program: Program) -> None:
+    child = program.workflow(program.step("bill"), receive, name="child")
+    flow = program.workflow(partial(start, "a", child), partial(start, "a", child))
+    assert program.start(flow).state == program.start(flow, "b").state == "completed"
+    program.advance(WEEK)
+    run = program.start(flow)
+    assert "an earlier run with this id" in run.record.error
+    program.handle(child).signal()
+    program.advance(WEEK)
+    run.resume()
+    assert (run.state, program.effects) == ("completed", ["bill", "bill"])

@@ -140,6 +140,7 @@ MESSAGES = [
     commands.Note("e"),
     commands.CancelChildren((RUN,)),
     commands.AwaitChild(RUN),
+    commands.Retract("e"),
     commands.Fail("e"),
     commands.Refuse("e"),
     commands.Restart(b"a"),

@@ -242,22 +242,6 @@ def test_signal_of_another_type_is_logged(capfd: pytest.CaptureFixture[str]) -> 
     assert capfd.readouterr().err.count("does not receive the one of type Int") == 2
 
 
-def test_reused_id_of_a_child_after_a_tail_call_is_logged(
-    capfd: pytest.CaptureFixture[str],
-) -> None:
-    def loop(me: Process, rounds: int) -> Steps:
-        yield from api.await_run(me, (yield from api.start(me, "a", child)), 10_000)
-        return TailCall((rounds - 1,)) if rounds else None
-
-    def body(me: Process) -> Steps:
-        run = yield from api.start(me, "a", define_workflow("Main.loop", loop, "(Int)", "()"), 1)
-        return (yield from api.await_run(me, run, 10_000))
-
-    child = define_workflow("Main.flow", lambda _me: None, "()", "()")
-    assert result_of(body) == Ok(None)
-    assert capfd.readouterr().err.count("`a` of flow does not run again") == 1
-
-
 def test_failed_requests_of_a_handler_do_not_affect_a_later_run() -> None:
     def request(me: Process, state: int) -> Steps:
         yield from api.start(me, "a", workflow, 2)
