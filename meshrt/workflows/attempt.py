@@ -69,7 +69,7 @@ from meshrt.workflows.rules.record import (
     short_name,
     signal_name,
 )
-from meshrt.workflows.rules.requests import AwaitCancellation, Excuse, ReadResult, ReadStatus
+from meshrt.workflows.rules.requests import AwaitCancellation, Excuse, ReadStatus
 from meshrt.workflows.rules.slots import Slot, lane_of
 from meshrt.workflows.step_context import StepContext
 from meshrt.workflows.steps import run_attempt
@@ -595,7 +595,7 @@ class Attempt:
         # A timeout also reads the run, because a crash may have lost the news that it is settled.
         while verdict == PROCEED and (verdict := (yield from wait())) != CANCEL:
             try:
-                record = yield from client.read_record(me, self._driver, address, ReadResult())
+                record = yield from client.read_awaited(me, self._driver, address)
                 if record is not None and (yield from self._is_awaited_by(me, record)):
                     # Each would wait for the other, so the ancestor counts as finished.
                     record.state = CANCELLED

@@ -32,13 +32,22 @@ from meshrt.terms.stored import decode_term, encode_term
 from meshrt.values.structs.workflows import Run
 from meshrt.workflows.rules.lifecycle import NOT_FOUND
 from meshrt.workflows.rules.positional import Term
-from meshrt.workflows.rules.record import SETTLED, TYPE_PREFIX, Address, Record, source_name
+from meshrt.workflows.rules.record import (
+    BLOCKED,
+    READY,
+    SETTLED,
+    TYPE_PREFIX,
+    Address,
+    Record,
+    source_name,
+)
 from meshrt.workflows.rules.requests import (
     AwaitCancellation,
     AwaitResult,
     ReadResult,
     RecordRequest,
     Request,
+    ResumeRun,
     SignalRun,
     StartRun,
 )
@@ -60,7 +69,7 @@ ROUND_TRIP: Final = 1.0
 _FIRST_PAUSE: Final = 10
 _MAX_PAUSE: Final = 2000
 
-# The number of stored casts among which a pending start is sought.
+# The number of stored casts among which a pending start or resumption is sought.
 _CASTS: Final = 64
 
 
@@ -186,7 +195,8 @@ def to_existing(
                 raise
         try:
             # If there is no such cast, it may have been handled since the request.
-            may_exist = yield from driver.query(me, partial(_has_start, address), TIMEOUT)
+            has_start = partial(_has_cast, address, StartRun.TAG)
+            may_exist = yield from driver.query(me, has_start, TIMEOUT)
         except StoreError as error:
             raise call_failure(address.type, "status", statuses.UNAVAILABLE, str(error)) from None
         if may_exist:
@@ -197,11 +207,11 @@ def to_existing(
             pause = min(2 * pause, _MAX_PAUSE)
 
 
-async def _has_start(address: Address, store: SqlStore) -> bool:
+async def _has_cast(address: Address, handler: str, store: SqlStore) -> bool:
     type_ = address.type
     key = encode_key(address.id)
     casts, _ = await store.fetch(type_, [(shard_of(type_, key), key)], 0, _CASTS)
-    return any(message.handler == StartRun.TAG for message in casts.messages)
+    return any(message.handler == handler for message in casts.messages)
 
 
 def is_not_found(failure: EntityCallFailed) -> bool:
@@ -227,6 +237,24 @@ def read_record(
         if is_not_found(failure):
             return None
         raise
+
+
+def read_awaited(
+    me: Process, driver: Driver, address: Address
+) -> Generator[Any, Any, Record | None]:
+    """Read a run for a body that awaits it. Raises `EntityCallFailed` and `Stopped`.
+
+    A blocked run counts as queued once its resumption is stored, because the stored casts of
+    different runs are handled in any order.
+    """
+    record = yield from read_record(me, driver, address, ReadResult())
+    if record is None or record.state != BLOCKED:
+        return record
+    if (yield from query(me, driver, partial(_has_cast, address, ResumeRun.TAG))):
+        record.state = READY
+        return record
+    # The cast may have been handled since the first read.
+    return (yield from read_record(me, driver, address, ReadResult()))
 
 
 def await_record(

@@ -150,14 +150,9 @@ async def _change_all(store: SqlStore, change: _Change, options: argparse.Namesp
         question = change.question.format(counted(len(selected), "run"))
         await terminal.confirm(store, preview, question, options)
         with changing(Meter(f"stored {{}} of {len(selected)} requests")) as progress:
-            # A run may have changed while the user read, and its id may have been reused.
-            async for page in runs.scan(store, criteria):
-                addresses = [
-                    run.address
-                    for run in page
-                    if run.record and run.record.uid in selected and not change.objection(run)
-                ]
-                ids |= await requests.send(store, addresses, change.request)
+            addresses = await _in_order(store, change, criteria, selected)
+            for start in range(0, len(addresses), BATCH):
+                ids |= await requests.send(store, addresses[start : start + BATCH], change.request)
                 progress(len(ids))
     with changing(Meter(f"applied {{}} of {len(ids)} stored requests")) as progress:
         outcomes = await requests.await_outcomes(store, ids, options.timeout_ms / 1000, progress)
@@ -165,6 +160,19 @@ async def _change_all(store: SqlStore, change: _Change, options: argparse.Namesp
     if outcomes.stored:
         report["note"] = await _why_stored(store, outcomes.stored)
     return report | await _effects(store, change, outcomes, options)
+
+
+async def _in_order(
+    store: SqlStore, change: _Change, criteria: runs.Filter, selected: set[str]
+) -> list[Address]:
+    """Return the selected runs in an order in which no parent sees a child fail."""
+    order = requests.ChildrenFirst()
+    # A run may have changed while the user read, and its id may have been reused.
+    async for page in runs.scan(store, criteria):
+        for run in page:
+            if run.record and run.record.uid in selected and not change.objection(run):
+                order.add(run)
+    return order.sorted() if isinstance(change.request, ResumeRun) else order.sorted()[::-1]
 
 
 async def _select(

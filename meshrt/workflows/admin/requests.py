@@ -6,6 +6,7 @@ program that is not a node, or that starts later.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
@@ -13,13 +14,14 @@ import trio
 
 from meshrt.entities.interface import admin as messages
 from meshrt.store.checksums import with_checksum
-from meshrt.store.interface import Address
+from meshrt.store.interface import Address, encode_key
 from meshrt.store.pace import BATCH, POLL_INTERVAL, Progress, yield_lock
 from meshrt.store.queries import message_table
 from meshrt.store.queries.message_table import MessageFilter
 from meshrt.store.tables import SqlStore
 from meshrt.workflows import client
-from meshrt.workflows.admin.runs import StoredRun, find_runs, id_of
+from meshrt.workflows.admin.runs import StoredRun, address_of, find_runs, id_of
+from meshrt.workflows.rules.journal import AWAIT
 from meshrt.workflows.rules.record import LANES, OFFERED, RUNNING
 from meshrt.workflows.rules.record import Address as RunAddress
 from meshrt.workflows.rules.requests import Request
@@ -40,6 +42,41 @@ class Outcomes(NamedTuple):
     applied: list[Address]
     stored: list[Address]
     errors: dict[Address, str]
+
+
+class ChildrenFirst:
+    """A topological sort that puts each run after its children and after the run that it awaits."""
+
+    def __init__(self) -> None:
+        self._runs: list[Address] = []
+        self._earlier: defaultdict[Address, list[Address]] = defaultdict(list)
+
+    def add(self, run: StoredRun) -> None:
+        """Add a run whose record is readable."""
+        assert run.record is not None
+        self._runs.append(run.address)
+        operation = run.record.operation
+        parent = run.record.parent
+        awaited = None
+        if operation and operation.kind == AWAIT and operation.target:
+            awaited = address_of(*operation.target)
+            self._earlier[run.address].append(awaited)
+        if parent and (address := (parent.type, encode_key(parent.id))) != awaited:
+            self._earlier[address].append(run.address)
+
+    def sorted(self) -> list[Address]:
+        """Return each run once. The runs of a cycle have an arbitrary order."""
+        order = []
+        unvisited = set(self._runs)
+        stack = [(run, False) for run in reversed(self._runs)]
+        while stack:
+            run, is_ready = stack.pop()
+            if is_ready:
+                order.append(run)
+            elif run in unvisited:
+                unvisited.remove(run)
+                stack += [(run, True), *((other, False) for other in self._earlier[run])]
+        return order
 
 
 async def hosted_types(store: SqlStore) -> set[str]:

@@ -688,6 +688,7 @@ class Lifecycle:
         """Continue a blocked run. A step gets all its retries again."""
         record = self._record
         if record.state == BLOCKED:
+            self._extend_failed_await()
             # A run that has crashed its node gets one more attempt in isolation.
             record.excused += record.failures
             record.failures = 0
@@ -696,6 +697,15 @@ class Lifecycle:
             record.refused = ()
             record.cancellation = min(record.cancellation, REQUESTED)
             self.activate()
+
+    def _extend_failed_await(self) -> None:
+        """Give an `await` that has blocked this run the time that it had left."""
+        record = self._record
+        is_await = record.operation is not None and record.operation.kind == journal.AWAIT
+        if is_await and record.failures and record.since < record.due < NEVER:
+            delay = max(self._context.now - record.since, 0)
+            record.reached += delay
+            record.due = min(record.due + delay, NEVER)
 
     def subscribe(self, watcher: Address) -> None:
         """Notify the run `watcher` when this one is settled."""

@@ -11,20 +11,25 @@ from meshrt.node.wire import statuses
 from meshrt.values import Err, Ok
 from meshrt.values.structs.workflows import Run
 from meshrt.workflows import api
+from meshrt.workflows.admin import runs
+from meshrt.workflows.admin.requests import ChildrenFirst
 from meshrt.workflows.registry import TailCall
+from meshrt.workflows.rules.requests import ResumeRun
 from tests.unit.workflows.program import (
     CANCELLED,
     HOUR,
     WEEK,
     Program,
+    RunHandle,
     attempt,
     await_run,
     cancel,
+    panic,
     receive,
     start,
     status,
 )
-from tests.unit.workflows.test_admin import problems
+from tests.unit.workflows.test_admin import addresses, in_trio, problems, send
 
 ROOT = Run("Main.flow", "a", "()")
 
@@ -179,3 +184,45 @@ def test_child_of_an_earlier_run_with_the_same_id_blocks_until_it_expires(progra
     program.advance(WEEK)
     run.resume()
     assert (run.state, program.effects) == ("completed", ["bill", "bill"])
+
+
+def blocked_chain(program: Program) -> list[RunHandle]:
+    """Return a blocked run, its child and its grandchild, which will need a signal."""
+    pay = program.step("pay", failures=1, retries=0)
+
+    def body(depth: int) -> None:
+        if depth == 2:
+            pay()
+            receive()
+        elif await_run(start(str(depth + 1), flow, depth + 1), HOUR) != Ok(None):
+            panic()
+
+    flow = program.workflow(body)
+    assert program.start(flow, "0", 0).state == "blocked"
+    return [program.handle(flow, id_) for id_ in "012"]
+
+
+def test_children_are_resumed_first(program: Program) -> None:
+    chain = addresses(*blocked_chain(program))
+    order = ChildrenFirst()
+    for run in program.call(in_trio, runs.find_runs, program.store, chain):
+        order.add(run)
+    assert order.sorted() == chain[::-1]
+
+
+def test_parent_keeps_waiting_for_a_child_whose_resumption_is_stored(program: Program) -> None:
+    child = program.run(program.step("pay", failures=1, retries=0), name="child")
+    with program.holding_casts():
+        send(program, ResumeRun(), child)
+        run = program.run(partial(await_run, child.run, HOUR))
+    program.wait(3000)
+    assert run.result == Ok(Ok(None))
+
+
+def test_await_does_not_time_out_while_its_run_is_blocked(program: Program) -> None:
+    chain = blocked_chain(program)
+    program.advance(WEEK)
+    send(program, ResumeRun(), *chain)
+    program.wait(3000)
+    chain[-1].signal()
+    assert chain[0].result == Ok(None)
