@@ -112,7 +112,10 @@ _TABLES: Final = {
         "Log": "debug error info warning",
         "Sim": "note sometimes",
     },
-    Determinism.RECORDED: {"Entity": "attempt", "Workflow": "await cancel signal start status"},
+    Determinism.RECORDED: {
+        "Entity": "attempt",
+        "Workflow": "await cancel signal start status try_signal",
+    },
     Determinism.BODY_ONLY: {
         "Workflow": """accept_arguments accept_duration attempt deprecate_patch now on_failure
             patched receive sleep"""

@@ -235,6 +235,11 @@ WORKFLOW_STEP_DURATION = _declare(
 WORKFLOW_MISMATCHES = _counter(
     "mesh_workflow_mismatches_total", "Times that this node could not replay a run.", "workflow"
 )
+WORKFLOW_UNREAD_SIGNALS = _counter(
+    "mesh_workflow_unread_signals_total",
+    "Signals that were unread when their run finished, or that arrived later.",
+    "workflow",
+)
 PYTHON_WORKERS = _gauge("mesh_python_workers", "Python workers.", "kind")
 PYTHON_WORKER_MEMORY = _gauge(
     "mesh_python_worker_memory_bytes", "Resident memory of Python workers.", "kind"

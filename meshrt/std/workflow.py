@@ -81,13 +81,31 @@ def signal(
 
     The run receives the values of a signal in order, each of them once, even if they arrive before
     it waits for them. With the option `id: "text"`, a repeated call with the same id has no effect.
-    Panics if the run does not exist.
+    A value that the run never receives is logged, also if the run had already finished. Panics if
+    the run does not exist.
 
     Example: Workflow.signal(Workflow.start("review-1", review), approval(), true) == ()
     """
     from meshrt.workflows import api
 
     yield from api.signal(me, run, signal, value, id)
+
+
+@mesh("Workflow.try_signal", "(Run<T>, Signal<S>, S) -> Bool", suspends=True)
+def try_signal(
+    me: Process, run: Run, signal: Signal, value: Any, id: str | None = None
+) -> Generator[Any, Any, bool]:
+    """Send a value like `Workflow.signal`, and return `false` if the run had already finished.
+
+    The check and the send are atomic. After `true`, the run can still finish without receiving the
+    value. With the option `id: "text"`, a repeated call returns the first result. The handler of an
+    entity cannot call this function. Panics if the run does not exist.
+
+    Example: Workflow.try_signal(Workflow.start("review-3", review), approval(), true)
+    """
+    from meshrt.workflows import api
+
+    return (yield from api.try_signal(me, run, signal, value, id))
 
 
 @mesh("Workflow.cancel", "(Run<T>) -> ()", suspends=True)

@@ -74,6 +74,24 @@ def signal(
     seconds: float = client.TIMEOUT,
 ) -> Later:
     """Implement `Workflow.signal`."""
+    yield from _signal(me, run, signal, value, id, seconds)
+
+
+def try_signal(
+    me: Process, run: Run, signal: Signal, value: Any, id: str | None = None
+) -> Generator[Any, Any, bool]:
+    """Implement `Workflow.try_signal`."""
+    if turn_of(me) is not None:
+        raise Panic(
+            "`Workflow.try_signal` has no result in a handler of an entity, which sends signals "
+            "after it has returned. Use `Workflow.signal`, or send the signal from the caller"
+        )
+    return (yield from _signal(me, run, signal, value, id, client.TIMEOUT)) is None
+
+
+def _signal(
+    me: Process, run: Run, signal: Signal, value: Any, id: str | None, seconds: float
+) -> Later:
     _check_name(signal.text, "name of the signal")
     name = signal_name(signal.text, signal.type)
     data = serialize(value, "the signal", MAX_VALUE)
@@ -94,16 +112,15 @@ def cancel(me: Process, run: Run, *, seconds: float = client.TIMEOUT) -> Later:
 
 def _send(
     me: Process, address: Address, request: Change, seconds: float, id: bytes | None = None
-) -> Generator[Any, Any, None]:
+) -> Generator[Any, Any, object]:
     if (cluster := current_client()) is not None:
-        yield from gateway.change_run(me, cluster, address, request, id, seconds)
-        return
+        return (yield from gateway.change_run(me, cluster, address, request, id, seconds))
     if (turn := turn_of(me)) is not None:
         client.cast(turn, address, request)
-        return
+        return None
     driver = current_driver()
     send = partial(client.send, me, driver, address, request, seconds, id)
-    yield from client.to_existing(me, driver, address, send, seconds)
+    return (yield from client.to_existing(me, driver, address, send, seconds))
 
 
 def _timed_out(_failure: EntityCallFailed) -> Any:

@@ -93,12 +93,12 @@ def _fields(address: Address, handler: str, term: Term, id: bytes | None) -> Cal
     return CallFields(address.type, encode_key(address.id), handler, "", data, id)
 
 
-def cast(turn: Turn, address: Address, request: Request[None]) -> None:
+def cast(turn: Turn, address: Address, request: Request[object]) -> None:
     """Store a request with a turn."""
     turn.cast(message_to(address, request), None)
 
 
-def message_to(address: Address, request: Request[None], timer: bytes | None = None) -> Message:
+def message_to(address: Address, request: Request[object], timer: bytes | None = None) -> Message:
     """Return the stored form of a request, without its due time and checksum."""
     fields = fields_of(address, request)
     shard = shard_of(fields.type, fields.key)

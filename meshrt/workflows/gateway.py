@@ -44,8 +44,8 @@ def change_run(
     change: Change,
     id: bytes | None,
     seconds: float = client.TIMEOUT,
-) -> Generator[Any, Any, None]:
-    """Start, signal or cancel a run through a node. Raises `EntityCallFailed`."""
+) -> Generator[Any, Any, object]:
+    """Change a run through a node, and return the reply. Raises `EntityCallFailed`."""
     fields = (*address, change.TAG, encode_term(change.to_term()), id)
     name = address.type.removeprefix(TYPE_PREFIX)
     schema = ""
@@ -61,9 +61,10 @@ def change_run(
         address=address,
         schema=schema,
     )
-    status, text = yield from exchange(me, cluster, request)
+    status, reply = yield from exchange(me, cluster, request)
     if status != statuses.OK:
-        raise client.call_failure(address.type, change.TAG, status, text)
+        raise client.call_failure(address.type, change.TAG, status, reply)
+    return reply
 
 
 def read_run(
@@ -113,7 +114,7 @@ def _change(me: Process, _connection: Connection, request: ClientRequest) -> Ste
     origin = origin_of(request, driver.membership.members)
     send = partial(client.send, me, driver, address, change, seconds, id_, origin)
     try:
-        yield from client.to_existing(me, driver, address, send, seconds)
+        return (yield from client.to_existing(me, driver, address, send, seconds))
     except EntityCallFailed as failure:
         raise RequestFailed(failure.status, failure.text) from None
 

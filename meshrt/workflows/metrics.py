@@ -70,5 +70,6 @@ class RunTally:
             yield metrics.WORKFLOW_SLOTS, (name,), self._slots.used_by(type_)
             # `increase` would miss the first event of a series that does not start at zero.
             yield metrics.WORKFLOW_MISMATCHES, (name,), 0
+            yield metrics.WORKFLOW_UNREAD_SIGNALS, (name,), 0
             for event in ("started", *SETTLED):
                 yield metrics.WORKFLOW_RUNS, (name, event), 0

@@ -132,12 +132,14 @@ class _Handle(Generic[T_co]):
 
         return convert, Suspending(api.status), self.run, _raise_timeout
 
-    def _signal(self, signal: SignalHandle[S], value: S, id: str | None) -> _Request[None]:
+    def _signal(
+        self, send: Callable[..., api.Later], signal: SignalHandle[S], value: S, id: str | None
+    ) -> _Request[bool]:
         if not isinstance(signal, SignalHandle):
             wrong(signal, "Signal")
         arguments = signal.signal, signal.convert(value)
         request_id = None if id is None else to_str(id)
-        return _discard, Suspending(_change), api.signal, self.run, *arguments, request_id
+        return bool, Suspending(_change), send, self.run, *arguments, request_id
 
     def _cancel(self) -> _Request[None]:
         return _discard, Suspending(_change), api.cancel, self.run
@@ -170,7 +172,14 @@ class RunHandle(_Handle[T_co]):
             RunNotFound: The run does not exist.
             MeshCallError: The request has failed.
         """
-        in_cluster(*self._signal(signal, value, id))
+        in_cluster(*self._signal(api.signal, signal, value, id))
+
+    def try_signal(self, signal: SignalHandle[S], value: S, *, id: str | None = None) -> bool:
+        """Send `value` like `signal`, and return False if the run had already finished.
+
+        A repeated call with the same `id` returns the first result.
+        """
+        return in_cluster(*self._signal(api.try_signal, signal, value, id))
 
     def cancel(self) -> None:
         """Request the cancellation of the run. Raises `RunNotFound` or `MeshCallError`."""
@@ -192,7 +201,11 @@ class AsyncRunHandle(_Handle[T_co]):
 
     async def signal(self, signal: SignalHandle[S], value: S, *, id: str | None = None) -> None:
         """Send `value` to the run, like `RunHandle.signal`."""
-        await in_cluster_async(*self._signal(signal, value, id))
+        await in_cluster_async(*self._signal(api.signal, signal, value, id))
+
+    async def try_signal(self, signal: SignalHandle[S], value: S, *, id: str | None = None) -> bool:
+        """Send `value`, and return False if the run had finished, like `RunHandle.try_signal`."""
+        return await in_cluster_async(*self._signal(api.try_signal, signal, value, id))
 
     async def cancel(self) -> None:
         """Request the cancellation of the run, like `RunHandle.cancel`."""
@@ -216,7 +229,7 @@ def _no_result(reason: str, ms: int) -> RunTimeout:
 def _change(me: Process, request: Callable[..., api.Later], *arguments: Any) -> api.Later:
     """Signal or cancel a run. Raises `RunNotFound`, where Mesh code would panic."""
     try:
-        yield from request(me, *arguments)
+        return (yield from request(me, *arguments))
     except EntityCallFailed as failure:
         if is_not_found(failure):
             raise RunNotFound(failure.text) from None

@@ -14,8 +14,9 @@ from typing import Any, Final, TypeVar
 from meshrt.entities.interface.runtime import EntityType
 from meshrt.entities.interface.turns import Incompatible, Refusal, current_turn, defer_effect
 from meshrt.observe.providers import PROVIDERS
-from meshrt.observe.runtime_metrics import WORKFLOW_RUNS, WORKFLOW_STEPS
+from meshrt.observe.runtime_metrics import WORKFLOW_RUNS, WORKFLOW_STEPS, WORKFLOW_UNREAD_SIGNALS
 from meshrt.process.core.process import Process
+from meshrt.system.redaction import abbreviate
 from meshrt.system.settings import WORKFLOW_RETENTION_MS
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.terms.stored import UnreadableState, decode_term
@@ -32,12 +33,14 @@ from meshrt.workflows.rules.lifecycle import NOT_FOUND, Lifecycle
 from meshrt.workflows.rules.positional import Term
 from meshrt.workflows.rules.record import (
     BLOCKED,
+    FINISHED,
     RUNNING,
     SETTLED,
     STATE_TYPE,
     Address,
     LaneState,
     Record,
+    SignalCount,
     has_state,
     short_name,
 )
@@ -55,6 +58,9 @@ _TIMER: Final = "wake"
 # A stored request may overtake the start of its run, so it is retried for about a minute. Any later
 # run with that id is unrelated.
 _MAX_EARLY_ATTEMPTS: Final = 7
+
+# The characters of the list of unread signals in a line of the log.
+_MAX_LISTING: Final = 500
 
 
 class _Turn:
@@ -148,6 +154,21 @@ class _Turn:
         line = f"{logs.title(address)} {text}"
         defer_effect(partial(logs.write_failure, "warning", "likely mistakes", address, line))
 
+    def report_unread(self, signals: Sequence[SignalCount], *, is_late: bool) -> None:
+        address = self.address
+        name = short_name(address.type)
+        listing = ", ".join(f"{signal.unread} of `{signal.name}`" for signal in signals)
+        event = (
+            "had finished when a signal arrived" if is_late else "has finished with unread signals"
+        )
+        line = (
+            f"{logs.title(address)} {event}: {abbreviate(listing, _MAX_LISTING)}. "
+            f"`meshc workflows show {name} ID` prints the values"
+        )
+        defer_effect(partial(logs.write_failure, "warning", "unread signals", address, line))
+        count = sum(signal.unread for signal in signals)
+        defer_effect(partial(WORKFLOW_UNREAD_SIGNALS.add, (name,), count))
+
     def execute_new_run(self, arguments: bytes) -> None:
         """Start the executor of a new run now, so that its first advance shares this commit."""
         slot = self._slot
@@ -198,16 +219,17 @@ class _Turn:
 
 
 Q = TypeVar("Q", bound=requests.Request[object])
+_Reply = Term | str | None
 
 # The inline handlers by their tags. Each returns the new state and the encoded reply.
-_HANDLERS: Final[dict[str, Callable[[object, Term, Term], tuple[Term, Term | None]]]] = {}
+_HANDLERS: Final[dict[str, Callable[[object, Term, Term], tuple[Term, _Reply]]]] = {}
 
 
-def _handles(cls: type[Q]) -> Callable[[Callable[[_Turn, Q], Term | None]], None]:
+def _handles(cls: type[Q]) -> Callable[[Callable[[_Turn, Q], _Reply]], None]:
     """Return a decorator that registers the handler of the requests of this class."""
 
-    def register(function: Callable[[_Turn, Q], Term | None]) -> None:
-        def handle(_me: object, state: Term, term: Term) -> tuple[Term, Term | None]:
+    def register(function: Callable[[_Turn, Q], _Reply]) -> None:
+        def handle(_me: object, state: Term, term: Term) -> tuple[Term, _Reply]:
             turn = _Turn(state)
             reply = function(turn, cls.from_term(term))
             return turn.finish(), reply
@@ -232,9 +254,10 @@ def _start(turn: _Turn, request: requests.StartRun) -> None:
 
 
 @_handles(requests.SignalRun)
-def _signal(turn: _Turn, request: requests.SignalRun) -> None:
+def _signal(turn: _Turn, request: requests.SignalRun) -> str | None:
     turn.check_client(request.data)
     turn.rules.signal(request.name, request.data)
+    return turn.existing.state if turn.existing.state in FINISHED else None
 
 
 @_handles(requests.CancelRun)

@@ -117,6 +117,7 @@ def test_client_starts_signals_awaits_and_cancels_runs(bank: Any) -> None:
         run.result(0)
     run.signal(bank.approval(), True)
     assert (run.result(60_000), run.status().state) == (7, "Completed")
+    assert run.try_signal(bank.approval(), True) is False
     other = bank.grant.start("grant-2", "bob", 7)
     other.cancel()
     with pytest.raises(RunCancelled):

@@ -387,7 +387,7 @@ end
 
 fn main() do
   let _ = Node.start(Env.args().get(0), "{COOKIE}")
-  let _ = Workflow.start("first", parent, "a secret")
+  Workflow.signal(Workflow.start("first", parent, "a secret"), Signal.of("tip"), "a secret")
   println("ready")
 end
 """
@@ -415,6 +415,7 @@ def test_page_lists_runs_and_draws_their_timelines(browser: Browser, tmp_path: P
             wait_for_text(page, ".operation.pending", "wakes in 23 h 59 min")
             wait_for_text(page, ".heading", "Operations 53 to 252 of 252")
             wait_for_text(page, ".operation a", f"child {MARKUP}")
+            wait_for_text(page, "dd div", "tip :: String")
             assert "secret" not in page.value("document.body.textContent")
             click(page, "a.button", "First")
             wait_for_text(page, ".heading", "Operations 1 to 200 of 252")

@@ -105,7 +105,7 @@ async def _change_run(store: SqlStore, change: _Change, options: argparse.Namesp
 async def deliver(
     store: SqlStore,
     address: Address,
-    request: Request[None],
+    request: Request[object],
     options: argparse.Namespace,
 ) -> Report:
     """Send a request to one run, and report whether it is "applied" or "stored".

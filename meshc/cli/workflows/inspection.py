@@ -139,7 +139,7 @@ def _tables(stored: details.Details, record: Record) -> Report:
     return {
         "journal_length": stored.length,
         "journal": [_entry_row(number, entry) for number, entry in stored.entries.items()],
-        "signal_count": sum(count for _, count in record.signals),
+        "signal_count": record.unread_signals,
         "signals": signals,
         "children": [
             {"workflow": child.type.removeprefix(TYPE_PREFIX), "id": runs.id_of(child.key)}

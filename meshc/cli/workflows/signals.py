@@ -41,9 +41,11 @@ async def signal(store: SqlStore, options: argparse.Namespace) -> Report:
     request = SignalRun(signal_name(options.name, type_), data)
     report |= await deliver(store, address, request, options)
     latest = await runs.find_run(store, address) if report["request"] == "applied" else None
-    count = record.signal_count if record else 0
-    if latest and latest.record and latest.record.signal_count == count:
-        raise Rejected(f"the run `{latest.id}` was {latest.status} before the signal arrived")
+    if latest and (final := latest.record) and final.state in FINISHED:
+        # The run receives the values of a signal in order, so it reads this one last.
+        is_unread = any(unread.name == request.name for unread in final.signals)
+        if is_unread or final.signal_count == (record.signal_count if record else 0):
+            raise Rejected(f"the run `{latest.id}` was {latest.status} before it read the signal")
     return report
 
 

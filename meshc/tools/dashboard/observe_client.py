@@ -118,6 +118,8 @@ _RUN = {
     "entries": [_ENTRY],
     "pending": ({**_OPERATION, "due": (int,)},),
     "signals": [{"name": str, "count": int}],
+    "signal_count": (int,),
+    "signal_values": ([{"name": str, "value": str}],),
     "children": [_LINK],
 }
 

@@ -239,7 +239,10 @@ def _check_changes_in_steps(cx: Context, modules: Modules) -> None:
 
 def _check_request_of_step(cx: Context, step: str, use: Use, modules: Modules) -> None:
     ref, change = use.ref, None
-    if isinstance(ref, LibraryRef) and ref.function.name == "Workflow.signal":
+    if isinstance(ref, LibraryRef) and ref.function.name in (
+        "Workflow.signal",
+        "Workflow.try_signal",
+    ):
         kind, effect = "call", "sends a signal"
     elif (handler := _entity_handler(cx, ref)) is not None:
         assert isinstance(ref, ClientRef)

@@ -4,7 +4,7 @@ A service call accepts `timeout`, in milliseconds or `:infinity`. A request to a
 accepts `id`, and a cast to an entity accepts `after` and `timer`. If the handler still has an
 unfilled parameter, the keyword arguments are passed to it as a map instead.
 
-`Workflow.signal` accepts `id` in the same way.
+`Workflow.signal` and `Workflow.try_signal` accept `id` in the same way.
 """
 
 from __future__ import annotations
@@ -33,8 +33,11 @@ def take_options(
 ) -> Sequence[Argument]:
     """Check the options of a request, if any, and return the remaining arguments."""
     ref = cx.refs.get(callee)
-    if isinstance(ref, LibraryRef) and ref.function.name == "Workflow.signal":
-        return _take_signal_options(cx, env, callee, arguments)
+    if isinstance(ref, LibraryRef) and ref.function.name in (
+        "Workflow.signal",
+        "Workflow.try_signal",
+    ):
+        return _take_signal_options(cx, env, callee, ref.function.name, arguments)
     if not isinstance(ref, ClientRef):
         return arguments
     service = cx.world.service(ref)
@@ -57,12 +60,12 @@ def take_options(
 
 
 def _take_signal_options(
-    cx: Context, env: Env, callee: tree.Expr, arguments: Sequence[Argument]
+    cx: Context, env: Env, callee: tree.Expr, name: str, arguments: Sequence[Argument]
 ) -> Sequence[Argument]:
     # In the place of the value, the keyword arguments are a map.
     if len(arguments) <= 3 or not arguments[-1].keywords:
         return arguments
-    _check_names(cx, "`Workflow.signal`", ("id",), arguments[-1].keywords)
+    _check_names(cx, f"`{name}`", ("id",), arguments[-1].keywords)
     return _take(cx, env, callee, arguments)
 
 

@@ -32,6 +32,9 @@ MAX_ROWS: Final = 500
 # The bytes beyond which a value is described by its size. Deserializing it would stall the node.
 _MAX_VALUE: Final = 16_384
 
+# The number of unread signals whose values a reply has.
+_MAX_SIGNALS: Final = 20
+
 # The characters of all tracebacks in one reply.
 _MAX_TRACEBACKS: Final = 100_000
 
@@ -150,6 +153,11 @@ def _describe(stored: details.Details, record: Record, show: _Show) -> Reply:
             "traceback": record.traceback,
         },
         "signals": [{"name": name, "count": count} for name, count in record.signals],
+        "signal_count": record.unread_signals,
+        "signal_values": [
+            {"name": name, "value": "(damaged)" if data is None else _value(data, show)}
+            for name, data in stored.signals[:_MAX_SIGNALS]
+        ],
         "children": [_link(child.type, runs.id_of(child.key)) for child in stored.children],
         "has_more_children": stored.has_more_children,
     }

@@ -104,7 +104,7 @@ def _check_streams(entity: StoredEntity, record: Record, decodes: bool) -> Itera
         elif stream in signals:
             yield from _check_signals(address, stream, *signals.pop(stream), rows, decodes)
         elif not (record.state in FINISHED and stream.startswith(record.signal_stream(""))):
-            # A large result takes the place of the counts of the unread signals.
+            # A finished run may have no room for the names of all unread signals.
             yield _finding(address, stream, "the record of the run does not have this stream")
     if not has_journal:
         yield from _check_positions(address, record.uid, positions, ())

@@ -85,7 +85,7 @@ async def hosted_types(store: SqlStore) -> set[str]:
 
 
 async def send(
-    store: SqlStore, addresses: Sequence[Address], request: Request[None]
+    store: SqlStore, addresses: Sequence[Address], request: Request[object]
 ) -> dict[int, Address]:
     """Store a request for each of at most `BATCH` runs at once. Return the runs by message id."""
     if not addresses:

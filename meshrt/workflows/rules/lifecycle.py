@@ -16,6 +16,7 @@ Each request may be repeated after an unknown outcome.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from itertools import accumulate
 from typing import Final, Protocol, assert_never
 
 from meshrt.entities.interface.turns import Refusal
@@ -78,6 +79,12 @@ CHANGED_KEYS: Final = (
 
 # The characters that the names of the unread signals, and those of the watchers, may each take.
 _MAX_NAMES_SIZE: Final = 60_000
+
+# The bytes that the names of unread signals may take beside the largest result.
+_MAX_FINAL_NAMES_SIZE: Final = 8000
+
+# The number of unread signals from which a finished run only counts further ones.
+_MAX_LATE_SIGNALS: Final = 100
 
 # The least milliseconds by which pages of watchers postpone the deletion of a finished run.
 _PAGE_DELAY: Final = 1000
@@ -145,6 +152,9 @@ class Context(Protocol):
 
     def warn(self, text: str) -> None:
         """Log a likely mistake of the program. `text` is a sentence whose subject is the run."""
+
+    def report_unread(self, signals: Sequence[SignalCount], *, is_late: bool) -> None:
+        """Log and count signals that the run never receives. `is_late` means after its finish."""
 
     def delete(self) -> None:
         """Delete the record and its rows."""
@@ -554,9 +564,11 @@ class Lifecycle:
         self._pass_operation()
         record.result = result or b""
         record.refused = ()
-        if len(record.result) > journal.MAX_VALUE // 2:
-            # The state has no room for both.
-            record.signals = ()
+        if signals := record.signals:
+            self._context.report_unread(signals, is_late=False)
+            kept = _fitting_names(signal.name for signal in signals)
+            record.signals = signals[:kept]
+            record.omitted_signals = sum([signal.unread for signal in signals[kept:]])
         self._enter(CANCELLED if result is None else COMPLETED)
         self._context.set_timer(self._context.retention)
         if record.is_awaited and record.parent:
@@ -607,10 +619,18 @@ class Lifecycle:
     # Requests of other processes.
 
     def signal(self, name: str, data: bytes) -> None:
-        """Store a signal. A finished run ignores it, as a process does after its exit."""
+        """Store a signal. A finished run reports it, and keeps the first ones for an operator."""
         record = self._record
         if record.state in FINISHED:
-            return
+            self._context.report_unread([SignalCount(name, 1)], is_late=True)
+            names = {signal.name for signal in record.signals}
+            is_full = record.omitted_signals or record.unread_signals >= _MAX_LATE_SIGNALS
+            if is_full or _fitting_names(names | {name}) < len(names | {name}):
+                record.omitted_signals += 1
+                return
+            if name not in names:
+                # Beside a large result, Mesh 0.3.0 left rows that the record does not count.
+                self._context.trim(record.signal_stream(name), record.signal_count)
         self._count_signal(name, 1)
         if sum([len(signal.name) for signal in record.signals]) > _MAX_NAMES_SIZE:
             raise Refusal("the run has too many different signals that it has not received")
@@ -779,6 +799,12 @@ class Lifecycle:
         """Return whether this run still has the journal that has started a child."""
         record = self._record
         return (record.uid, record.base) == (uid, base) and record.state not in FINISHED
+
+
+def _fitting_names(names: Iterable[str]) -> int:
+    """Return the number of the first names of signals for which a finished run has room."""
+    sizes = accumulate(len(encode_term((name, NEVER))) for name in names)
+    return sum(size <= _MAX_FINAL_NAMES_SIZE for size in sizes)
 
 
 def _has_signal(record: Record) -> bool:

@@ -152,6 +152,7 @@ class Record(Positional, required=36):
         path: The summary of its `journal.Path` at that time.
         awaited_child: The child that must finish before the compensations continue, or None.
         is_awaited: Whether this run is the `awaited_child` of its parent.
+        omitted_signals: The unread signals of a finished run for which `signals` has no room.
     """
 
     uid: str
@@ -202,6 +203,7 @@ class Record(Positional, required=36):
     path: int = 0
     awaited_child: Address | None = None
     is_awaited: bool = False
+    omitted_signals: int = 0
 
     @staticmethod
     def from_stored(state: object) -> Record:
@@ -278,6 +280,11 @@ class Record(Positional, required=36):
         if (child := self.awaited_child) is None:
             return self.operation
         return Operation(AWAIT, f"{child.type.removeprefix(TYPE_PREFIX)} {child.id}")
+
+    @property
+    def unread_signals(self) -> int:
+        """The number of signals that the run has not received."""
+        return sum([signal.unread for signal in self.signals]) + self.omitted_signals
 
     @property
     def watcher_stream(self) -> str:

@@ -43,8 +43,8 @@ class StartRun(Request[None], tag="start", required=4):
     starter: Parent | None = None
 
 
-class SignalRun(Request[None], tag="signal"):
-    """Store a serialized value under a `signal_name`."""
+class SignalRun(Request[str | None], tag="signal"):
+    """Store a serialized value under a `signal_name`. A finished run replies with its state."""
 
     name: str
     data: bytes

@@ -37,6 +37,8 @@ assert "whole milliseconds" in str(failure(Mismatch, lambda: run.result(5.0)))  
 assert "expected Bool" in str(failure(Mismatch, lambda: run.signal(saga.approval(), [1])))  # type: ignore[misc]
 run.signal(saga.approval(), [True], id="once")
 assert run.result(LONG) == saga.wait(run) == ["tea: 2", "tea: 3"]
+assert run.try_signal(saga.approval(), [True], id="once") is True
+assert run.try_signal(saga.approval(), [True]) is False
 assert [run] == saga.latest() == [saga.checkout.handle(run.id)]
 assert saga.latest()[0].status().state is RunState.COMPLETED
 assert repr(run) == 'Run<Result<List<String>, String>>(Main.checkout, "a")'
@@ -82,6 +84,7 @@ async def use(name: str) -> None:
     await run.signal(aio.approval(), [True])
     assert await run.result(LONG) == await aio.wait(run) == ["tea: 5"]
     assert (await aio.checkout.handle(name).status()).state is RunState.COMPLETED
+    assert await run.try_signal(aio.approval(), [True]) is False
     assert await aio.charge(1) == 2
     cancelled = await aio.checkout.start(f"{name} 2", "tea", [])
     await cancelled.cancel()

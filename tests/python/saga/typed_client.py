@@ -75,6 +75,7 @@ def browse() -> None:
 def check_out() -> None:
     run = assert_type(saga.checkout.start("a", "tea", [1]), RunHandle[list[str]])
     run.signal(saga.approval(), [True], id="once")
+    assert_type(run.try_signal(saga.approval(), [True]), bool)
     run.signal(saga.note(), 1)  # type: ignore[misc]
     assert_type(assert_type(run.status(), RunStatus).state, RunState)
     try:

@@ -14,7 +14,7 @@ from meshrt.workflows.rules.commands import (
 )
 from meshrt.workflows.rules.journal import Operation
 from meshrt.workflows.rules.lifecycle import Lifecycle
-from meshrt.workflows.rules.record import Address
+from meshrt.workflows.rules.record import Address, SignalCount
 from meshrt.workflows.rules.requests import Request, StartRun
 
 
@@ -67,6 +67,9 @@ class Owner:
 
     def warn(self, text: str) -> None:
         self.warnings.append(text)
+
+    def report_unread(self, signals: Sequence[SignalCount], *, is_late: bool) -> None:
+        pass
 
     def advance(self, command: Command, *entries: bytes, **progress: Any) -> str:
         return self.rules.advance(replace(self.progress(*entries), **progress), command)

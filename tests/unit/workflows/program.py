@@ -59,6 +59,7 @@ signal = Suspending(api.signal)
 sleep = Suspending(api.sleep)
 start = Suspending(api.start)
 status = Suspending(api.status)
+try_signal = Suspending(api.try_signal)
 
 pause = Suspending(Process.sleep)
 

@@ -31,6 +31,7 @@ from tests.unit.workflows.program import (
     receive,
     signal,
     status,
+    try_signal,
 )
 
 
@@ -162,3 +163,9 @@ def test_unanswered_requests_end_at_their_timeout(program: Program) -> None:
     with pytest.raises(EntityCallFailed):
         program.call(Suspending(partial(api.cancel, seconds=0.1)), run)
     assert program.seconds < deadline
+
+
+def test_client_learns_whether_the_run_had_finished(program: Program, node: Gateway) -> None:
+    run = program.run(receive)
+    node.copies = 2
+    assert [program.do(try_signal, run.run, GO, 1) for _ in range(2)] == [True, False]

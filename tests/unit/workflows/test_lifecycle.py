@@ -26,7 +26,7 @@ from meshrt.workflows.rules.commands import (
     Retry,
     Wait,
 )
-from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Operation
+from meshrt.workflows.rules.journal import Entry, Operation
 from meshrt.workflows.rules.record import FORCED, NEVER, REQUESTED, Address, Parent
 from meshrt.workflows.rules.requests import Notify
 from tests.unit.workflows.owner import Owner
@@ -82,7 +82,7 @@ EVENTS: dict[str, tuple[Callable[[lifecycle.Lifecycle], object], set[str]]] = {
     "notification": (lambda rules: rules.notify(), set()),
     "cancellation by a stranger": (lambda rules: rules.cancel(False, "stranger"), set()),
     "cancellation": (lambda rules: rules.cancel(True, ""), {*PATHS} - {"completed", "cancelled"}),
-    "signal": (lambda rules: rules.signal("go :: ()", b""), {*PATHS} - {"completed", "cancelled"}),
+    "signal": (lambda rules: rules.signal("go :: ()", b""), {*PATHS}),
 }
 
 
@@ -253,14 +253,6 @@ def test_names_of_signals_cannot_overflow_the_record() -> None:
     owner.rules.signal("a" * 60_000, b"")
     with pytest.raises(Refusal, match="too many different signals"):
         owner.rules.signal("b", b"")
-
-
-@pytest.mark.parametrize(("size", "is_kept"), [(1, True), (MAX_VALUE, False)])
-def test_large_result_takes_the_room_of_the_unread_signals(size: int, is_kept: bool) -> None:
-    owner = after()
-    owner.rules.signal("go :: ()", b"")
-    owner.advance(Finish(b"x" * size))
-    assert bool(owner.record.signals) == is_kept
 
 
 @pytest.mark.parametrize("command", [FINISH, FAIL])

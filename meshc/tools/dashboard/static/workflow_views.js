@@ -116,7 +116,10 @@ function runView(run) {
         run.children.length > 0 && field("Unfinished children", html("span.badges", run.children.slice(0, 20).map(runAnchor),
           (run.children.length > 20 || run.has_more_children) && html("span.muted", "and more"))),
         run.signals.length > 0 && field("Unread signals", html("span.badges",
-          run.signals.map(({name, count}) => html("span.badge", `${printable(name, 80)} × ${number(count)}`))))),
+          run.signals.map(({name, count}) => html("span.badge", `${printable(name, 80)} × ${number(count)}`)))),
+        run.signal_count > 0 && field("Unread values",
+          ...run.signal_values.map(({name, value}) => html("div", html("code", printable(value, 200)), html("span.muted", ` ${printable(name, 80)}`))),
+          run.signal_count > run.signal_values.length && html("span.muted", `and ${number(run.signal_count - run.signal_values.length)} more`))),
       !run.shows_values && html("p.muted", "Only constructors and types are shown. A node reveals values with ", html("code", "MESH_REPL=allow"), ".")),
     journal(run, now),
   ]
