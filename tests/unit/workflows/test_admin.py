@@ -7,50 +7,24 @@ from math import inf
 
 import pytest
 
-from meshrt.process import Process
-from meshrt.process.core.suspending import Suspending
 from meshrt.process.offline import CpuTimeout
-from meshrt.store.interface import Address, encode_key
 from meshrt.terms.stored import encode_term
 from meshrt.workflows.admin import requests as admin
-from meshrt.workflows.admin.replay import Checker
 from meshrt.workflows.registry import WORKFLOWS
 from meshrt.workflows.rules import requests
 from meshrt.workflows.rules.record import signal_name
 from meshrt.workflows.rules.requests import CancelRun, SignalRun, StartRun
+from tests.unit.workflows.operating import addresses, in_trio, outcomes, problems, send
 from tests.unit.workflows.program import (
     CANCELLED,
     HOUR,
     Program,
-    RunHandle,
     now,
     patched,
     pause,
     receive,
     sleep,
 )
-
-in_trio = Suspending(Process.trio)
-
-
-def addresses(*runs: RunHandle) -> list[Address]:
-    return [(run.address.type, encode_key(run.address.id)) for run in runs]
-
-
-def send(program: Program, request: requests.Request[None], *runs: RunHandle) -> dict[int, Address]:
-    return program.call(in_trio, admin.send, program.store, addresses(*runs), request)
-
-
-def outcomes(program: Program, sent: dict[int, Address], seconds: float = 1) -> admin.Outcomes:
-    return program.call(in_trio, admin.await_outcomes, program.store, sent, seconds, int)
-
-
-def problems(program: Program, **signals: list[str]) -> list[str]:
-    async def check() -> list[str]:
-        verdicts = Checker(program.store, signals, 60).verdicts()
-        return [problem.text async for verdict in verdicts for problem in verdict.problems]
-
-    return program.call(in_trio, check)
 
 
 def go(data: bytes) -> SignalRun:

@@ -15,6 +15,7 @@ from meshrt.workflows.admin import runs
 from meshrt.workflows.admin.requests import ChildrenFirst
 from meshrt.workflows.registry import TailCall
 from meshrt.workflows.rules.requests import ResumeRun
+from tests.unit.workflows.operating import addresses, in_trio, problems, send
 from tests.unit.workflows.program import (
     CANCELLED,
     HOUR,
@@ -29,7 +30,6 @@ from tests.unit.workflows.program import (
     start,
     status,
 )
-from tests.unit.workflows.test_admin import addresses, in_trio, problems, send
 
 ROOT = Run("Main.flow", "a", "()")
 

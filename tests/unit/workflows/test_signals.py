@@ -17,8 +17,8 @@ from meshrt.workflows import records
 from meshrt.workflows.admin import dashboard
 from meshrt.workflows.rules import lifecycle
 from meshrt.workflows.rules.journal import MAX_VALUE
+from tests.unit.workflows.operating import in_trio
 from tests.unit.workflows.program import GO, WEEK, Program, RunHandle, receive, signal, try_signal
-from tests.unit.workflows.test_admin import in_trio
 
 
 def shown(program: Program) -> tuple[int, list[str]]:
