@@ -287,6 +287,7 @@ class ViewInfo:
         row: The struct in `result`, or None after an error.
         columns: The name, the type name and the nullability of each field of `row`.
         name, indexes, digest: See `meshrt.store.interface.ViewDefinition`.
+        column_digests: The `Column.digest` of each column, by its name.
     """
 
     clauses: tuple[tree.FunctionDef, ...]
@@ -296,6 +297,7 @@ class ViewInfo:
     columns: tuple[tuple[str, str, bool], ...] = ()
     indexes: tuple[tuple[str, ...], ...] = ()
     digest: str = ""
+    column_digests: dict[str, str] = field(default_factory=dict)
 
 
 @dataclass(slots=True, eq=False)

@@ -157,6 +157,73 @@ fn main() = ()
     assert digest({"main": source}) != digest({"main": replaced})
 
 
+def changed_columns(before: dict[str, str], after: dict[str, str]) -> str:
+    """Return the columns of the first program that the second lacks or computes differently."""
+    digests = []
+    for sources in before, after:
+        module = analyse_program(inputs_of(sources)).modules[-1]
+        entity = module.services[0].entity
+        assert not module.errors and entity is not None and entity.view is not None
+        digests.append(entity.view.column_digests)
+    return " ".join(name for name, text in digests[0].items() if digests[1].get(name) != text)
+
+
+ALL = "total label rank"
+AFFECTED = [*["total"] * 3, ALL, *["total"] * 3, "rank", "rank", "label", "label", "total", "", ALL]
+ADDED = ("  total ::", "  more :: Int\n  total ::", "{ total:", "{ more, total:", "    let sum")
+
+
+@pytest.mark.parametrize(
+    ("edits", "columns"),
+    [
+        *zip(CHANGES, AFFECTED, strict=True),
+        *[(edits, "") for edits in NEUTRAL],
+        (("Summary", "Overview"), ""),
+        (("total: sum - extra, label", "label, total: sum - extra"), ""),
+        (("  total :: Int\n  label :: String", "  label :: String\n  total :: Int"), ""),
+        (
+            (*ADDED, "let more = gross(order.tip)\nlet sum", "  fee ::", "tip :: Int = 0\nfee ::"),
+            "",
+        ),
+        ((*ADDED, "let more = String.to_int(order.note)?\nlet sum"), ALL),
+    ],
+)
+def test_column_digest_changes_only_with_its_values(edits: tuple[str, ...], columns: str) -> None:
+    assert changed_columns(SOURCES, edited(*edits)) == columns
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "Pair { a: Pair { a: n, b: 111 }.b, b: 0 }",
+        "Pair { a: b_of(Pair { a: n, b: 111 }), b: 0 }",
+        "Pair { a: String.length(inspect(Pair { a: n, b: 111 })), b: 0 }",
+        "let Pair { b } = Pair { a: n, b: 111 }\nPair { a: b, b: 0 }",
+        "Pair { a: Map.size(%{Pair { a: n, b: 111 } => 1, Pair { a: n, b: n } => 2}), b: 0 }",
+        "let i = Iter.from([n])\nPair { b: Iter.count(Iter.take(i, 111)), a: Iter.count(i) }",
+        "let b = if n > 111 do return Pair { a: 0, b: 0 } else 1 end\nPair { a: n, b }",
+        "let k = 111\nlet f = fn(x :: Int) -> x + k end\nPair { a: n |> f(), b: 0 }",
+        "let k = 111\nfn f(x :: Int) = x + k\nPair { a: f(n), b: 0 }",
+    ],
+)
+def test_column_digest_covers_indirect_influences(body: str) -> None:
+    source = f"""\
+struct Pair do
+  a :: Int
+  b :: Int
+end deriving(Row, Debug, Eq, Hash)
+fn b_of(any) = any.b
+@entity service Shop do
+  fn init(_id :: String) = 0
+  fn view(n) -> Pair do
+    {body}
+  end
+end
+fn main() = ()
+"""
+    assert "a" in changed_columns({"main": source}, {"main": source.replace("111", "0")})
+
+
 @pytest.mark.slow
 def test_incremental_build_has_the_current_digest(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch

@@ -9,5 +9,6 @@ step_keys         reports nested steps that read their idempotency keys (E0088)
 state_readers     finds the code that `meshc store verify` can run
 code_digest       hashes all code that some functions may run
 outline           describes the operations of a workflow, for the comparison of its versions
+column_digest     hashes the code that can affect one column of a view
 views             reports non-deterministic views (E0087), and computes the digests of views
 """

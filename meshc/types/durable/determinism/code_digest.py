@@ -19,6 +19,7 @@ from typing import Final
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.syntax.walk import children
 from meshc.types.constraints.impl_lookup import trait_name
 from meshc.types.declarations.reachable_code import Modules, definitions_of
 from meshc.types.durable.determinism.possible_code import (
@@ -59,19 +60,7 @@ def code_digest(
         functions: The clauses of each function, which `modules.current` defines.
         context: Further data for the digest to cover. It must be serializable as JSON.
     """
-    search, writer = PossibleCode(world, modules), Writer(world, modules)
-    for definitions in functions:
-        writer.write(modules.current, [tuple(definition.clause for definition in definitions)])
-        search.add_clauses(definitions, modules.current)
-    writer.write_definitions()
-    for use in search:
-        # The code does not name the methods that are dispatched at run time.
-        is_named = use.ref == use.module.target(use.node)
-        if isinstance(use.ref, refs.FunctionRef) and not is_named and use.ref not in writer.numbers:
-            writer.write(use.module, [use.ref.name, use.ref])
-            writer.write_definitions()
-    writer.write_declarations()
-    return sha256(json.dumps([context, writer.tokens]).encode()).hexdigest()[:_DIGITS]
+    return Writer(world, modules).digest(functions, context)
 
 
 class Writer:
@@ -94,6 +83,27 @@ class Writer:
         # The fields that generic code uses, and those whose defaults the output must have.
         self._generic_fields: dict[str, int] = {}
         self._defaults: dict[tuple[str, str], tuple[StructInfo, str]] = {}
+
+    def digest(self, functions: Sequence[Sequence[tree.FunctionDef]], context: object) -> str:
+        """Serialize some functions and all that they may run, and return their `code_digest`."""
+        current = self._modules.current
+        search = PossibleCode(self._world, self._modules, children_of=self._children)
+        for definitions in functions:
+            self.write(current, [tuple(definition.clause for definition in definitions)])
+            search.add_clauses(definitions, current)
+        self.write_definitions()
+        for use in search:
+            # The code does not name the methods that are dispatched at run time.
+            is_named = use.ref == use.module.target(use.node)
+            if (
+                isinstance(use.ref, refs.FunctionRef)
+                and not is_named
+                and use.ref not in self.numbers
+            ):
+                self.write(use.module, [use.ref.name, use.ref])
+                self.write_definitions()
+        self.write_declarations()
+        return sha256(json.dumps([context, self.tokens]).encode()).hexdigest()[:_DIGITS]
 
     def write(self, module: TypedModule, items: Iterable[object]) -> None:
         """Serialize nodes of `module`, references, scalars and tuples, with new local numbers."""
@@ -173,7 +183,7 @@ class Writer:
         type_, ref = module.types.get(node), module.target(node)
         if type_ is not None:
             self._types.append(type_)
-            yield show_stored(type_)
+            yield self._stored_text(show_stored(type_))
         yield ref, self._passed(module, node) or None, module.coercions.get(node)
         self._note_structural_use(module, node, ref)
         match node:
@@ -192,12 +202,14 @@ class Writer:
             case tree.PStruct():
                 yield [(self._member(type_, name), part) for name, part in node.fields]
             case tree.StructLiteral() | tree.StructUpdate():
-                yield [(self._member(type_, init.name), init.value) for init in node.fields]
+                inits = self._initializers(module, node)
+                yield [(self._member(type_, init.name), init.value) for init in inits]
                 if isinstance(node, tree.StructUpdate):
                     yield node.base
                 elif isinstance(ref, refs.StructRef):
                     omitted = set(ref.fields).difference(init.name for init in node.fields)
-                    yield sorted(self._member(type_, name) for name in omitted)
+                    live = (name for name in omitted if self._is_live(type_, name))
+                    yield sorted(self._member(type_, name) for name in live)
             case tree.Interpolation():
                 expressions = (part for part in node.parts if not isinstance(part, str))
                 yield node.parts, [*map(module.interpolated.get, expressions)]
@@ -244,9 +256,26 @@ class Writer:
 
     def _field(self, info: StructInfo, name: str) -> str:
         stored = info.stored_fields.get(name, name)
+        owner = self._stored_text(info.stored_name)
         if name in info.defaults:
-            self._defaults[info.stored_name, stored] = info, name
-        return f"{info.stored_name}.{stored}"
+            self._defaults[owner, stored] = info, name
+        return f"{owner}.{stored}"
+
+    # ------------------------------------------------------------ the parts that a slice omits
+
+    def _children(self, module: TypedModule, node: tree.Node) -> list[tree.Node]:
+        return children(node)
+
+    def _initializers(
+        self, module: TypedModule, node: tree.StructLiteral | tree.StructUpdate
+    ) -> Sequence[tree.FieldInit]:
+        return node.fields
+
+    def _is_live(self, owner: Type | None, name: str) -> bool:
+        return True
+
+    def _stored_text(self, text: str) -> str:
+        return text
 
     # ------------------------------------------------------------ references
 

@@ -14,7 +14,7 @@ miss any, and relies on two facts instead of tracing values:
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Final
 
 from meshc.syntax import tree
@@ -74,6 +74,7 @@ class PossibleCode:
         modules: The modules whose code is followed.
         with_values: Whether to enter the functions that are mentioned without being called.
         hidden_module: A module whose impls the search ignores.
+        children_of: Returns the children of a node that the search visits.
     """
 
     def __init__(
@@ -83,7 +84,9 @@ class PossibleCode:
         *,
         with_values: bool = True,
         hidden_module: str | None = None,
+        children_of: Callable[[TypedModule, tree.Node], list[tree.Node]] = lambda _, n: children(n),
     ) -> None:
+        self._children_of = children_of
         self._world = world
         self._modules = modules
         self._with_values = with_values
@@ -136,7 +139,7 @@ class PossibleCode:
                 self._add_types(use)
                 self._follow(use, "calls" if self._is_called(node) else "refers to")
                 self._follow_syntax(use)
-                stack += reversed(children(node))
+                stack += reversed(self._children_of(module, node))
 
     def _is_called(self, node: tree.Node) -> bool:
         return node in self._calls or not isinstance(node, tree.Name | tree.Field)

@@ -52,7 +52,7 @@ def shared_iterators(
     """Like `startup_effects`, but only for iterators. `users` names the readers, such as "runs"."""
     iterator, advice = f"an iterator that all {users} share", _advice(name)
     parts = list(parts_of(world, modules, [module.types[let.value]], set()))
-    if any(map(_is_iterator, parts)):
+    if any(map(is_iterator, parts)):
         yield Use(let.value, None, module, ()), Effect(name, f"holds {iterator}", advice)
     elif any(isinstance(part, TFun) for part in parts):
         for use in filter(_may_create_iterator, _startup_code(world, modules, module, let)):
@@ -140,8 +140,9 @@ def _may_create_iterator(use: Use) -> bool:
         return True
     if isinstance(use.ref, LibraryRef) and "Iter<" in use.ref.function.signature:
         return True
-    return _is_iterator(use.module.types.get(use.node))
+    return is_iterator(use.module.types.get(use.node))
 
 
-def _is_iterator(type_: Type | None) -> bool:
+def is_iterator(type_: Type | None) -> bool:
+    """Return whether reading a value of the type changes that value."""
     return built_in_name(type_) in ("Iter", "Ptr")

@@ -14,6 +14,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Step, Use, definitions_of
 from meshc.types.durable.determinism.bodies import chain_notes
 from meshc.types.durable.determinism.code_digest import code_digest
+from meshc.types.durable.determinism.column_digest import column_digest
 from meshc.types.durable.determinism.effects import Effect, class_of, effect_of, name_of
 from meshc.types.durable.determinism.possible_code import PossibleCode, initializers, is_checked
 from meshc.types.durable.determinism.top_level_values import shared_iterators
@@ -54,7 +55,7 @@ def check_views(cx: Context, modules: Modules) -> None:
                     notes=chain_notes("view", use, effect),
                     helps=[effect.advice],
                 )
-        view.digest = _digest(cx, modules, entity, view)
+        _set_digests(cx, modules, entity, view)
     _check_foreign_impls(cx, modules)
 
 
@@ -100,7 +101,7 @@ def _effect(cx: Context, modules: Modules, use: Use) -> Effect | None:
     return effect_of(cx.world, use) if action is None else Effect(name, action)
 
 
-def _digest(cx: Context, modules: Modules, entity: EntityInfo, view: ViewInfo) -> str:
+def _set_digests(cx: Context, modules: Modules, entity: EntityInfo, view: ViewInfo) -> None:
     upgrades = sorted(entity.upgrades, key=lambda upgrade: show_stored(upgrade.old))
     functions = [view.clauses, *(upgrade.clauses for upgrade in upgrades)]
     types = [type_ and show_stored(type_) for type_ in (entity.key, entity.state)]
@@ -108,7 +109,12 @@ def _digest(cx: Context, modules: Modules, entity: EntityInfo, view: ViewInfo) -
     stored_fields = view.row.stored_fields if view.row else {}
     sources = [stored_fields.get(name, name) for name, _, _ in view.columns]
     relation = view.name, types, view.columns, sources, view.indexes
-    return code_digest(cx.world.whole, modules, functions, relation)
+    view.digest = code_digest(cx.world.whole, modules, functions, relation)
+    if view.row is not None:
+        view.column_digests = {
+            name: column_digest(cx.world.whole, modules, functions, entity, view.row, name)
+            for name, _, _ in view.columns
+        }
 
 
 def _check_foreign_impls(cx: Context, modules: Modules) -> None:
