@@ -16,7 +16,7 @@ from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.sql.read_only.pool import ReadOnlyPool
 from meshrt.sql.read_only.session import FailedQuery, Policy
 from meshrt.store.opening import store_for_reading
-from meshrt.store.pools import PoolFactory
+from meshrt.store.pools import PoolFactory, column_checks
 from meshrt.system.settings import QUERY_TIMEOUT_MS, STORE, InvalidSetting
 from meshrt.values import Err
 from meshrt.values.panic import Panic
@@ -54,7 +54,7 @@ class _Reader:
         # Waiting transactions may hold all connections of the main pool.
         self._catalogue = pools.create("store catalogue", 1, policy)
         self._views = ViewWaits(self._catalogue, self._opened_store, timeout)
-        policy = policy._replace(recover=self._views.recover)
+        policy = policy._replace(recover=self._views.recover, checks=_column_checks)
         self.pool = pools.create("store", _CONNECTIONS, policy)
 
     def _opened_store(self) -> AbstractAsyncContextManager[SqlStore]:
@@ -72,6 +72,11 @@ class _Reader:
         """Close the connections."""
         self.pool.close()
         self._catalogue.close()
+
+
+def _column_checks(sql: str, dialect: Dialect) -> list[str]:
+    views = [type.view.definition for type in runtime.TYPES.values() if type.view is not None]
+    return column_checks(views, sql, dialect)
 
 
 def _report(_me: Process, query: FailedQuery) -> Generator[Any, Any, Err]:

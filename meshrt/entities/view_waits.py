@@ -79,7 +79,9 @@ class ViewWaits:
             for version, is_complete in (versions or {}).items()
             if is_complete and version.type in runtime.TYPES
         }
-        if versions is None or complete != set(hosted):
+        # The complete versions of one type have the same rows.
+        has_removed_view = {v.type for v in complete} != {v.type for v in hosted}
+        if versions is None or has_removed_view or not complete.issuperset(hosted):
             driver = runtime.current_driver()
             admission = driver.admission
             writer = driver.writer

@@ -264,11 +264,15 @@ class RunRow(NamedTuple):
 
 
 class Column(NamedTuple):
-    """A column of a view. `type` is Int, Float, Bool, String, Decimal, DateTime or Bytes."""
+    """A column of a view. `type` is Int, Float, Bool, String, Decimal, DateTime or Bytes.
+
+    `digest` identifies the code that computes the column and that decides which states have a row.
+    """
 
     name: str
     type: str
     is_nullable: bool
+    digest: str = ""
 
 
 class ViewDefinition(NamedTuple):
@@ -290,17 +294,34 @@ class ViewDefinition(NamedTuple):
     digest: str
 
 
+Index = tuple[str, ...]
+"""The names that the columns of an index have in a view's table."""
+
+
+class ViewLayout(NamedTuple):
+    """A version of a view in the table that it may share with other versions.
+
+    Attributes:
+        table: The id of the version that has created the table.
+        original: The columns of that version. The table's other columns have defaults.
+    """
+
+    definition: ViewDefinition
+    table: int
+    original: tuple[Column, ...]
+
+
 class ViewChanges(NamedTuple):
     """The rows of a view for all states of the entity type `type` in a commit.
 
     Attributes:
-        id: Identifies the view's table. The store marks the states with it, and all others with 0.
+        id: Identifies the version. The store marks the states with it, and all others with 0.
         rows: Each state's key, with the result of `View.row`. None deletes the row.
     """
 
     id: int
     type: str
-    definition: ViewDefinition
+    layout: ViewLayout
     rows: Sequence[tuple[bytes, tuple[Any, ...] | None]]
 
 

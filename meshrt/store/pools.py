@@ -10,16 +10,18 @@ from meshrt.sql.read_only.postgres import PrimaryOpener
 from meshrt.sql.read_only.sqlite import CopyOpener, FileOpener
 from meshrt.store.interface import StoreError
 from meshrt.store.opening import MemoryStore, existing_file, postgres_url
+from meshrt.store.view_tables import quote
 from meshrt.values import Err
 
 if TYPE_CHECKING:
-    from collections.abc import Generator
+    from collections.abc import Generator, Iterable
 
     from meshrt.process import Process
     from meshrt.sql.database import Dialect
     from meshrt.sql.instrument import Steps
     from meshrt.sql.pool import Opener, Pool
     from meshrt.sql.read_only.session import Policy
+    from meshrt.store.interface import ViewDefinition
 
 
 _CATALOGUE: Final = """
@@ -27,7 +29,10 @@ SELECT type, name, version, complete FROM _mesh_store_views WHERE version IS NOT
 
 # The errors of a missing or an incomplete relation. PostgreSQL keeps the relation of the previous
 # version during a fill, so a query can also fail for a column that is missing or has another type.
-_SYMPTOM: Final = re.compile(r"no such table: |(42P01|55000|42703|42883|42804|22P02)\t")
+_SYMPTOM: Final = re.compile(r"no such (table|column): |(42P01|55000|42703|42883|42804|22P02)\t")
+
+_SOURCE: Final = r"""(?:\b(?:from|join|table)\b|,)[\s(]*+(?:[\w"`]++\.)?["`\[]?{}\b"""
+_WILDCARD: Final = re.compile(r"\*\s*+(?:,|from\b)|\.\*|\btable\b")
 
 
 class ViewVersion(NamedTuple):
@@ -83,3 +88,23 @@ def read_views(me: Process, pool: Pool) -> Generator[Any, Any, dict[ViewVersion,
 def may_lack_view(error: str) -> bool:
     """Return whether a missing or incomplete view can be the cause of a query's error."""
     return _SYMPTOM.match(error) is not None
+
+
+def column_checks(definitions: Iterable[ViewDefinition], sql: str, dialect: str) -> list[str]:
+    """Return queries that fail if `sql` could silently miss a column of one of these views.
+
+    A relation lacks the columns that another running build does not write. `*` then omits them,
+    and SQLite takes an unknown name in double quotes for a string.
+    """
+    text = sql.lower()
+    checks = []
+    for name, _, columns, _, _ in definitions:
+        if name not in text or not re.search(_SOURCE.format(re.escape(name)), text):
+            continue
+        names = [quote(column.name) for column in columns]
+        if _WILDCARD.search(text) or (
+            dialect == "sqlite" and any(n.lower() in text for n in names)
+        ):
+            selection = ", ".join(f"{quote(name)}.{column}" for column in names)
+            checks.append(f"SELECT {selection} FROM {quote(name)} LIMIT 0")
+    return checks

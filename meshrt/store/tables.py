@@ -5,9 +5,9 @@ from __future__ import annotations
 import json
 import time
 from abc import ABC, abstractmethod
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Collection, Sequence
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar, get_type_hints
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar, get_origin, get_type_hints
 
 import trio
 
@@ -21,6 +21,7 @@ from meshrt.store.interface import (
     Commit,
     Cursor,
     Fetched,
+    Index,
     JournalRow,
     Loaded,
     Member,
@@ -315,6 +316,14 @@ class SqlStore(Store, ABC):
     @abstractmethod
     def view_dialect(self) -> Dialect:
         """Return the database's statements about views, which are loaded on first use."""
+
+    @abstractmethod
+    async def change_indexes(self, table: str, wanted: Collection[Index]) -> bool:
+        """Take a short step towards exactly these indexes on the table of a view.
+
+        Returns whether the table has them. Commits and queries continue in the meantime. Raises
+        `StoreError`.
+        """
 
     @abstractmethod
     async def _query(self, sql: str, *parameters: Any) -> list[Row]:
@@ -704,7 +713,7 @@ def _is_cut_off(rows: Sequence[Row]) -> bool:
 @cache
 def field_types(kind: type) -> tuple[Any, ...]:
     """Return the types of a record's fields."""
-    return tuple(get_type_hints(kind).values())
+    return tuple(tuple if get_origin(t) is tuple else t for t in get_type_hints(kind).values())
 
 
 def storable(text: str) -> str:

@@ -1,24 +1,37 @@
 """The SQL for the table and the relation of a view, as far as all databases share it.
 
-Each version of a view has a table, and the *relation* is a read-only SQL view over one of them.
-The table's columns are numbered, so that no field collides with `key` or `address`.
+Versions of a view with the same rows share a table. The *relation* is a read-only SQL view of the
+columns of one version. The table's columns have prefixes, so that none collides with `key` or
+`address`.
 """
 
 from __future__ import annotations
 
+import json
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final
 
 from meshrt.calendar.civil import from_microseconds
 from meshrt.calendar.iso8601 import format_instant
-from meshrt.store.interface import ViewChanges, ViewDefinition, decode_key
+from meshrt.store.interface import (
+    Column,
+    Index,
+    ViewChanges,
+    ViewDefinition,
+    ViewLayout,
+    decode_key,
+)
 from meshrt.store.statements import Row, Statement
 
 PREFIX: Final = "_mesh_store_view_"
 """The start of the name of a view's table. Its id follows."""
 
 Conversions = Mapping[str, Callable[[Any], Any]]
+
+
+# The value of a required column in a row that was written without it. No relation shows it.
+_PLACEHOLDERS: Final = {"String": "''", "Bytes": "''", "DateTime": "'1970-01-01T00:00:00.000Z'"}
 
 
 def table_name(id: int) -> str:
@@ -53,36 +66,88 @@ def removal(id: int, key_type: str | None, keys: Sequence[bytes]) -> list[Statem
     return [(sql, values)] if values else []
 
 
-def column_names(definition: ViewDefinition) -> list[str]:
-    """Return the names that a view's columns have in its table."""
-    # The number keeps a name unique if PostgreSQL truncates it.
-    return [f"c{n}_{column.name}" for n, column in enumerate(definition.columns, 1)]
+def own_layout(id: int, definition: ViewDefinition) -> ViewLayout:
+    """Return the layout of a version that has created its table."""
+    return ViewLayout(definition, id, definition.columns)
 
 
-def quoted_columns(definition: ViewDefinition) -> dict[str, str]:
-    """Return the quoted name in the table for each name in the relation."""
-    pairs = zip(definition.columns, column_names(definition), strict=True)
-    names = {column.name: quote(name) for column, name in pairs}
-    return names if definition.key_type is None else {"key": "key", **names}
+def layout_column(schema_version: int) -> str:
+    """Return the expression for the text of a layout. A command can read an earlier schema."""
+    return "layout" if schema_version >= 5 else "''"
 
 
-def selection(definition: ViewDefinition) -> str:
-    """Return the select list of a view's relation."""
-    return ", ".join(
-        f"{column} AS {quote(name)}" for name, column in quoted_columns(definition).items()
+def decode_layout(text: str, corrupt: Callable[[str], Exception]) -> ViewLayout | None:
+    """Decode a value of `layout_column`. Raises `corrupt(reason)` if it is invalid."""
+    if not text:
+        return None
+    try:
+        (name, key_type, columns, indexes, digest), table, original = json.loads(text)
+        columns, original = (tuple(Column(*c) for c in part) for part in (columns, original))
+        definition = ViewDefinition(name, key_type, columns, tuple(map(tuple, indexes)), digest)
+    except (ValueError, TypeError):
+        raise corrupt("a view has an invalid layout") from None
+    return ViewLayout(definition, table, original)
+
+
+def column_name(layout: ViewLayout, column: Column) -> str:
+    """Return the name that a column has in the table."""
+    # The prefix keeps a name unique if PostgreSQL truncates it.
+    if column in layout.original:
+        return f"c{layout.original.index(column) + 1}_{column.name}"
+    return f"d{column.digest}_{column.name}"
+
+
+def column_names(layout: ViewLayout) -> list[str]:
+    """Return the names that a version's columns have in its table."""
+    return [column_name(layout, column) for column in layout.definition.columns]
+
+
+def stored_names(layout: ViewLayout) -> dict[str, str]:
+    """Return the name in the table for each name in the relation."""
+    names = {column.name: column_name(layout, column) for column in layout.definition.columns}
+    return names if layout.definition.key_type is None else {"key": "key", **names}
+
+
+def indexes_of(layout: ViewLayout) -> list[Index]:
+    """Return the indexes that a version declares."""
+    names = stored_names(layout)
+    return [tuple(names[name] for name in index) for index in layout.definition.indexes]
+
+
+def index_creation(name: str, table: str, index: Index) -> str:
+    """Return the statement that creates an index."""
+    return f"CREATE INDEX {name} ON {table} ({', '.join(map(quote, index))})"
+
+
+def selection(layout: ViewLayout) -> str:
+    """Return the select list of a version's relation."""
+    names = stored_names(layout)
+    return ", ".join(f"{quote(column)} AS {quote(name)}" for name, column in names.items())
+
+
+def upsert_of(layout: ViewLayout, rows: str) -> str:
+    """Return the statement that inserts or replaces the result of the query `rows`.
+
+    The query has `{unused}` after its last column, for the original columns that the version lacks.
+    """
+    unused = [column for column in layout.original if column not in layout.definition.columns]
+    names = [*column_names(layout), *[column_name(layout, column) for column in unused]]
+    columns = ["address", *map(quote, names)]
+    rows = rows.replace("{unused}", "".join(f", {_placeholder(column)}" for column in unused))
+    changes = ", ".join(f"{column} = excluded.{column}" for column in columns)
+    return (
+        f"INSERT INTO {table_name(layout.table)} (key, {', '.join(columns)}) {rows} "
+        f"ON CONFLICT (key) DO UPDATE SET {changes}"
     )
 
 
-def upsert_of(id: int, definition: ViewDefinition, rows: str) -> str:
-    """Return the statement that inserts or replaces the result of the query `rows`."""
-    columns = ["address", *[name for name in quoted_columns(definition).values() if name != "key"]]
-    changes = ", ".join(f"{column} = excluded.{column}" for column in columns)
-    return f"INSERT INTO {table_name(id)} {rows} ON CONFLICT (key) DO UPDATE SET {changes}"
+def _placeholder(column: Column) -> str:
+    return "NULL" if column.is_nullable else _PLACEHOLDERS.get(column.type, "'0'")
 
 
 def split_changes(view: ViewChanges, conversions: Conversions) -> tuple[list[Row], list[str | int]]:
     """Return the rows of the table to write, and the keys to delete."""
-    definition = view.definition
+    definition = view.layout.definition
     converted = [
         (position, conversions[column.type])
         for position, column in enumerate(definition.columns, 2)
@@ -115,8 +180,11 @@ class Dialect(ABC):
     Attributes:
         TYPES: The SQL type for each `Column.type`.
         HAS_TABLE: The template of the condition that the table `{table}` exists.
-        RELATION: The template of the id of the view whose table the relation `{name}` shows. The
+        RELATION: The template of the id of the version that the relation `{name}` shows. The
             value is 0 for any other object of that name, and NULL if there is none.
+        COLUMNS: The query of the names of the columns of the table `$1`, in their order.
+        EXCLUSION: The prefix of a condition of `change_schema_if` that makes such changes serial.
+        PATIENCE: The statements after which the next ones wait for short queries to finish.
         DROPS_IN_PAGES: Whether dropping a large table would delay commits.
         WITHOUT_CATALOGUE: The prefix that a query of `RELATION` needs in an earlier schema.
     """
@@ -124,6 +192,9 @@ class Dialect(ABC):
     TYPES: Mapping[str, str]
     HAS_TABLE: str
     RELATION: str
+    COLUMNS: str
+    EXCLUSION = ""
+    PATIENCE: Sequence[str] = ()
     DROPS_IN_PAGES: bool
     WITHOUT_CATALOGUE = ""
     _STORAGE = ""
@@ -141,31 +212,49 @@ class Dialect(ABC):
     def literal(self, text: str) -> str:
         """Return an SQL expression for a string, without any character that needs escaping."""
 
-    def creation(self, id: int, definition: ViewDefinition) -> list[str]:
+    def creation(self, layout: ViewLayout) -> list[str]:
         """Return the statements that create a view's table.
 
         Its column `address` has the key as `_mesh_store_states` does.
         """
-        table = table_name(id)
-        names = quoted_columns(definition)
+        table = table_name(layout.table)
         columns = [
-            f"key {self.TYPES[definition.key_type or 'Int']} NOT NULL PRIMARY KEY",
+            f"key {self.TYPES[layout.definition.key_type or 'Int']} NOT NULL PRIMARY KEY",
             f"address {self.TYPES['Bytes']} NOT NULL",
+            *[self._declaration(layout, column) for column in layout.original],
         ]
-        for name, type, is_nullable in definition.columns:
-            columns.append(f"{names[name]} {self.TYPES[type]}{'' if is_nullable else ' NOT NULL'}")
         statements = [f"CREATE TABLE {table} ({', '.join(columns)}) {self._STORAGE}"]
-        for number, index in enumerate(definition.indexes, 1):
-            indexed = ", ".join(names[name] for name in index)
-            statements.append(f"CREATE INDEX {table}_{number} ON {table} ({indexed})")
-        return statements
+        for number, index in enumerate(indexes_of(layout), 1):
+            statements.append(index_creation(f"{table}_{number}", table, index))
+        return statements + self.auxiliary_indexes(layout, layout.original)
 
-    def auxiliary_indexes(self, id: int, definition: ViewDefinition) -> list[str]:
+    def extension(self, layout: ViewLayout, columns: Sequence[Column]) -> list[str]:
+        """Return the statements that add columns to a view's table. They rewrite no row."""
+        additions = [
+            f"ALTER TABLE {table_name(layout.table)} ADD {self._declaration(layout, column)} "
+            f"DEFAULT {_placeholder(column)}"
+            for column in columns
+        ]
+        return [*self.PATIENCE, *additions, *self.auxiliary_indexes(layout, columns)]
+
+    def _declaration(self, layout: ViewLayout, column: Column) -> str:
+        constraint = "" if column.is_nullable else " NOT NULL"
+        return f"{quote(column_name(layout, column))} {self.TYPES[column.type]}{constraint}"
+
+    def auxiliary_indexes(self, layout: ViewLayout, columns: Sequence[Column]) -> list[str]:
         """Return the idempotent statements that create the indexes that the driver needs."""
         return []
 
+    def filter_creation(self, id: int, name: str) -> list[str]:
+        """Return the statements that create any filter that the relation of a version needs."""
+        return []
+
+    def filter_destruction(self, id: int) -> list[str]:
+        """Return the statements that undo `filter_creation`."""
+        return []
+
     @abstractmethod
-    def publication(self, id: int, definition: ViewDefinition, replaces: bool) -> list[str]:
+    def publication(self, id: int, layout: ViewLayout, replaces: bool) -> list[str]:
         """Return the statements that create the relation, or replace that of another version."""
 
     @abstractmethod

@@ -160,7 +160,7 @@ def _view(module: ModuleContext, entity: str, key_type: str | None, view: ViewIn
     py = module.python
     options = {
         "key_type": key_type,
-        "columns": view.columns,
+        "columns": tuple((*column, view.column_digests[column[0]]) for column in view.columns),
         "indexes": view.indexes,
         "digest": view.digest,
         "inline": view_unit(module.typed.name, entity) in module.effects.inline_handlers,

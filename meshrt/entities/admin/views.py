@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import groupby
 from typing import Final, NamedTuple
 
 from meshrt.store.queries import view_catalogue
@@ -21,7 +22,7 @@ class ViewStatus(NamedTuple):
         waiting_for: The nodes whose builds do not have this version of the view. A program that is
             not a node appears as "".
         failing: The first entities whose rows cannot be written.
-        problem: The reason why the relation cannot be created, or "".
+        problem: The reason why the relation or an index cannot be created, or "".
         is_hosted: Whether a running program has this version of the view.
     """
 
@@ -58,8 +59,9 @@ async def view_status(store: SqlStore, limit: int = 10) -> list[ViewStatus]:
             ViewStatus(
                 view.name,
                 view.type,
-                bool(view.is_complete) and view.relation == view.id,
-                count.total - count.stale,
+                view.is_served,
+                # A state may have the mark of a covering version that has been removed.
+                count.total - (0 if view.is_complete else count.stale),
                 count.total,
                 list(dict.fromkeys(host.node for host in hosts if host.opposes(view))),
                 await view_catalogue.read_failures(store, view, limit),
@@ -67,7 +69,8 @@ async def view_status(store: SqlStore, limit: int = 10) -> list[ViewStatus]:
                 view.id in hosted,
             )
         )
-    return sorted(statuses)
+    # Versions that differ only in their indexes have the same status.
+    return [status for status, _ in groupby(sorted(statuses))]
 
 
 def _is_replaced(view: Entry, later: list[Entry]) -> bool:

@@ -48,7 +48,7 @@ class View:
         function: Callable[..., Any],
         *,
         key_type: str | None,
-        columns: Sequence[tuple[str, str, bool]],
+        columns: Sequence[tuple[str, str, bool] | tuple[str, str, bool, str]],
         indexes: tuple[tuple[str, ...], ...] = (),
         digest: str,
         inline: bool = False,

@@ -62,12 +62,14 @@ class Policy(NamedTuple):
         expiry: The error for a query or a transaction that has exceeded `timeout`.
         recover: The treatment of a failed query. It returns the error to report, or None to have
             the query repeated. It may wait.
+        checks: Returns the queries that must succeed both before and after a query.
     """
 
     timeout: float
     refusal: Err
     expiry: Err
     recover: Callable[[Process, FailedQuery], Generator[Any, Any, Err | None]]
+    checks: Callable[[str, Dialect], Sequence[str]] = lambda _sql, _dialect: ()
 
 
 class ReadOnlySession:
@@ -141,12 +143,29 @@ class ReadOnlySession:
             return (yield from self._control(me, method, kind, sql))
         self._has_snapshot = self._timer is not None
         started_at = monotonic()
-        result = yield from method(me, sql, parameters)
+        result = yield from self._run_checked(me, method, sql, parameters)
         if isinstance(result, Err):
             if _WRITE_ERROR.match(result._0):
                 return policy.refusal
             if _INTERRUPTION.match(result._0) and monotonic() - started_at >= policy.timeout:
                 return policy.expiry
+        return result
+
+    @preemptible_in_callback
+    def _run_checked(
+        self, me: Process, method: Method, sql: str, parameters: Sequence[str]
+    ) -> Steps:
+        checks = self._policy.checks(sql, self.dialect)
+        for check in checks:
+            if isinstance(outcome := (yield from self._connection.query(me, check, ())), Err):
+                return outcome
+            if self._has_expired:
+                return self._policy.expiry
+        result = yield from method(me, sql, parameters)
+        # A transaction keeps the schema that it has read.
+        for check in () if isinstance(result, Err) or self._has_snapshot else checks:
+            if isinstance(outcome := (yield from self._connection.query(me, check, ())), Err):
+                return outcome
         return result
 
     def _control(self, me: Process, method: Method, kind: Kind, sql: str) -> Steps:

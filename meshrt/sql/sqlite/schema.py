@@ -138,7 +138,7 @@ def read_schema(connection: sqlite3.Connection) -> Schema:
             for _, column, declared, _, default, *_ in rows
             if re.search("DATETIME|TIMESTAMP", declared.upper())
             or form_of_call(default or "")
-            or MICROSECOND_INDEX.format(name, column) in indexes.get(database, ())
+            or _is_in_store(name, column, indexes.get(database, ()))
         }
         for column in times if kind == "table" else ():
             found = _column(connection, (database, name, column), times, indexes.get(database, {}))
@@ -196,9 +196,20 @@ def _column(
     listing = "SELECT 1 FROM pragma_table_xinfo(?2, ?1) WHERE name = ?3 AND `notnull`"
     is_required = bool(connection.execute(listing, place).fetchall())
     parents = tuple(connection.execute(_PARENTS, place))
-    is_in_store = MICROSECOND_INDEX.format(table, name) in indexes
+    is_in_store = _is_in_store(table, name, indexes)
     return Column(
         *place, times[name], tuple(keys), parents, is_required, row_key, leads_index, is_in_store
+    )
+
+
+def _is_in_store(table: str, column: str, indexes: Iterable[str]) -> bool:
+    """Return whether a column has the partial index of a DateTime in the view of an entity."""
+    suffix = MICROSECOND_INDEX.format("", column)
+    # SQLite cannot rename an index, so that of a rebuilt table has a version in its name.
+    return any(
+        re.fullmatch(rf"{re.escape(table)}(?:_v[0-9]+)?", index.removesuffix(suffix))
+        for index in indexes
+        if index.endswith(suffix)
     )
 
 

@@ -8,9 +8,9 @@ from meshrt.store.bulk.contents import Column, Kind, Table
 from meshrt.store.bulk.transaction import Transaction
 from meshrt.store.interface import ViewDefinition, encode_key
 from meshrt.store.statements import Row
-from meshrt.store.view_tables import column_names, row_key
+from meshrt.store.view_tables import column_names, decode_layout, layout_column, own_layout, row_key
 
-_COMPLETE: Final = "SELECT id, type, name, version FROM _mesh_store_views WHERE complete = 1"
+_COMPLETE: Final = "SELECT id, type, name, version, {} FROM _mesh_store_views WHERE complete = 1"
 
 
 class Version(NamedTuple):
@@ -20,6 +20,7 @@ class Version(NamedTuple):
     type: str
     name: str
     version: str | None
+    layout: str
 
 
 class CompleteView:
@@ -33,12 +34,14 @@ class CompleteView:
         self.type = version.type
         self.definition = definition
         self._dialect = snapshot.store.view_dialect()
-        names = ["key", "address", *column_names(definition)]
+        layout = decode_layout(version.layout, snapshot.store.corrupt)
+        layout = layout or own_layout(version.id, definition)
+        names = ["key", "address", *column_names(layout)]
         types = [definition.key_type, "Bytes", *(column.type for column in definition.columns)]
         # The comparison checks the values. Their types only select the order and the paging.
         classes = [{"String": str, "Bytes": bytes}.get(name or "", int) for name in types]
         columns = [Column(n, Kind.BYTES, c, False) for n, c in zip(names, classes, strict=True)]
-        self.table = Table(f"view_{version.id}", tuple(columns), 1)
+        self.table = Table(f"view_{layout.table}", tuple(columns), 1)
 
     def key_of(self, row: Row) -> bytes | None:
         """Return the key of the entity to which a row belongs, or None if the row is damaged."""
@@ -56,7 +59,8 @@ class CompleteView:
 
 def complete_versions(snapshot: Transaction) -> list[Version]:
     """Return the versions of views that are complete."""
-    return snapshot.store.records(Version, snapshot.query(_COMPLETE))
+    sql = _COMPLETE.format(layout_column(snapshot.store.version))
+    return snapshot.store.records(Version, snapshot.query(sql))
 
 
 def withdraw_views(transaction: Transaction) -> None:

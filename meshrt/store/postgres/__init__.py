@@ -2,6 +2,7 @@
 
 connection   statements with binary parameters
 views        the SQL for the table and the relation of a view
+view_indexes changes to the indexes of that table
 store        the store
 watchdog     the detection of a frozen server
 transaction  a long transaction

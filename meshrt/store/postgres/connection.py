@@ -8,6 +8,7 @@ also works through a connection pooler.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from struct import Struct
 from typing import Any, Final
 
@@ -181,6 +182,38 @@ class Connection:
             # The server reports success after a cancelled wait, although a failover may undo it.
             raise StoreUnavailable(f"{self._name} is unavailable: its replica has not confirmed")
         return rows
+
+    async def start(self, sql: str) -> None:
+        """Connect, and send a long statement outside of a transaction. Raises `StoreError`."""
+        await self.connect()
+        if self._prepared is not None:
+            await self.run("SET statement_timeout = 0", None)
+        assert self._connection is not None
+        # `is_running` reports a lost connection.
+        with suppress(OperationalError):
+            self._connection.send_query(sql.encode())
+
+    def is_running(self) -> bool:
+        """Return whether the statement of `start` is running, or else close the connection.
+
+        Raises `StoreError` once if the statement has failed.
+        """
+        if (connection := self._connection) is None:
+            return False
+        try:
+            connection.flush()
+            connection.consume_input()
+            if connection.is_busy():
+                return True
+            result = connection.get_result()
+        except OperationalError:
+            result = None
+        self.close()
+        if result is None:
+            raise StoreUnavailable(f"{self._name} is unavailable: connection lost")
+        if result.status == pq.ExecStatus.FATAL_ERROR:
+            raise self._error(result)
+        return False
 
     def preamble(self, lock_timeout: int) -> str:
         """Return the statement that configures one transaction."""

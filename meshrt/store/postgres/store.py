@@ -20,7 +20,7 @@ from __future__ import annotations
 import re
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from functools import cache, lru_cache
 from importlib import import_module
 from itertools import repeat
@@ -35,6 +35,7 @@ from meshrt.store.interface import (
     READ_BYTES,
     Address,
     Commit,
+    Index,
     JournalRow,
     Member,
     Receipt,
@@ -47,10 +48,11 @@ from meshrt.store.tables import SqlStore
 
 if TYPE_CHECKING:
     from meshrt.store.postgres.connection import Connection
+    from meshrt.store.postgres.view_indexes import IndexBuilder
     from meshrt.store.view_tables import Dialect
 
 # The lazy imports of this module, for `meshrt.node.preload`.
-__mesh_preload__ = ("meshrt.store.postgres.views",)
+__mesh_preload__ = ("meshrt.store.postgres.view_indexes", "meshrt.store.postgres.views")
 
 # The hosts and the database of a URL. The pattern is strict, so that it never takes a part of a
 # password with unescaped characters for them.
@@ -256,6 +258,7 @@ class PostgresStore(SqlStore):
         self._read_only = read_only
         self.url = url
         self._connection: Connection | None = None
+        self._builders: dict[str, IndexBuilder] = {}
 
     async def _run(
         self,
@@ -318,6 +321,15 @@ class PostgresStore(SqlStore):
         from meshrt.store.postgres.views import POSTGRES
 
         return POSTGRES
+
+    async def change_indexes(self, table: str, wanted: Collection[Index]) -> bool:
+        from meshrt.store.postgres.view_indexes import IndexBuilder
+
+        if table not in self._builders:
+            # Its statements wait for older transactions, but no commit waits for them.
+            connection = sys.modules[_DRIVER].Connection(self.url, self.name, False, lock_timeout=0)
+            self._builders[table] = IndexBuilder(self, connection, table)
+        return await self._builders[table].advance(wanted)
 
     async def _has_tables(self) -> bool:
         return self.finds_tables(await self._query(FIND_SCHEMA))
@@ -404,6 +416,8 @@ class PostgresStore(SqlStore):
         self._verified = False
         if self._connection is not None:
             self._connection.close()
+        for builder in self._builders.values():
+            builder.close()
 
 
 def creation() -> str:

@@ -8,12 +8,12 @@ from functools import lru_cache
 from typing import Any, Final
 
 from meshrt.store import view_tables
-from meshrt.store.interface import ViewChanges, ViewDefinition
+from meshrt.store.interface import ViewChanges, ViewLayout
 from meshrt.store.schema import POSTGRES_NAMESPACE
 from meshrt.store.view_tables import PREFIX, Conversions, Dialect, quote, table_name, timestamp
 
 _CHECK: Final = """
-CREATE FUNCTION {table}_check(complete bigint) RETURNS boolean
+CREATE FUNCTION {version}_check(complete bigint) RETURNS boolean
 LANGUAGE plpgsql STABLE PARALLEL SAFE AS $check$BEGIN
     IF complete = 1 THEN RETURN true; END IF;
     RAISE 'the view % is incomplete', {name} USING ERRCODE = 'object_not_in_prerequisite_state',
@@ -24,7 +24,7 @@ END$check$"""
 # locking rows that commits write. The filter runs once, with the snapshot of the rows.
 _QUERY: Final = """
 SELECT {columns} FROM (SELECT * FROM {table} UNION ALL SELECT * FROM {table} WHERE false) AS stored
-WHERE {table}_check((SELECT complete FROM _mesh_store_views WHERE id = {id}))"""
+WHERE {version}_check((SELECT complete FROM _mesh_store_views WHERE id = {id}))"""
 
 # `OR REPLACE` keeps grants and dependent objects, but can only append columns. A new relation
 # gets the default privileges of its creator, which a user may have revoked from the old one.
@@ -82,6 +82,12 @@ class _Postgres(Dialect):
             AND refclassid = 'pg_proc'::regclass AND refobjid = pg_proc.oid LIMIT 1), 0)
         FROM pg_class AS object
         WHERE relname = ({{name}})::name AND relnamespace = {POSTGRES_NAMESPACE})"""
+    COLUMNS = """
+        SELECT attname::text FROM pg_attribute WHERE attrelid = to_regclass($1) AND attnum > 0
+        ORDER BY attnum"""
+    EXCLUSION = "PERFORM pg_advisory_xact_lock('_mesh_store_views'::regclass::oid::int, 0);"
+    # Commits can queue behind the statement, and they wait for 100 ms.
+    PATIENCE = ("SET LOCAL lock_timeout = 50",)
     DROPS_IN_PAGES = False
     # Free space lets an update that changes no indexed column be heap-only.
     _STORAGE = "WITH (fillfactor = 90)"
@@ -91,19 +97,20 @@ class _Postgres(Dialect):
     def literal(self, text: str) -> str:
         return f"convert_from(decode('{text.encode().hex()}', 'hex'), 'UTF8')"
 
-    def creation(self, id: int, definition: ViewDefinition) -> list[str]:
-        table = table_name(id)
+    def filter_creation(self, id: int, name: str) -> list[str]:
         return [
-            *super().creation(id, definition),
-            _CHECK.format(table=table, name=self.literal(definition.name)),
-            f"GRANT EXECUTE ON FUNCTION {table}_check TO PUBLIC",
+            _CHECK.format(version=table_name(id), name=self.literal(name)),
+            f"GRANT EXECUTE ON FUNCTION {table_name(id)}_check TO PUBLIC",
         ]
 
-    def publication(self, id: int, definition: ViewDefinition, replaces: bool) -> list[str]:
-        name = quote(definition.name)
-        text = self.literal(definition.name)
+    def publication(self, id: int, layout: ViewLayout, replaces: bool) -> list[str]:
+        name = quote(layout.definition.name)
+        text = self.literal(layout.definition.name)
         query = _QUERY.format(
-            columns=view_tables.selection(definition), table=table_name(id), id=id
+            columns=view_tables.selection(layout),
+            table=table_name(layout.table),
+            version=table_name(id),
+            id=id,
         )
         if not replaces:
             return [f"CREATE VIEW {name} AS {query}"]
@@ -112,7 +119,7 @@ class _Postgres(Dialect):
                 name=name,
                 text=text,
                 query=query,
-                columns=", ".join(map(self.literal, view_tables.quoted_columns(definition))),
+                columns=", ".join(map(self.literal, view_tables.stored_names(layout))),
                 grantee=_GRANTEE,
                 namespace=POSTGRES_NAMESPACE,
             )
@@ -122,8 +129,8 @@ class _Postgres(Dialect):
         # DDL would wait for slow queries. The relation's filter reads the catalogue instead.
         return []
 
-    def destruction(self, id: int) -> list[str]:
-        return [*super().destruction(id), f"DROP FUNCTION IF EXISTS {table_name(id)}_check"]
+    def filter_destruction(self, id: int) -> list[str]:
+        return [f"DROP FUNCTION IF EXISTS {table_name(id)}_check"]
 
     def parts(self, view: ViewChanges, first: int, guard: str) -> tuple[str, str, list[Any]]:
         """Return the two parts of a commit that write the view's rows, and their parameters.
@@ -131,20 +138,19 @@ class _Postgres(Dialect):
         The parameters are numbered from `first`. Both parts have the condition `guard`.
         """
         rows, deleted = view_tables.split_changes(view, self._CONVERSIONS)
-        upsert, deletion, kinds = _parts(view.id, view.definition, first, guard)
+        upsert, deletion, kinds = _parts(view.layout, first, guard)
         columns = zip(*rows, strict=True) if rows else [()] * len(kinds)
         return upsert, deletion, [(kinds[0], deleted), *zip(kinds, columns, strict=True)]
 
 
 @lru_cache(maxsize=128)
-def _parts(
-    id: int, definition: ViewDefinition, first: int, guard: str
-) -> tuple[str, str, list[type]]:
+def _parts(layout: ViewLayout, first: int, guard: str) -> tuple[str, str, list[type]]:
+    definition = layout.definition
     types = [definition.key_type or "Int", "Bytes", *[c.type for c in definition.columns]]
     arrays = ", ".join(f"${first + n}::{POSTGRES.TYPES[t]}[]" for n, t in enumerate(types, 1))
     return (
-        view_tables.upsert_of(id, definition, f"SELECT * FROM unnest({arrays}) WHERE {guard}"),
-        f"DELETE FROM {table_name(id)} WHERE {guard} AND key = ANY(${first})",
+        view_tables.upsert_of(layout, f"SELECT *{{unused}} FROM unnest({arrays}) WHERE {guard}"),
+        f"DELETE FROM {table_name(layout.table)} WHERE {guard} AND key = ANY(${first})",
         [{"Int": int, "Bytes": bytes}.get(name, str) for name in types],
     )
 

@@ -42,9 +42,10 @@ async def delete_entities(
     """
     statements = [_removal("messages", type, keys, "timer IS NOT NULL")]
     statements += [_removal(table, type, keys) for table in CLEARED_TABLES]
-    for view in await view_catalogue.read(store):
+    views = await view_catalogue.read(store)
+    for view in {view.table: view for view in views}.values():
         if view.type == type and view.has_table:
-            statements += view_tables.removal(view.id, view.key_type, keys)
+            statements += view_tables.removal(view.table, view.key_type, keys)
     if rest := [key for key in keys if key not in tombstones]:
         statements.append(_removal("states", type, rest))
     if tombstones:

@@ -12,9 +12,18 @@ import secrets
 from collections.abc import Sequence
 from typing import Any, Final, NamedTuple
 
-from meshrt.store.interface import ViewDefinition
+from meshrt.store.interface import Column, Index, ViewDefinition, ViewLayout
 from meshrt.store.tables import SqlStore, storable
-from meshrt.store.view_tables import PREFIX, quote, table_name
+from meshrt.store.view_tables import (
+    PREFIX,
+    column_name,
+    decode_layout,
+    indexes_of,
+    layout_column,
+    own_layout,
+    quote,
+    table_name,
+)
 
 PAGE: Final = 2000
 """The number of rows that one statement reads or deletes."""
@@ -25,9 +34,12 @@ FOREIGN: Final = 0
 NAME_TAKEN: Final = "the store's database already has a table or another object of that name"
 NAME_TAKEN_ADVICE: Final = "rename that object, or the view's struct"
 
+# With the limits of the compiler, a row of this many columns fits in a page of PostgreSQL.
+_MAX_COLUMNS: Final = 252
+
 _READ: Final = """
 SELECT id, type, name, key_type, version, complete, generation, {now} - used, problem,
-    {has_table}, {relation}
+    {has_table}, {relation}, {table}, {layout}
 FROM _mesh_store_views AS entry ORDER BY used, id"""
 
 _HOSTS: Final = """
@@ -40,8 +52,8 @@ _HAS_HOST: Final = (
 
 # With `type = $1` inside, PostgreSQL would sort all states of a type that its statistics lack.
 _STATES: Final = """
-SELECT key, key AS address, deleted = 0 AND view_id <> $2 AS is_stale, deleted FROM (
-    SELECT type, key, deleted, view_id FROM _mesh_store_states WHERE (type, key) >= ($1, $3)
+SELECT key, key AS address, deleted = 0 AND view_id NOT IN ({marks}) AS is_stale, deleted FROM (
+    SELECT type, key, deleted, view_id FROM _mesh_store_states WHERE (type, key) >= ($1, $2)
     ORDER BY type, key LIMIT {page}) AS following WHERE type = $1"""
 
 # `LIMIT` forces one index lookup for each row.
@@ -63,7 +75,7 @@ SELECT count(*), count(*) FILTER (WHERE deleted = 0), count(*) FILTER (WHERE is_
 
 _FAILURES: Final = """
 SELECT key, error FROM _mesh_store_view_failures AS failure WHERE view_id = $2 AND (
-    SELECT deleted = 0 AND view_id <> $2 FROM _mesh_store_states
+    SELECT deleted = 0 AND view_id NOT IN ({marks}) FROM _mesh_store_states
     WHERE type = $1 AND key = failure.key LIMIT 1)
 ORDER BY key LIMIT $3"""
 
@@ -72,16 +84,21 @@ class Entry(NamedTuple):
     """A version of the view `name` of the entity type `type`.
 
     Attributes:
-        id: A random number that names the table and marks the states. It is never used again.
+        id: A random number that marks the states. It is never used again.
         key_type: As in `ViewDefinition`.
         version: The result of `version_of`, or None once the view is *retired*. A retired view is
             never published again.
         generation: The number of times that the view has been published or withdrawn.
         age: The milliseconds since the view was last known to be in use.
-        problem: The reason why its last publication has failed, or "".
+        problem: The reason why its last publication or change of indexes has failed, or "".
         has_table: Whether the table exists, which a user may have dropped.
         relation: The id of the view that the relation `name` shows, `FOREIGN`, or None if the
             database has no object of that name.
+        table: The id in the name of its table.
+        layout: Its columns, or None if only release 0.3.0 has used it.
+        marks: Its id, and those of the versions that *cover* it: they have all its columns in the
+            same table, so their commits keep it current.
+        is_served: Whether it is complete, and the relation shows a complete version that covers it.
     """
 
     id: int
@@ -95,6 +112,15 @@ class Entry(NamedTuple):
     problem: str
     has_table: int
     relation: int | None
+    table: int
+    layout: ViewLayout | None
+    marks: tuple[int, ...] = ()
+    is_served: bool = False
+
+    @property
+    def indexes(self) -> list[Index]:
+        """The indexes that the version declares."""
+        return indexes_of(self.layout) if self.layout else []
 
 
 class Writing(NamedTuple):
@@ -108,7 +134,7 @@ class Writing(NamedTuple):
 
     def opposes(self, view: Entry) -> bool:
         """Return whether the member would make `view` stale, or needs its name for another one."""
-        return self.view_id != view.id and (self.type == view.type or self.name == view.name)
+        return self.view_id not in view.marks and (self.type == view.type or self.name == view.name)
 
 
 class Cursor(NamedTuple):
@@ -138,19 +164,48 @@ class Failure(NamedTuple):
 
 
 def version_of(definition: ViewDefinition) -> str:
-    """Return the text that identifies a view's table and rows among those of its entity type."""
+    """Return the text that identifies a version of a view among those of its entity type."""
     return hashlib.sha256(json.dumps(definition).encode()).hexdigest()[:32]
+
+
+def former_version_of(definition: ViewDefinition) -> str:
+    """Return the `version_of` of release 0.3.0, whose columns had no digests."""
+    columns: Any = [column[:3] for column in definition.columns]
+    return version_of(definition._replace(columns=columns))
 
 
 async def read(store: SqlStore) -> list[Entry]:
     """Return all views, the least recently used first."""
     dialect = store.view_dialect()
+    table = "entry.table_id" if store.version >= 5 else "entry.id"
     sql = _READ.format(
         now=store.NOW,
-        has_table=dialect.HAS_TABLE.format(table=f"'{PREFIX}' || entry.id"),
+        has_table=dialect.HAS_TABLE.format(table=f"'{PREFIX}' || {table}"),
         relation=dialect.RELATION.format(name="entry.name"),
+        table=table,
+        layout=layout_column(store.version),
     )
-    return store.records(Entry, await store.select(sql))
+    rows = [
+        (*row, decode_layout(text, store.corrupt), (), False)
+        for *row, text in await store.select(sql)
+    ]
+    entries = store.records(Entry, rows)
+    return [_with_marks(entry, entries) for entry in entries]
+
+
+def _with_marks(view: Entry, entries: Sequence[Entry]) -> Entry:
+    covering = [e for e in entries if e.table == view.table and _columns(e) >= _columns(view)]
+    is_shown = any(other.is_complete and other.id == view.relation for other in covering)
+    marks = tuple(sorted(other.id for other in covering))
+    return view._replace(marks=marks, is_served=bool(view.is_complete) and is_shown)
+
+
+def _columns(view: Entry) -> set[Column]:
+    return set(view.layout.definition.columns if view.layout else ())
+
+
+def _marks(view: Entry) -> str:
+    return ", ".join(map(str, view.marks))
 
 
 async def read_hosts(store: SqlStore, member: int = 0) -> list[Writing]:
@@ -172,29 +227,77 @@ async def is_foreign(store: SqlStore, name: str) -> bool:
     return await store.select(sql, name) == [(FOREIGN,)]
 
 
-async def create(store: SqlStore, type: str, definition: ViewDefinition) -> None:
-    """Create an incomplete view, unless that version exists."""
+async def create(
+    store: SqlStore, type: str, definition: ViewDefinition, *, may_share: bool = True
+) -> None:
+    """Create an incomplete version, unless it exists or the type's versions change meanwhile.
+
+    With `may_share`, it uses the table of a version that it covers or that covers it.
+    """
     dialect = store.view_dialect()
+    entries = [entry for entry in await read(store) if entry.type == type and entry.version]
+    for entry in entries:
+        if entry.version == former_version_of(definition) and entry.has_table:
+            await _adopt(store, entry, definition)
+            return
     id = secrets.randbits(47) + 1
+    layout = own_layout(id, definition)
+    statements = dialect.creation(layout)
+    if may_share and (shared := _shared_layout(definition, entries)) is not None:
+        names = await store.select(dialect.COLUMNS, table_name(shared.table))
+        prefixes = {name.partition("_")[0] for (name,) in names}
+        added = [
+            column
+            for column in definition.columns
+            if column_name(shared, column).partition("_")[0] not in prefixes
+        ]
+        if names and len(names) + len(added) <= _MAX_COLUMNS:
+            layout = shared
+            statements = dialect.extension(shared, added)
     texts = type, definition.name, definition.key_type, version_of(definition)
     values = ", ".join("NULL" if text is None else dialect.literal(text) for text in texts)
-    insertion = f"""
-        INSERT INTO _mesh_store_views VALUES ({id}, {values}, 0, 0, {store.NOW}, '')
+    # Builds that start together must find each other's table, and none that is being dropped.
+    insertion = f"""{dialect.EXCLUSION}
+        INSERT INTO _mesh_store_views SELECT {id}, {values}, 0, 0, {store.NOW}, '',
+            {dialect.literal(json.dumps(layout))}, {layout.table}
+        WHERE {sum(entry.id for entry in entries)} = (
+            SELECT coalesce(sum(id), 0) FROM _mesh_store_views
+            WHERE type = {dialect.literal(type)} AND version IS NOT NULL)
         ON CONFLICT DO NOTHING"""
-    await store.change_schema_if(insertion, dialect.creation(id, definition))
+    statements += dialect.filter_creation(id, definition.name)
+    await store.change_schema_if(insertion, statements)
 
 
-async def add_auxiliary_indexes(store: SqlStore, view: Entry, definition: ViewDefinition) -> None:
-    """Create any missing `Dialect.auxiliary_indexes`. A view of release 0.3.0 has none."""
-    if statements := store.view_dialect().auxiliary_indexes(view.id, definition):
-        is_present = f"UPDATE _mesh_store_views SET used = used WHERE id = {view.id}"
-        await store.change_schema_if(is_present, statements)
+def _shared_layout(definition: ViewDefinition, entries: Sequence[Entry]) -> ViewLayout | None:
+    columns = set(definition.columns)
+    if not all(column.digest for column in columns):
+        return None
+    for entry in sorted(entries, key=lambda e: (not e.has_table, not e.is_complete, e.age)):
+        if entry.layout and (columns <= _columns(entry) or columns >= _columns(entry)):
+            return entry.layout._replace(definition=definition)
+    return None
 
 
-def _swap(view: Entry, changes: str) -> str:
+async def _adopt(store: SqlStore, view: Entry, definition: ViewDefinition) -> None:
+    """Record the layout of a version that release 0.3.0 has created."""
+    dialect = store.view_dialect()
+    layout = own_layout(view.id, definition)
+    version, text = map(dialect.literal, (version_of(definition), json.dumps(layout)))
+    swap = _swap(store, view, f"version = {version}, layout = {text}")
+    await store.change_schema_if(swap, dialect.auxiliary_indexes(layout, definition.columns))
+
+
+def _is_current(store: SqlStore, view: Entry) -> str:
+    # Another version can take over the relation without a change of this one's generation.
+    relation = store.view_dialect().RELATION.format(name="_mesh_store_views.name")
+    shown = "IS NULL" if view.relation is None else f"= {view.relation}"
+    return f"id = {view.id} AND generation = {view.generation} AND {relation} {shown}"
+
+
+def _swap(store: SqlStore, view: Entry, changes: str) -> str:
     return f"""
         UPDATE _mesh_store_views SET generation = generation + 1, {changes}
-        WHERE id = {view.id} AND generation = {view.generation}"""
+        WHERE {_is_current(store, view)}"""
 
 
 async def withdraw(store: SqlStore, view: Entry, *, retires: bool = False) -> bool:
@@ -204,7 +307,7 @@ async def withdraw(store: SqlStore, view: Entry, *, retires: bool = False) -> bo
     changed, as when `view` is outdated. This waits for no query.
     """
     used = f"CASE WHEN complete = 1 OR {_HAS_HOST} THEN {store.NOW} ELSE used END"
-    sql = _swap(view, f"complete = 0, used = {used}{', version = NULL' if retires else ''}")
+    sql = _swap(store, view, f"complete = 0, used = {used}{', version = NULL' if retires else ''}")
     if retires and view.has_table:
         sql += f" AND NOT {_HAS_HOST}"
     statements = store.view_dialect().withdrawal(view.name) if view.relation == view.id else []
@@ -221,18 +324,36 @@ async def record_use(store: SqlStore, id: int) -> None:
     await store.write(sql, id)
 
 
-async def publish(store: SqlStore, view: Entry, definition: ViewDefinition) -> None:
+async def inherit(store: SqlStore, view: Entry) -> None:
+    """Make a view complete if a complete version covers it, unless `view` is outdated.
+
+    Since it read `view`, the caller must have found that no member opposes it.
+    """
+    sql = f"""{_swap(store, view, f"complete = 1, used = {store.NOW}")} AND EXISTS (
+        SELECT 1 FROM _mesh_store_views WHERE complete = 1 AND id IN ({_marks(view)}))"""
+    await store.write_if((f"{sql} RETURNING 1", ()))
+
+
+async def publish(store: SqlStore, view: Entry, is_patient: bool = False) -> None:
     """Make a view complete and point the relation at it, unless `view` is outdated.
 
     Either the view is complete, or the caller has made two checks since it read `view`: no member
     opposes the view, and after that, it has no stale row. The relation must not be `FOREIGN`.
+    With `is_patient`, this waits for short queries of the relation.
     """
+    assert view.layout is not None
     dialect = store.view_dialect()
     statements = [f"DELETE FROM _mesh_store_view_failures WHERE view_id = {view.id}"]
     if view.relation != view.id:
-        statements += dialect.publication(view.id, definition, view.relation is not None)
-    swap = _swap(view, f"complete = 1, used = {store.NOW}, problem = ''")
+        statements += dialect.PATIENCE if is_patient else ()
+        statements += dialect.publication(view.id, view.layout, view.relation is not None)
+    swap = _swap(store, view, f"complete = 1, used = {store.NOW}, problem = ''")
     await store.change_schema_if(swap, statements)
+
+
+async def change_indexes(store: SqlStore, view: Entry, wanted: set[Index]) -> bool:
+    """Apply `SqlStore.change_indexes` to the table of a view."""
+    return await store.change_indexes(table_name(view.table), wanted)
 
 
 async def record_problem(store: SqlStore, view: Entry, problem: str) -> None:
@@ -242,20 +363,29 @@ async def record_problem(store: SqlStore, view: Entry, problem: str) -> None:
 
 
 async def drop(store: SqlStore, view: Entry) -> None:
-    """Remove a retired view that no member writes, or the next page of its rows."""
+    """Remove a retired view that no member writes, or the next page of its rows.
+
+    The table remains while another version needs it.
+    """
     dialect = store.view_dialect()
-    table = table_name(view.id)
-    if dialect.DROPS_IN_PAGES and view.has_table:
+    table = table_name(view.table)
+    is_shared = any(
+        other.version is not None or other.relation == other.id
+        for other in await read(store)
+        if other.table == view.table and other.id != view.id
+    )
+    if dialect.DROPS_IN_PAGES and view.has_table and not is_shared:
         page = f"SELECT key FROM {table} LIMIT {PAGE}"
         sql = f"DELETE FROM {table} WHERE {{guard}} AND key IN ({page}) RETURNING 1"
         if len(await store.write(sql)) == PAGE:
             return
     statements = [
         *([f"DROP VIEW {quote(view.name)}"] if view.relation == view.id else []),
-        *dialect.destruction(view.id),
+        *([] if is_shared else dialect.destruction(view.table)),
+        *dialect.filter_destruction(view.id),
         f"DELETE FROM _mesh_store_view_failures WHERE view_id = {view.id}",
     ]
-    deletion = f"DELETE FROM _mesh_store_views WHERE id = {view.id} AND NOT {_HAS_HOST}"
+    deletion = f"DELETE FROM _mesh_store_views WHERE {_is_current(store, view)} AND NOT {_HAS_HOST}"
     await store.change_schema_if(deletion, statements)
 
 
@@ -264,19 +394,19 @@ async def find_stale(
 ) -> tuple[list[bytes], Cursor | None]:
     """Return the keys of the stale rows in a page, and the next position or None at the end.
 
-    A state is stale if it has another mark, and a row of the table is stale if it has no state.
+    A state is stale without one of the view's marks, and a row is stale if it has no state.
     The result shows only durable writes. `member` is the caller's id.
     """
     if not cursor.is_in_table:
-        rows = _STATES.format(page=PAGE)
-        parameters = [view.type, view.id, cursor.key]
+        rows = _STATES.format(page=PAGE, marks=_marks(view))
+        parameters = [view.type, cursor.key]
     else:
         after = ""
         parameters = [view.type]
         if cursor.key is not None:
             after = "WHERE key > $2"
             parameters = [view.type, cursor.key]
-        rows = _ROWS.format(table=table_name(view.id), after=after, page=PAGE)
+        rows = _ROWS.format(table=table_name(view.table), after=after, page=PAGE)
     page = await store.select_durably(member, _STALE.format(rows=rows, page=PAGE), *parameters)
     if not all(isinstance(row[1], bytes) for row in page):
         raise store.corrupt("a key has a value of the wrong type")
@@ -289,8 +419,8 @@ async def find_stale(
 
 async def count_page(store: SqlStore, view: Entry, count: Count) -> Count:
     """Add the next page of states to a count."""
-    sql = _COUNT.format(page=PAGE)
-    ((rows, total, stale, last),) = await store.select(sql, view.type, view.id, count.start)
+    sql = _COUNT.format(page=PAGE, marks=_marks(view))
+    ((rows, total, stale, last),) = await store.select(sql, view.type, count.start)
     return Count(count.total + total, count.stale + stale, last + b"\0" if rows == PAGE else None)
 
 
@@ -306,4 +436,5 @@ async def record_failures(store: SqlStore, view: Entry, failures: Sequence[Failu
 
 async def read_failures(store: SqlStore, view: Entry, limit: int) -> list[Failure]:
     """Return the first failures whose states are still stale."""
-    return store.records(Failure, await store.select(_FAILURES, view.type, view.id, limit))
+    sql = _FAILURES.format(marks=_marks(view))
+    return store.records(Failure, await store.select(sql, view.type, view.id, limit))

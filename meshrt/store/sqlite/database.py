@@ -90,7 +90,7 @@ class Database:
             for sql, executions in steps:
                 if writes and results and not results[0]:
                     break
-                if writes and results and not sql.startswith("SELECT"):
+                if writes and results and not sql.startswith(("SELECT", "PRAGMA")):
                     connection.executemany(sql, executions)
                 else:
                     results.append(_rows(connection, sql, executions, max_bytes))

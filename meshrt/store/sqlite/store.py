@@ -11,7 +11,7 @@ import sqlite3
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 from functools import cache, lru_cache
 from typing import TYPE_CHECKING, Any, Final
@@ -25,6 +25,7 @@ from meshrt.store.interface import (
     READ_BYTES,
     Address,
     Commit,
+    Index,
     JournalRow,
     Member,
     Message,
@@ -49,7 +50,7 @@ if TYPE_CHECKING:
     """The arguments of `Database.run`."""
 
 # The lazy imports of this module, for `meshrt.node.preload`.
-__mesh_preload__ = ("meshrt.store.sqlite.views",)
+__mesh_preload__ = ("meshrt.store.sqlite.view_indexes", "meshrt.store.sqlite.views")
 
 _CHILD: Final = """\
 import sys
@@ -214,6 +215,11 @@ class SqliteStore(SqlStore):
         from meshrt.store.sqlite.views import SQLITE
 
         return SQLITE
+
+    async def change_indexes(self, table: str, wanted: Collection[Index]) -> bool:
+        from meshrt.store.sqlite.view_indexes import advance
+
+        return await advance(self, table, wanted)
 
     async def _has_tables(self) -> bool:
         return bool(await self._query(FIND_TABLES))

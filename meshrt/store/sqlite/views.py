@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from functools import lru_cache
 from typing import Final
 
 from meshrt.sql.sqlite.time_columns import HAS_MICROSECONDS, MICROSECOND_INDEX
 from meshrt.store import view_tables
-from meshrt.store.interface import ViewChanges, ViewDefinition
+from meshrt.store.interface import Column, ViewChanges, ViewLayout
 from meshrt.store.statements import Row
 from meshrt.store.view_tables import PREFIX, Conversions, Dialect, quote, table_name, timestamp
 
@@ -35,9 +36,10 @@ class _Sqlite(Dialect):
     RELATION = f"""(
         SELECT coalesce((
             SELECT id FROM _mesh_store_views WHERE object.type = 'view'
-            AND object.sql LIKE '% FROM {PREFIX}' || id), 0)
+            AND object.sql LIKE '% {PREFIX}' || id), 0)
         FROM sqlite_master AS object
         WHERE object.name = {{name}} COLLATE NOCASE AND object.type <> 'trigger')"""
+    COLUMNS = "SELECT name FROM pragma_table_info($1) ORDER BY cid"
     DROPS_IN_PAGES = True
     WITHOUT_CATALOGUE = "WITH _mesh_store_views (id) AS (SELECT NULL) "
     _CONVERSIONS: Final[Conversions] = {"Decimal": _number, "DateTime": timestamp}
@@ -46,18 +48,23 @@ class _Sqlite(Dialect):
     def literal(self, text: str) -> str:
         return f"CAST(x'{text.encode().hex()}' AS text)"
 
-    def auxiliary_indexes(self, id: int, definition: ViewDefinition) -> list[str]:
-        table = table_name(id)
-        names = view_tables.column_names(definition)
+    def auxiliary_indexes(self, layout: ViewLayout, columns: Sequence[Column]) -> list[str]:
+        table = table_name(layout.table)
         return [
-            f"CREATE INDEX IF NOT EXISTS {quote(MICROSECOND_INDEX.format(table, name))} "
-            f"ON {table} ({quote(name)}) WHERE {HAS_MICROSECONDS.format(quote(name))}"
-            for name, column in zip(names, definition.columns, strict=True)
+            microsecond_index(table, table, view_tables.column_name(layout, column))
+            for column in columns
             if column.type == "DateTime"
         ]
 
-    def publication(self, id: int, definition: ViewDefinition, replaces: bool) -> list[str]:
-        query = f"SELECT {view_tables.selection(definition)} FROM {table_name(id)}"
+    def destruction(self, id: int) -> list[str]:
+        # `view_indexes` creates the other two.
+        return [f"DROP TABLE IF EXISTS {table_name(id)}{end}" for end in ("", "_copy", "_old")]
+
+    def publication(self, id: int, layout: ViewLayout, replaces: bool) -> list[str]:
+        definition = layout.definition
+        # `RELATION` finds the version by the alias.
+        source = f"{table_name(layout.table)} AS {table_name(id)}"
+        query = f"SELECT {view_tables.selection(layout)} FROM {source}"
         creation = f"CREATE VIEW {quote(definition.name)} AS {query}"
         return [*self.withdrawal(definition.name), creation] if replaces else [creation]
 
@@ -67,15 +74,25 @@ class _Sqlite(Dialect):
     def steps(self, view: ViewChanges) -> list[tuple[str, list[Row]]]:
         """Return the steps of a commit that write the view's rows."""
         rows, deleted = view_tables.split_changes(view, self._CONVERSIONS)
+        table = table_name(view.layout.table)
         return [
-            (_upsert(view.id, view.definition), rows),
-            (f"DELETE FROM {table_name(view.id)} WHERE key = ?", [(key,) for key in deleted]),
+            (_upsert(view.layout), rows),
+            (f"DELETE FROM {table} WHERE key = ?", [(key,) for key in deleted]),
         ]
 
 
 @lru_cache(maxsize=64)
-def _upsert(id: int, definition: ViewDefinition) -> str:
-    return view_tables.upsert_of(id, definition, f"VALUES (?, ?{', ?' * len(definition.columns)})")
+def _upsert(layout: ViewLayout) -> str:
+    marks = ", ?" * len(layout.definition.columns)
+    return view_tables.upsert_of(layout, f"VALUES (?, ?{marks}{{unused}})")
+
+
+def microsecond_index(prefix: str, table: str, column: str) -> str:
+    """Return the statement that creates the partial index of a DateTime, unless it exists."""
+    return (
+        f"CREATE INDEX IF NOT EXISTS {quote(MICROSECOND_INDEX.format(prefix, column))} "
+        f"ON {table} ({quote(column)}) WHERE {HAS_MICROSECONDS.format(quote(column))}"
+    )
 
 
 SQLITE: Final = _Sqlite()

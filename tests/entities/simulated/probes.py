@@ -188,5 +188,6 @@ def use_build(build: str) -> None:
     if build == "no view":
         behaviour.view = None
     elif build == "negated":
-        view.definition = view.definition._replace(digest=build)
+        columns = tuple(c._replace(digest=f"{c.digest}0") for c in view.definition.columns)
+        view.definition = view.definition._replace(columns=columns, digest=build)
         view.function = lambda me, state: function(me, -state)

@@ -31,6 +31,7 @@ from meshrt.values.panic import Panic
 from tests.support.postgres.pooler import pgbouncer
 from tests.support.postgres.replication import replicated_pair
 from tests.unit.entities.driving import Steps, increment, result_of
+from tests.unit.entities.view_cluster import Parts
 
 COUNT = "SELECT count(*) FROM _mesh_store_states"
 ENDLESS = "WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT count(*) FROM n"
@@ -395,6 +396,39 @@ def test_query_waits_for_a_new_or_changed_view(store: str, monkeypatch: pytest.M
 
     monkeypatch.setattr(runtime, "_START_DELAY", 600)
     assert result_of(main) == (True, None)
+
+
+@pytest.mark.parametrize("store", ["sqlite", *EXTERNAL], indirect=True)
+def test_query_never_omits_a_column_that_is_not_filled_yet(store: str) -> None:
+    def define(*names: str) -> Any:
+        def view(_me: Process, count: int) -> Parts:
+            if count == 1 and "extra" in names:
+                raise Panic("no row for 1")
+            return Parts([count] * len(names))
+
+        def query(me: Process, count: int, sql: str) -> Steps:
+            return count, (yield from value(me, sql))
+
+        columns = [(name, "Int", False, name) for name in names]
+        tally = View("tally", view, key_type="Int", columns=columns, digest="")
+        counter = EntityType(
+            "Main.Counter", lambda *_: 0, key_type="Int", state_type="Int", view=tally
+        )
+        add = counter.call("increment", increment, "() -> Int", inline=True)
+        return add, counter.call("query", query, "(String) -> String", suspends=True)
+
+    add, _ = define("number")
+    result_of(lambda me: add(me, 1))
+    _, query = define("number", "extra")
+
+    def main(me: Process) -> Steps:
+        assert (yield from value(me, "SELECT count(*) * sum(number) FROM tally")) == "1"
+        for selection in ("*", "t.*", "extra", '"extra"'):
+            # A handler does not wait for the fill.
+            error = yield from query(me, 2, f'SELECT {selection} FROM "tally" AS t')
+            assert error.startswith("the view tally is incomplete")
+
+    result_of(main)
 
 
 @pytest.mark.slow

@@ -18,7 +18,7 @@ from meshrt.store.queries import view_catalogue
 from tests.support.postgres import databases
 from tests.support.tiers import sampled_seeds
 from tests.unit.entities.entity_cluster import Node
-from tests.unit.entities.view_cluster import Blocking, ViewCluster, logged, order
+from tests.unit.entities.view_cluster import Blocking, ViewCluster, logged, order, rewritten
 
 MANY = {f"k{number:02}": number for number in range(-4, 20) if number}
 
@@ -56,10 +56,6 @@ def reader(postgres: str) -> Iterator[Any]:
 def replace(cluster: ViewCluster, node: Node, *types: Any) -> Node:
     cluster.stop(node)
     return cluster.admitted(node.name, *types)
-
-
-def rewritten(node: Node) -> list[bytes]:
-    return sorted(turn.request.key for turn in node.started if not turn.request.number)
 
 
 def test_view_of_an_empty_type_is_published_before_the_first_call(cluster: ViewCluster) -> None:

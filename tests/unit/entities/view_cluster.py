@@ -142,3 +142,8 @@ class ViewCluster(Cluster):
 def logged(node: Node, text: str) -> Callable[[], bool]:
     """Return the condition that a line of the node's log contains `text`."""
     return lambda: any(text in line for line in node.log)
+
+
+def rewritten(node: Node) -> list[bytes]:
+    """Return the keys for which a node has run a turn of a fill."""
+    return sorted(turn.request.key for turn in node.started if not turn.request.number)

@@ -108,8 +108,9 @@ async def published_view(store: SqlStore, type: str, definition: ViewDefinition)
     """Create and publish a view, and return its changes without rows."""
     await view_catalogue.create(store, type, definition)
     (entry,) = [entry for entry in await view_catalogue.read(store) if entry.type == type]
-    await view_catalogue.publish(store, entry, definition)
-    return ViewChanges(entry.id, type, definition, ())
+    await view_catalogue.publish(store, entry)
+    assert entry.layout is not None
+    return ViewChanges(entry.id, type, entry.layout, ())
 
 
 def references(messages: Iterable[Message]) -> list[tuple[int, int]]:

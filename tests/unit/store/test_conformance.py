@@ -858,7 +858,7 @@ async def test_view_is_changed_only_by_a_member_that_has_read_its_generation(nod
         await view_catalogue.create(node.store, "Cart", CENTS)
     (outdated,) = await view_catalogue.read(first.store)
     assert await view_catalogue.withdraw(second.store, outdated)
-    await view_catalogue.publish(first.store, outdated, CENTS)
+    await view_catalogue.publish(first.store, outdated)
     assert not await view_catalogue.withdraw(first.store, outdated)
     (entry,) = await view_catalogue.read(first.store)
     assert (entry.is_complete, entry.relation, entry.generation) == (0, None, 1)

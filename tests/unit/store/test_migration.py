@@ -40,13 +40,14 @@ from meshrt.store.queries import view_catalogue
 from meshrt.store.schema import SCHEMA_VERSION
 from meshrt.store.sqlite.store import SqliteProcessStore
 from meshrt.store.tables import SqlStore
+from meshrt.store.view_tables import own_layout
 from tests.support import forking
 from tests.support.postgres import databases
 from tests.support.postgres.pooler import pgbouncer
 from tests.support.postgres.replication import wait_for
 from tests.unit.schema.programs import contract
 from tests.unit.store.old_store import OldStore
-from tests.unit.store.rows import CENTS, Node, published_view, together
+from tests.unit.store.rows import CENTS, Node, together
 
 FIXTURES = Path(__file__).parent
 LEDGER = "Main.Ledger"
@@ -425,5 +426,9 @@ def test_program_continues_with_the_migrated_store(old: OldStore, tmp_path: Path
 def test_view_of_the_previous_release_is_not_taken_for_a_foreign_object(old: OldStore) -> None:
     store = old.connect()
     store.may_migrate = False
-    trio.run(published_view, store, "Cart", CENTS)
+    dialect, layout = store.view_dialect(), own_layout(7, CENTS)
+    statements = [*dialect.creation(layout), *dialect.filter_creation(7, CENTS.name)]
+    insertion = "INSERT INTO _mesh_store_views VALUES (7, 'Cart', 'order', '', '', 1, 1, 0, '')"
+    trio.run(store.change_schema_if, insertion, statements + dialect.publication(7, layout, False))
+    assert [(v.table, v.is_served) for v in trio.run(view_catalogue.read, store)] == [(7, True)]
     assert not trio.run(view_catalogue.is_foreign, store, CENTS.name)

@@ -135,7 +135,8 @@ def test_only_a_view_that_cannot_loop_is_inline() -> None:
         "r": (True, "String"),
         "kept": (False, None),
     }
-    assert views["r"]["columns"] == (("a", "Int", False), ("b", "String", True))
+    columns = tuple(column[:3] for column in views["r"]["columns"])
+    assert columns == (("a", "Int", False), ("b", "String", True))
     assert views["r"]["indexes"] == (("a",), ("b", "a"))
 
 
