@@ -21,7 +21,7 @@ from itertools import permutations
 from meshrt.schema.declarations import compare_declarations
 from meshrt.schema.difference import Difference
 from meshrt.schema.evidence import ENTITY, MESSAGE, RUN, SIGNAL, STATE, STEP, Evidence
-from meshrt.schema.model import ANY_TEXT, Addresses, Endpoint, Entity, Schema, Service
+from meshrt.schema.model import ANY_TEXT, Addresses, Endpoint, Entity, Schema, Service, ViewSchema
 from meshrt.schema.renames import Rename, as_annotation
 from meshrt.schema.report import Report, Use
 
@@ -188,6 +188,14 @@ class _Comparison:
         report, before, after = self._report, old.view, new.view
         if before == after:
             return
+        if before is not None and after is not None:
+            if not before.columns and before.digest == after.digest:
+                return
+            ours, theirs = before.columns.items(), after.columns.items()
+            is_nested = before.name == after.name and (ours < theirs or theirs < ours)
+            if ours and theirs and (ours == theirs or is_nested):
+                self._view_with_same_rows(f"view {before.name} of {subject}", new, before, after)
+                return
         if before is not None and (after is None or after.name != before.name):
             advice = "stop querying it before the first node runs the new build"
             report.add(new, "staged", f"view {before.name} of {subject} was removed", advice)
@@ -195,6 +203,28 @@ class _Comparison:
             change = "changed" if before is not None and before.name == after.name else "was added"
             advice = "queries fail until all nodes run the new build and the view is filled"
             report.add(new, "staged", f"view {after.name} of {subject} {change}", advice)
+
+    def _view_with_same_rows(
+        self, view: str, entity: Entity, old: ViewSchema, new: ViewSchema
+    ) -> None:
+        report = self._report
+        for name in sorted(new.columns.keys() - old.columns.keys()):
+            advice = (
+                "queries of that column, and of `*` in the new build, fail until all nodes run "
+                "the new build and the view is filled"
+            )
+            report.add(entity, "staged", f"column {name} of {view} was added", advice)
+        for name in sorted(old.columns.keys() - new.columns.keys()):
+            advice = (
+                "queries of that column, and of `*` in the old build, fail once the first node "
+                "runs the new build"
+            )
+            report.add(entity, "staged", f"column {name} of {view} was removed", advice)
+        if old.name != new.name:
+            advice = "other SQL clients must use the new name within an hour of the upgrade"
+            report.add(entity, "safe", f"{view} was renamed to {new.name}", advice)
+        elif old.columns == new.columns:
+            report.add(entity, "safe", f"{view} changed, but has the same rows")
 
     # ------------------------------------------------------------ functions
 

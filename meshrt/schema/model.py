@@ -148,10 +148,14 @@ class Service(Definition):
 
 @dataclass(repr=False)
 class ViewSchema:
-    """The view of an entity type: the name of its relation, and the digest of its definition."""
+    """The view of an entity type: the name of its relation, and the digest of its definition.
+
+    `columns` has the digest of each column by its name. Release 0.3.0 did not record them.
+    """
 
     name: str
     digest: str
+    columns: dict[str, str] = field(default_factory=dict)
 
 
 @dataclass(repr=False, kw_only=True)

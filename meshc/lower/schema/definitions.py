@@ -125,7 +125,9 @@ class Definitions:
             key_type=None if entity.key is None else show_stored(entity.key),
             state=self._value(init.name_span, entity.state),
             upgrades={upgrade.signature: upgrade for upgrade in upgrades},
-            view=None if view is None else model.ViewSchema(view.name, view.digest),
+            view=None
+            if view is None
+            else model.ViewSchema(view.name, view.digest, view.column_digests),
         )
 
 
