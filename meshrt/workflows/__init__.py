@@ -16,6 +16,7 @@
     live_steps   the attempts that execute on this node, also after their processes have exited
     executor     the process that runs the attempts of one run
     dispatcher   the choice of the runs that this node executes
+    hosts        the members that have a workflow, and the workflows that are absent
     records      the entity types that store runs
     limiters     the entity type that enforces the limits of steps
     pages        the rows of a list that is too long for the state of a limiter or a run

@@ -42,7 +42,7 @@ from meshrt.terms.stored import UnreadableState, decode_term, encode_term, seria
 from meshrt.values import NONE, Err, Ok, Some
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run
-from meshrt.workflows import client, logs, outcomes, queries
+from meshrt.workflows import client, hosts, logs, outcomes, queries
 from meshrt.workflows.client import Stopped
 from meshrt.workflows.instrument import INSTRUMENTS, Launch
 from meshrt.workflows.live_steps import LiveStep, compensation_postponement, postponement
@@ -63,13 +63,14 @@ from meshrt.workflows.rules.record import (
     CANCELLED,
     FINISHED,
     ISOLATED,
+    TYPE_PREFIX,
     Address,
     Parent,
     Record,
     short_name,
     signal_name,
 )
-from meshrt.workflows.rules.requests import AwaitCancellation, Excuse, ReadStatus
+from meshrt.workflows.rules.requests import AwaitCancellation, Excuse, ReadResult, ReadStatus
 from meshrt.workflows.rules.slots import Slot, lane_of
 from meshrt.workflows.step_context import StepContext
 from meshrt.workflows.steps import run_attempt
@@ -522,7 +523,14 @@ class Attempt:
             return self._conclude(operation, journal.RETURNED, reply)
         return self._conclude(operation, journal.CANCELLED)
 
+    def _require_host(self, type: str, handler: str) -> None:
+        """Fail a request to an absent workflow, which would occupy the slot until its timeout."""
+        if type.startswith(TYPE_PREFIX) and hosts.absent_from(self._driver, type) <= monotonic():
+            text = "no running program has the workflow"
+            raise client.call_failure(type, handler, statuses.UNAVAILABLE, text)
+
     def _call(self, me: Process, fields: CallFields) -> Generator[Any, Any, bytes]:
+        self._require_host(fields.type, fields.handler)
         call = Call(fields, decode_term(fields.data), monotonic() + client.TIMEOUT, me)
         call.is_repeatable = call.is_retained = True
         yield from self._driver.call(me, call)
@@ -543,6 +551,7 @@ class Attempt:
         """Read the status of another run."""
         while (yield from self._begin(me, operation)):
             try:
+                self._require_host(client.address_of(run).type, ReadStatus.TAG)
                 record = yield from client.read_record(
                     me, self._driver, client.address_of(run), ReadStatus()
                 )
@@ -595,6 +604,7 @@ class Attempt:
         # A timeout also reads the run, because a crash may have lost the news that it is settled.
         while verdict == PROCEED and (verdict := (yield from wait())) != CANCEL:
             try:
+                self._require_host(address.type, ReadResult.TAG)
                 record = yield from client.read_awaited(me, self._driver, address)
                 if record is not None and (yield from self._is_awaited_by(me, record)):
                     # Each would wait for the other, so the ancestor counts as finished.

@@ -7,6 +7,7 @@ store, where the dispatcher finds it through the index of runs:
   learns that from its own commits, and from a *survey* when it has acquired shards.
 * A survey also finds the runs whose executors were evicted. Such a run gets a new attempt when its
   step has been killed (`meshrt.entities.rules.standing`).
+* A survey makes the limiters of this node look for the runs of absent workflows.
 * In a cluster, it looks for the runs that other builds cannot replay once a second.
 
 The cost of all this is independent of the number of runs that wait for anything else.
@@ -36,15 +37,16 @@ from meshrt.store.interface import decode_key
 from meshrt.store.queries import run_index
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CLUSTER_DRAIN_MS, WORKFLOW_SLOTS
-from meshrt.workflows import client, queries
+from meshrt.workflows import client, hosts, queries
 from meshrt.workflows.attempt import Assignment
 from meshrt.workflows.client import Stopped
 from meshrt.workflows.executor import Executor
 from meshrt.workflows.metrics import RunTally
 from meshrt.workflows.registry import WORKFLOWS, Step
 from meshrt.workflows.revisits import Revisits
+from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.record import LANES, READY, Address
-from meshrt.workflows.rules.requests import Claim, Lose, NoteOutage, Revisit
+from meshrt.workflows.rules.requests import Claim, Lose, NoteOutage, Request, Revisit
 from meshrt.workflows.rules.slots import Lane, Slot, Slots
 
 # The leases between two surveys without a reason, and the heartbeats between searches for offers.
@@ -166,7 +168,16 @@ class Dispatcher:
 
     # The search for runs.
 
+    def is_absent(self, type: str) -> bool:
+        """Return whether a workflow is absent. If it soon may be, plan a survey for that time."""
+        due = hosts.absent_from(self.driver, type)
+        if due <= monotonic():
+            return True
+        self._survey_at = min(self._survey_at, due)
+        return False
+
     def _on_view(self) -> None:
+        hosts.forget_hosted(self.driver)
         membership = self.driver.membership
         members = [
             (member.id, member.leaving, len(member.types)) for member in membership.members.values()
@@ -251,6 +262,9 @@ class Dispatcher:
         for lane in (yield from client.query(me, driver, queries.waiting_lanes)):
             if lane.type in WORKFLOWS:
                 self._backlog(lane).rewind((-1, b""))
+        for key in (yield from client.query(me, driver, queries.limiter_keys)):
+            if driver.serves((limits.TYPE, key)):
+                spawn(self._tell, Address(limits.TYPE, str(decode_key(key))), limits.Tick())
         runs = yield from client.query(me, driver, queries.lost_runs)
         # Until a snapshot shows the eviction, this node tells the member to continue its steps.
         runs = [run for run in runs if run.member not in driver.membership.members]
@@ -266,20 +280,21 @@ class Dispatcher:
             address = Address(run.type, _id_of(run))
             if (due := since + grace) > now:
                 self._survey_at = min(self._survey_at, due)
-                if driver.had_outage(since):
+                if driver.had_outage(since) and hosts.hosts_of(driver, run.type):
                     # Each witness reports this, because the run's owner may have started later.
                     spawn(self._tell, address, NoteOutage(run.member))
             elif driver.serves((run.type, run.key)):
                 spawn(self._tell, address, Lose(run.member, count == 1))
 
     def _tell(
-        self, me: Process, address: Address, request: Lose | NoteOutage | Revisit
+        self, me: Process, address: Address, request: Request[None]
     ) -> Generator[Any, Any, None]:
         with suppress(Stopped):
             yield from client.deliver(me, self.driver, address, request)
 
     def _find_offers(self, me: Process) -> Generator[Any, Any, None]:
-        runs = yield from client.query(me, self.driver, queries.offered_runs)
+        find = partial(queries.offered_runs, types=[*WORKFLOWS])
+        runs = yield from client.query(me, self.driver, find)
         tried = self._offers
         self._offers = set(runs)
         for run in runs:

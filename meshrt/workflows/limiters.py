@@ -10,12 +10,14 @@ from meshrt.entities.interface.turns import current_turn
 from meshrt.process.core.process import Process
 from meshrt.terms.stored import encode_term
 from meshrt.workflows import client
+from meshrt.workflows.dispatcher import current_dispatcher
+from meshrt.workflows.hosts import hosts_of
 from meshrt.workflows.pages import read_page
 from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.limits import Limiter, LimiterState, Waiter
 from meshrt.workflows.rules.positional import Term, encode_parts
 from meshrt.workflows.rules.record import Address
-from meshrt.workflows.rules.requests import Grant
+from meshrt.workflows.rules.requests import Dismiss, Grant
 
 _InlineRequest = limits.Acquire | limits.Renew | limits.Start | limits.Release | limits.Tick
 
@@ -29,7 +31,14 @@ class _Effects:
 
     def grant(self, waiter: Waiter) -> None:
         run = Address(waiter.type, waiter.id)
-        client.cast(self._turn, run, Grant(self._address.id, waiter.ticket))
+        hosts = hosts_of(current_driver(), waiter.type)
+        client.cast(self._turn, run, Grant(self._address.id, waiter.ticket, hosts))
+
+    def is_absent(self, type: str) -> bool:
+        return current_dispatcher().is_absent(type)
+
+    def dismiss(self, waiter: Waiter) -> None:
+        client.cast(self._turn, Address(waiter.type, waiter.id), Dismiss(waiter.ticket))
 
     def write_page(self, number: int, waiters: tuple[Waiter, ...]) -> None:
         self._turn.append(limits.STREAM, number, encode_term(encode_parts(waiters)))

@@ -5,14 +5,15 @@ A query about runs only selects candidates. The turn of a run's record makes eac
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Final, cast
 
 from meshrt.store.checksums import MISMATCH, is_intact
 from meshrt.store.interface import JournalRow
-from meshrt.store.queries import run_index, run_lists
+from meshrt.store.queries import run_index, run_lists, state_table
 from meshrt.store.tables import SqlStore
 from meshrt.terms.stored import UnreadableState
+from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.journal import Entry
 from meshrt.workflows.rules.record import (
     LANES,
@@ -27,6 +28,9 @@ from meshrt.workflows.rules.slots import Lane
 
 JOURNAL_PAGE_SIZE: Final = 2000
 
+# There is one limiter for each step with a limit.
+_MAX_LIMITERS: Final = 10_000
+
 
 async def waiting_lanes(store: SqlStore) -> list[Lane]:
     """Return the lanes that have a run, on any member."""
@@ -34,9 +38,15 @@ async def waiting_lanes(store: SqlStore) -> list[Lane]:
     return [Lane(row.type, cast(LaneState, row.state)) for row in rows]
 
 
-async def offered_runs(store: SqlStore) -> list[run_index.IndexedRun]:
-    """Return a page of the runs that their owners cannot replay."""
-    return await run_index.first_runs(store, OFFERED)
+async def offered_runs(store: SqlStore, types: Sequence[str]) -> list[run_index.IndexedRun]:
+    """Return a page of the runs with these entity types that their owners cannot replay."""
+    return await run_index.first_runs(store, OFFERED, types) if types else []
+
+
+async def limiter_keys(store: SqlStore) -> list[bytes]:
+    """Return the keys of all limiters."""
+    rows = await state_table.list_entities(store, limits.TYPE, b"", _MAX_LIMITERS, (), b"")
+    return [row.key for row in rows]
 
 
 async def lost_runs(store: SqlStore) -> list[run_index.IndexedRun]:

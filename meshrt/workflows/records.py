@@ -372,8 +372,14 @@ def _wake(turn: _Turn, _request: requests.Wake) -> None:
 
 @_handles(requests.Grant)
 def _grant(turn: _Turn, request: requests.Grant) -> None:
-    if turn.record is None or not turn.rules.grant(request.ticket):
+    if turn.record is None or not turn.rules.grant(request.ticket, request.hosts):
         turn.cast(Address(limits.TYPE, request.step), limits.Release(request.ticket))
+
+
+@_handles(requests.Dismiss)
+def _dismiss(turn: _Turn, request: requests.Dismiss) -> None:
+    if turn.record is not None:
+        turn.rules.dismiss(request.ticket)
 
 
 @_handles(requests.Subscribe)

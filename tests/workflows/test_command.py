@@ -373,3 +373,11 @@ def test_entity_commands_set_the_types_of_workflows_apart(operator: Operator) ->
     overview = {"total": 0, "runnable": 0, "processes": [], "supervisors": [], "entities": types}
     names = [line.partition("  ")[0] for line in overview_lines(overview, "a")[-3:]]
     assert names == ["(runs of added)", "(step limits)", "(schedules)"]
+
+
+def test_list_and_show_warn_of_a_workflow_without_a_host(operator: Operator) -> None:
+    run = operator.report("list --status waiting")["runs"][0]
+    lines = ["list", "list --count", shlex.join(["show", run["workflow"], run["id"]])]
+    for line in lines:
+        assert "No running program has Main." in operator.run(line)[1]
+    assert "warning" not in operator.report("list --status completed")

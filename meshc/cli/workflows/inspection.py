@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import re
+from collections.abc import Iterable
 from contextlib import suppress
 from typing import Final
 
@@ -19,7 +20,7 @@ from meshc.cli.workflows.selection import missing, named_run, run_filter
 from meshc.tools.values.term_text import term_text
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
-from meshrt.workflows.admin import details, runs
+from meshrt.workflows.admin import details, requests, runs
 from meshrt.workflows.admin.runs import Cursor, StoredRun
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry
@@ -48,11 +49,22 @@ async def list_runs(store: SqlStore, options: argparse.Namespace) -> Report:
     """List or count the runs that match the filters."""
     criteria = await run_filter(store, options)
     if options.count:
-        return {"counts": [count._asdict() for count in await runs.count_runs(store, criteria)]}
+        counts = await runs.count_runs(store, criteria)
+        return {"counts": [count._asdict() for count in counts]} | await _unhosted(store, counts)
     after = None if options.after is None else _parse_cursor(options.after)
     page = await runs.list_runs(store, criteria, options.limit + 1, after)
     report = limited_table("runs", list(map(run_row, page)), options.limit)
+    report |= await _unhosted(store, page[: options.limit])
     return report | ({"next": page[-2].cursor.text} if report["more"] else {})
+
+
+async def _unhosted(store: SqlStore, rows: Iterable[StoredRun | runs.Count]) -> Report:
+    """Return a warning about the unfinished runs whose workflows no member has."""
+    hosted = await requests.hosted_types(store)
+    unfinished = {row.workflow for row in rows if row.status in runs.UNFINISHED}
+    names = ", ".join(sorted(name for name in unfinished if TYPE_PREFIX + name not in hosted))
+    text = f"No running program has {names}. The runs continue when one starts."
+    return {"warning": text} if names else {}
 
 
 def run_row(run: StoredRun) -> Report:
@@ -89,6 +101,7 @@ async def show(store: SqlStore, options: argparse.Namespace) -> Report:
         raise Rejected(stored.run.error)
     else:
         report |= _summary(stored, record) | _tables(stored, record)
+        report |= await _unhosted(store, [stored.run])
     report["requests"] = [
         {name: row[name] for name in ("id", "message", "status", "error")}
         for row in map(message_row, casts)

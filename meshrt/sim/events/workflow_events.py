@@ -21,7 +21,15 @@ _READS: Final = ("status", "result", "await", "claim")
 
 def is_routine(handler: str) -> bool:
     """Return whether a report can leave out the commits of a handler, which only serves others."""
-    return handler in ("claim", "subscribe", "notify", "notify_page", "grant", "forget_crashes")
+    return handler in (
+        "claim",
+        "subscribe",
+        "notify",
+        "notify_page",
+        "grant",
+        "dismiss",
+        "forget_crashes",
+    )
 
 
 def request_text(handler: str, term: object, show: Show) -> str:

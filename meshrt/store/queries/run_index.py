@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from meshrt.store.statements import literals
+from meshrt.store.statements import Parameters, literals
 from meshrt.store.tables import SqlStore
 
 PAGE_SIZE: Final = 256
@@ -84,10 +84,13 @@ async def waiting_runs(
     return sorted(runs, key=lambda run: (run.since, run.key))
 
 
-async def first_runs(store: SqlStore, state: str) -> list[IndexedRun]:
-    """Return the first page of the runs in a state, on any member."""
-    sql = f"{_SELECT} WHERE {_one_of([state])} ORDER BY type, since, key LIMIT {PAGE_SIZE}"
-    return await store.select_records(IndexedRun, sql)
+async def first_runs(store: SqlStore, state: str, types: Sequence[str]) -> list[IndexedRun]:
+    """Return the first page of the runs in a state that have one of `types`, on any member."""
+    parameters = Parameters()
+    sql = f"""
+        {_SELECT} WHERE {_one_of([state])} AND type IN ({parameters.add(*types)})
+        ORDER BY type, since, key LIMIT {PAGE_SIZE}"""
+    return await store.select_records(IndexedRun, sql, *parameters)
 
 
 async def runs_without_member(store: SqlStore, state: str) -> list[IndexedRun]:

@@ -423,7 +423,11 @@ class Lifecycle:
             record.has_current_keys = True
         if record.must_cancel:
             return CANCEL
-        if (command.concurrency or command.rate) and not record.is_granted:
+        is_limited = command.concurrency or command.rate
+        if is_limited and record.member not in record.permit_hosts:
+            # The limiter may have taken the permit back while the workflow had no host.
+            self._renew_permit()
+        if is_limited and not record.is_granted:
             if not record.limiter:
                 record.limiter = command.operation.name
                 record.ticket += 1
@@ -583,15 +587,24 @@ class Lifecycle:
 
     # Permits.
 
-    def grant(self, ticket: str) -> bool:
-        """Take a permit, and return whether the run needs it."""
+    def grant(self, ticket: str, hosts: tuple[int, ...]) -> bool:
+        """Take a permit for the members `hosts`, and return whether the run needs it."""
         record = self._record
         if not record.limiter or ticket != ticket_of(record):
             return False
         record.is_granted = True
+        record.permit_hosts = hosts
         if record.state == QUEUED:
             self.activate()
         return True
+
+    def dismiss(self, ticket: str) -> None:
+        """Handle the loss of the run's place in the queue of a step."""
+        record = self._record
+        if ticket == ticket_of(record):
+            self._release_permit()
+            if record.state == QUEUED:
+                self.activate()
 
     def _renew_permit(self) -> None:
         """Exchange a permit that may have been used for the first place in the step's queue."""
@@ -607,6 +620,7 @@ class Lifecycle:
         if record.is_granted:
             self._tell_limiter(limits.Release(ticket_of(record)))
         record.limiter = ""
+        record.permit_hosts = ()
         record.is_granted = False
 
     @property

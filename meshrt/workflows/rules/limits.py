@@ -5,6 +5,10 @@ the attempt is over. For the rate, a permit counts from its grant until one seco
 has started. A slow node therefore delays starts, but never lets them bunch up.
 
 The state has only both ends of the queue. The rest is in pages, which are rows of their own.
+
+The runs of an absent workflow can neither use nor release a permit. If another workflow shares the
+queue, the limiter therefore forgets them. A permit is valid only on the hosts that its workflow had
+at the grant, so a forgotten holder must renew it. A forgotten waiter is told to queue again.
 """
 
 from __future__ import annotations
@@ -40,7 +44,7 @@ class Waiter(NamedTuple):
     id: str
 
 
-class LimiterState(Positional):
+class LimiterState(Positional, required=12):
     """The stored state. Times are in milliseconds since the Unix epoch.
 
     Attributes:
@@ -48,6 +52,7 @@ class LimiterState(Positional):
         expiries: The times at which the recent starts stop counting, in order.
         front, back: The parts of the queue before and after its pages.
         timer, granted_at: The times of the next `Tick` or 0, and of the last grant.
+        only_type: The entity type of all holders and waiters, or "" if they may have several.
     """
 
     concurrency: int = 0
@@ -62,6 +67,7 @@ class LimiterState(Positional):
     is_refilling: bool = False
     timer: int = 0
     granted_at: int = 0
+    only_type: str = ""
 
 
 class Acquire(Request[None], tag="acquire"):
@@ -109,6 +115,12 @@ class Effects(Protocol):
     def grant(self, waiter: Waiter) -> None:
         """Tell a run that it has the permit. A run that does not need it releases it."""
 
+    def is_absent(self, type: str) -> bool:
+        """Return whether a workflow has no host, and the steps of its former hosts have stopped."""
+
+    def dismiss(self, waiter: Waiter) -> None:
+        """Tell a run that it has lost its place in the queue."""
+
     def write_page(self, number: int, waiters: tuple[Waiter, ...]) -> None:
         """Store a page of the queue."""
 
@@ -132,6 +144,7 @@ class Limiter:
         state = self._state
         state.concurrency = concurrency
         state.rate = rate
+        self._note_type(waiter)
         state.back += (waiter,)
         if len(state.back) >= PAGE_SIZE:
             self._effects.write_page(state.next_page, state.back)
@@ -141,7 +154,13 @@ class Limiter:
     def renew(self, ticket: str, waiter: Waiter) -> None:
         """Take back the permit of an attempt that its node has lost, and queue its run first."""
         self.release(ticket)
+        self._note_type(waiter)
         self._state.front = (waiter, *self._state.front)
+
+    def _note_type(self, waiter: Waiter) -> None:
+        state = self._state
+        is_empty = not (self._has_waiters or state.starting or state.running)
+        state.only_type = waiter.type if is_empty or state.only_type == waiter.type else ""
 
     def start(self, ticket: str, concurrency: int, rate: int) -> None:
         """Record that a holder's step has started, and adopt the limits of its build."""
@@ -167,7 +186,7 @@ class Limiter:
         state.is_refilling = False
 
     def tick(self) -> None:
-        """Handle the timer."""
+        """Handle the timer, or a survey of the owner's dispatcher."""
         state = self._state
         state.timer = 0
         if self._has_waiters and self._now - state.granted_at >= _AUDIT_INTERVAL:
@@ -182,7 +201,13 @@ class Limiter:
         # A start that lies in the future comes from the wrong clock of an earlier owner.
         latest = self._now + _WINDOW
         state.expiries = tuple(min(at, latest) for at in state.expiries if at > self._now)
+        absent = self._absent_types()
+        state.starting = tuple([holder for holder in state.starting if holder.type not in absent])
+        state.running = tuple([holder for holder in state.running if holder.type not in absent])
         while self._has_room() and (waiter := self._dequeue()):
+            if waiter.type in absent:
+                self._effects.dismiss(waiter)
+                continue
             state.starting += (waiter,)
             state.granted_at = self._now
             self._effects.grant(waiter)
@@ -197,6 +222,13 @@ class Limiter:
                 state.timer = due
                 self._effects.set_timer(due - self._now)
         return state
+
+    def _absent_types(self) -> set[str]:
+        state = self._state
+        if state.only_type:
+            return set()
+        runs = state.starting + state.running + state.front + state.back
+        return {*filter(self._effects.is_absent, sorted({run.type for run in runs}))}
 
     @property
     def _has_waiters(self) -> bool:

@@ -153,6 +153,7 @@ class Record(Positional, required=36):
         awaited_child: The child that must finish before the compensations continue, or None.
         is_awaited: Whether this run is the `awaited_child` of its parent.
         omitted_signals: The unread signals of a finished run for which `signals` has no room.
+        permit_hosts: The members that may use the permit. See `limits`.
     """
 
     uid: str
@@ -204,6 +205,7 @@ class Record(Positional, required=36):
     awaited_child: Address | None = None
     is_awaited: bool = False
     omitted_signals: int = 0
+    permit_hosts: tuple[int, ...] = ()
 
     @staticmethod
     def from_stored(state: object) -> Record:

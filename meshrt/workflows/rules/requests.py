@@ -121,10 +121,17 @@ class Wake(Request[None], tag="wake"):
     """Handle the run's timer."""
 
 
-class Grant(Request[None], tag="grant"):
-    """Take the permit of a step."""
+class Grant(Request[None], tag="grant", required=2):
+    """Take the permit of a step, which only the members `hosts` may use."""
 
     step: str
+    ticket: str
+    hosts: tuple[int, ...] = ()
+
+
+class Dismiss(Request[None], tag="dismiss"):
+    """Request a permit again, because the limiter has dropped `ticket` from its queue."""
+
     ticket: str
 
 

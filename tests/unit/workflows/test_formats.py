@@ -115,6 +115,7 @@ MESSAGES = [
     requests.Lose(member=1, is_alone=True),
     requests.AwaitCancellation(),
     requests.Wake(),
+    requests.Dismiss("t"),
     requests.Grant(step="pay", ticket="ticket"),
     requests.Subscribe(RUN),
     requests.Notify(),

@@ -75,8 +75,8 @@ EVENTS: dict[str, tuple[Callable[[lifecycle.Lifecycle], object], set[str]]] = {
     "claim": (lambda rules: rules.claim(2, "second", 9), {"ready", "offered"}),
     "loss": (lambda rules: rules.lose(1), {"running"}),
     "loss of another member": (lambda rules: rules.lose(2), set()),
-    "grant": (lambda rules: rules.grant("uid/1"), {"queued"}),
-    "grant to an earlier run": (lambda rules: rules.grant("earlier/1"), set()),
+    "grant": (lambda rules: rules.grant("uid/1", (1,)), {"queued"}),
+    "grant to an earlier run": (lambda rules: rules.grant("earlier/1", (1,)), set()),
     "timer": (lambda rules: rules.wake(), {"waiting", "retrying"}),
     "resume": (lambda rules: rules.resume(), {"blocked"}),
     "notification": (lambda rules: rules.notify(), set()),
@@ -294,18 +294,18 @@ def test_run_requests_one_permit_and_rejects_it_after_its_step() -> None:
     owner = after(LIMITED)
     owner.rules.activate()
     owner.advance(LIMITED)
-    assert owner.rules.grant("uid/1") and owner.rules.grant("uid/1")
+    assert owner.rules.grant("uid/1", (1,)) and owner.rules.grant("uid/1", (1,))
     assert (owner.record.attempt, owner.advance(LIMITED)) == (3, PROCEED)
     owner.advance(STEP, b"entry")
-    assert not owner.rules.grant("uid/1")
+    assert not owner.rules.grant("uid/1", (1,))
     assert owner.advance(LIMITED, b"entry") == SUSPENDED
-    assert not owner.rules.grant("uid/1")
+    assert not owner.rules.grant("uid/1", (1,))
     assert [cast.TAG for cast in owner.casts] == ["acquire", "start", "release", "acquire"]
 
 
 def test_released_attempt_needs_a_new_permit() -> None:
     owner = after(LIMITED)
-    owner.rules.grant("uid/1")
+    owner.rules.grant("uid/1", (1,))
     owner.advance(Release())
     owner.rules.claim(1, "first", 9)
     assert owner.advance(LIMITED) == SUSPENDED

@@ -81,6 +81,9 @@ class Queue:
     def grant(self, waiter: Waiter) -> None:
         self.granted.append(waiter.ticket)
 
+    def is_absent(self, type: str) -> bool:
+        return False
+
     def write_page(self, number: int, waiters: tuple[Waiter, ...]) -> None:
         self.pages[number] = waiters
 
@@ -189,12 +192,12 @@ def test_holder_of_a_permit_keeps_its_places_through_a_crash() -> None:
     owner = Owner()
     owner.rules.advance(owner.progress(), Begin(Operation("step", "a"), concurrency=1))
     owner.now, owner.is_full = 5000, True
-    owner.rules.grant("uid/1")
+    owner.rules.grant("uid/1", (1,))
     assert (owner.record.state, owner.record.since) == (READY, 0)
     owner.rules.claim(1, "first", 7)
     owner.rules.lose(1)
     assert owner.casts[-1] == limits.Renew("uid/1", Waiter("uid/2", "type", "id"))
-    assert [owner.rules.grant("uid/1"), owner.rules.grant("uid/2")] == [False, True]
+    assert [owner.rules.grant("uid/1", (1,)), owner.rules.grant("uid/2", (1,))] == [False, True]
 
 
 def test_refused_run_is_offered_to_each_other_host_before_it_blocks() -> None:
