@@ -9,6 +9,7 @@ from __future__ import annotations
 import random
 from collections.abc import Callable, Generator, Iterable
 from functools import partial
+from math import inf
 from time import monotonic
 from typing import Any, Final, NamedTuple
 
@@ -94,6 +95,9 @@ _THREAD_GRACE: Final = 60.0
 # The seconds after which the work of a stopped step is reported as impossible to stop.
 _STOP_TIME: Final = 1.0
 
+WATCH_DELAY: Final = 1.0
+"""The seconds without an advance after which an attempt watches for a forced cancellation."""
+
 _INTERRUPTED: Final = Reason("killed", "cancelled")
 
 SHUTDOWN_TIMEOUT: Final = Reason("killed", "its node has stopped")
@@ -126,6 +130,7 @@ class Attempt:
         last_step: The step that the attempt has reached last, or None.
         step_process: The process of the running step, or None.
         is_over: Whether the record no longer counts on this attempt.
+        is_forced: Whether `watch` has seen a forced cancellation.
     """
 
     def __init__(
@@ -156,12 +161,15 @@ class Attempt:
         self._was_interrupted = False
         self._has_children = assignment.record.has_children
         self._is_stopping_children = False
+        self.is_forced = False
         self._adopt(assignment)
 
     def _adopt(self, assignment: Assignment) -> None:
         self.record = assignment.record
         self._slot = assignment.slot
         self._live: LiveStep | None = None
+        self._watcher: Process | None = None
+        self._busy_since = monotonic()
         self._position = self.record.position
         self.is_over = self._has_begun = self._is_spinning = False
         for instrument in INSTRUMENTS:
@@ -192,7 +200,9 @@ class Attempt:
             self.path,
         )
         request = commands.Advance(progress, command)
+        self._busy_since = inf
         reply = yield from client.deliver(me, self._driver, self._address, request)
+        self._busy_since = monotonic()
         self._reached = reply.reached
         self._failures = reply.failures
         self._earlier_attempts = reply.failures + reply.crashes + reply.excused
@@ -265,6 +275,22 @@ class Attempt:
         """Give up the slot."""
         self.is_over = True
         self._slot.release()
+        if self._watcher is not None:
+            self._watcher.interrupt(KILLED)
+
+    def watch(self, body: Process) -> None:
+        """Let a forced cancellation stop the step or `body`, if no advance may come to find it."""
+        if self._watcher is None and monotonic() - self._busy_since >= WATCH_DELAY:
+            self._watcher = spawn(self._interrupt_on_force, body)
+
+    def _interrupt_on_force(self, me: Process, body: Process) -> Generator[Any, Any, None]:
+        request = AwaitCancellation(is_forced=True)
+        try:
+            yield from client.deliver(me, self._driver, self._address, request)
+        except Stopped:
+            return
+        self.is_forced = True
+        (self.step_process or body).interrupt(_INTERRUPTED)
 
     def _append(self, entry: Entry) -> Entry:
         data = entry.encode()
@@ -346,6 +372,9 @@ class Attempt:
         self.last_step = step
         while (yield from self._begin(me, operation, step)):
             outcome = yield from self._run_step(me, step, arguments)
+            if self.is_forced:
+                self._conclude(operation, journal.CANCELLED)
+                yield from self.finish_forced(me)
             if outcome is None:
                 continue
             if outcome.__class__ is Ok:
@@ -472,7 +501,7 @@ class Attempt:
             return
         line = f"{logs.title(self._address, step.name)}: {live.status}"
         logs.write_failure("warning", "steps that cannot be stopped", self._address, line)
-        if step.concurrency:
+        if step.concurrency and not self.is_forced:
             yield from self.note(me, live.status)
             # An evicted member cannot keep a permit.
             if self.record.member == self._driver.membership.me.id:
@@ -681,6 +710,11 @@ class Attempt:
         With a `cause`, the step that has just exited is counted as an attempt, but uses no retry.
         """
         yield from self._advance(me, commands.Release(_storable(cause)))
+
+    def finish_forced(self, me: Process) -> Generator[Any, Any, None]:
+        """Carry out a forced cancellation. Raises `Stopped`."""
+        yield from self.cancel_children(me)
+        yield from self.finish(me, None)
 
     def finish(self, me: Process, result: bytes | None) -> Generator[Any, Any, None]:
         """Complete the run with a serialized result, or without one as cancelled."""

@@ -38,14 +38,14 @@ from meshrt.store.queries import run_index
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CLUSTER_DRAIN_MS, WORKFLOW_SLOTS
 from meshrt.workflows import client, hosts, queries
-from meshrt.workflows.attempt import Assignment
+from meshrt.workflows.attempt import WATCH_DELAY, Assignment
 from meshrt.workflows.client import Stopped
 from meshrt.workflows.executor import Executor
 from meshrt.workflows.metrics import RunTally
 from meshrt.workflows.registry import WORKFLOWS, Step
 from meshrt.workflows.revisits import Revisits
 from meshrt.workflows.rules import limits
-from meshrt.workflows.rules.record import LANES, READY, Address
+from meshrt.workflows.rules.record import LANES, READY, Address, is_clustered_work
 from meshrt.workflows.rules.requests import Claim, Lose, NoteOutage, Request, Revisit
 from meshrt.workflows.rules.slots import Lane, Slot, Slots
 
@@ -91,7 +91,7 @@ class Dispatcher:
         )
         self._executors: dict[Address, Executor] = {}
         self._process: Process | None = None
-        self._survey_at = self._offers_at = 0.0
+        self._survey_at = self._offers_at = self._watch_at = 0.0
         # The inputs of the last survey, and the version of the claims that they have.
         self._members: list[tuple[int, bool, int]] = []
         self._shards: dict[str, int] = {}
@@ -109,6 +109,7 @@ class Dispatcher:
         self._progress = trio.Event()
         self.revisits = Revisits(driver)
         driver.on_snapshot.append(self._on_view)
+        driver.on_snapshot.append(self._watch_executors)
         driver.idle_checks.append(self._is_idle)
         driver.add_census(RunTally(self._slots))
         driver.before_leave.append(self._finish_steps)
@@ -165,6 +166,14 @@ class Dispatcher:
         if lane not in self._backlogs:
             self._backlogs[lane] = _Backlog()
         return self._backlogs[lane]
+
+    def _watch_executors(self) -> None:
+        # A timer for each attempt would slow down the short ones.
+        if monotonic() >= self._watch_at:
+            self._watch_at = monotonic() + WATCH_DELAY / 2
+            for address, executor in self._executors.items():
+                if not is_clustered_work(address.type):
+                    executor.watch()
 
     # The search for runs.
 

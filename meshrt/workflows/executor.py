@@ -77,6 +77,11 @@ class Executor:
         attempt = self._attempt
         return None if attempt is None or attempt.is_over else attempt.last_step
 
+    def watch(self) -> None:
+        """Apply `Attempt.watch` to the current attempt."""
+        if self._attempt is not None and not self._attempt.is_over:
+            self._attempt.watch(self.process)
+
     def stop_step(self) -> bool:
         """Kill the running step, and hand its run back. Return whether a step will run again."""
         process = None if self._attempt is None else self._attempt.step_process
@@ -89,6 +94,8 @@ class Executor:
         if (attempt := self._attempt) is not None and not attempt.is_over:
             # The previous process was killed.
             with suppress(Stopped):
+                if attempt.is_forced:
+                    yield from attempt.finish_forced(me)
                 yield from attempt.fail(me, "the process of its body was killed")
             attempt.close()
         while self._assignments:
@@ -121,8 +128,7 @@ class Executor:
         for instrument in INSTRUMENTS:
             instrument.trace_received(me, record.trace)
         if record.cancellation == FORCED:
-            yield from attempt.cancel_children(me)
-            yield from attempt.finish(me, None)
+            yield from attempt.finish_forced(me)
         if record.awaited_child and record.is_stopping_children:
             # A replay for each child would take quadratic time.
             yield from attempt.await_all_children(me)

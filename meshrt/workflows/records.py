@@ -34,6 +34,7 @@ from meshrt.workflows.rules.positional import Term
 from meshrt.workflows.rules.record import (
     BLOCKED,
     FINISHED,
+    FORCED,
     RUNNING,
     SETTLED,
     STATE_TYPE,
@@ -357,8 +358,13 @@ def _await_cancellation(_turn: _Turn, _request: requests.AwaitCancellation) -> N
     """Only reply. The guard has done the waiting."""
 
 
-def _is_cancelled(state: Term | None, _request: object) -> bool:
-    return not state or Record.from_term(state).must_cancel
+def _is_cancelled(state: Term | None, request: Term) -> bool:
+    if not state:
+        return True
+    record = Record.from_term(state)
+    if requests.AwaitCancellation.from_term(request).is_forced:
+        return record.cancellation == FORCED
+    return record.must_cancel
 
 
 # Stored messages of runs and limiters.
@@ -428,7 +434,7 @@ def _expire(turn: _Turn, request: requests.Expire) -> None:
         turn.delete()
 
 
-_GUARDS: Final = {
+_GUARDS: Final[dict[str, Callable[..., bool]]] = {
     requests.AwaitResult.TAG: _is_settled,
     requests.AwaitCancellation.TAG: _is_cancelled,
 }

@@ -110,8 +110,13 @@ class Revisit(Request[None], tag="revisit"):
     version: str
 
 
-class AwaitCancellation(Request[None], tag="await_cancellation"):
-    """Reply as soon as a cancellation takes the place of the pending operation."""
+class AwaitCancellation(Request[None], tag="await_cancellation", required=0):
+    """Reply as soon as a cancellation takes the place of the pending operation.
+
+    With `is_forced`, wait for a forced cancellation instead.
+    """
+
+    is_forced: bool = False
 
 
 # Stored messages of runs, limiters and clustered work.

@@ -20,6 +20,7 @@ from tests.unit.workflows.program import (
     RunHandle,
     await_run,
     panic,
+    pause,
     receive,
     sleep,
     start,
@@ -150,6 +151,40 @@ def test_cancellation_of_a_blocked_run_replaces_its_failure(
     program.advance(1000)
     assert (run.result, program.effects, len(program.crashes)) == (CANCELLED, ["undo", "undo"], 1)
     program.crashes.clear()
+
+
+@pytest.mark.parametrize("place", ["step", "compensation", "body"])
+def test_forced_cancellation_stops_hung_work_and_frees_its_slot_and_permit(
+    program: Program, place: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_WORKFLOW_SLOTS", "1")
+    hang = program.step("hang", is_slow=True, timeout=None, concurrency=1)
+    parts = {
+        "step": hang,
+        "compensation": partial(api.on_failure, hang),
+        "body": partial(pause, HOUR),
+    }
+    flow = program.workflow(program.undo(), parts[place], lambda: Err(1))
+    first, second = (program.start(flow, id_) for id_ in "ab")
+    first.cancel()
+    program.wait(2000)
+    assert first.state == "running"
+    first.force_cancel()
+    assert (first.result, second.state) == (CANCELLED, "running")
+    second.force_cancel()
+    program.wait(2000)
+    assert (second.result, program.processes) == (CANCELLED, [])
+    assert "undo" not in program.effects
+
+
+@pytest.mark.parametrize(("ms", "polls"), [(900, 0), (2000, 1)])
+def test_only_long_steps_watch_for_a_forced_cancellation(
+    program: Program, ms: int, polls: int
+) -> None:
+    run = program.run(*[program.step("work", partial(pause, ms))] * 3)
+    program.wait(4 * ms)
+    assert (run.result, program.processes) == (Ok(None), [])
+    assert program.requests.count("await_cancellation") == polls
 
 
 def test_forced_cancellation_lets_a_step_finish_and_compensates_nothing(program: Program) -> None:
