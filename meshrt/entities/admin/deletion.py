@@ -312,13 +312,12 @@ class Deletion:
         """Return the tombstones by key, and the keys whose rows were too large for this load.
 
         A row needs a tombstone only if it has replies for a caller that may still retry. Any other
-        tombstone would remain forever in a type that no program hosts.
+        tombstone would remain forever in a type that no program hosts. A client can also retry
+        after a restart of the whole cluster.
         """
-        if not self._membership.members:
-            return {}, set()
         # This command is not a member, so it has no age of its own.
         self._membership.age = (
-            max(member.age for member in self._membership.members.values()) / 1000
+            max((member.age for member in self._membership.members.values()), default=0) / 1000
         )
         loaded = await self._store.load([(self._type, key) for key in keys], [])
         tombstones = {}

@@ -80,6 +80,6 @@ def _replacement(type: str, tombstones: Collection[StateRow], age: int) -> State
     rows = ", ".join(f"({parameters.add(t.key, t.replies, t.checksum)})" for t in tombstones)
     sql = f"""
         UPDATE _mesh_store_states SET state = NULL, deleted = 1, replies = column2,
-            checksum = column3, life = {LIFE}, age = $2
+            checksum = column3, life = coalesce({LIFE}, 0), age = $2
         FROM (VALUES {rows}) AS tombstones WHERE {{guard}} AND type = $1 AND key = column1"""
     return sql, parameters

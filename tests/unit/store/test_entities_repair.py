@@ -331,6 +331,18 @@ def test_delete_keeps_the_replies_for_a_member_in_a_tombstone(program: Program) 
     assert program.rows("SELECT key FROM _mesh_store_states WHERE deleted = 1") == [(row.key,)]
 
 
+def test_delete_without_members_keeps_the_replies_for_a_client(program: Program) -> None:
+    request = Request(CART, b"", "add", "", b"")._replace(client=7, client_number=1)
+    kept = Replies()
+    kept.add(request, b"reply")
+    program.write(states=[state("a1", replies=kept.encode(Membership(Settings())))])
+    program.rows("DELETE FROM _mesh_store_members")
+    assert program.report("delete Main.Cart --prefix a --yes")["deleted"] == 2
+    addresses = [(CART, encode_key(key)) for key in ("a1", "a2")]
+    (row,) = trio.run(program.store.load, addresses, []).states
+    assert (row.state, Replies(row.replies).find(request)) == (None, b"reply")
+
+
 def test_delete_keeps_entities_that_appear_or_change_during_the_question(program: Program) -> None:
     program.answer("yes\n", states=[state("a1", b"\x02"), state("a3")])
     status, text = program.run("delete Main.Cart --all")
