@@ -92,17 +92,18 @@ def decide(state: Schedule | None, cron: str, zone: str, since: int, now: int) -
     before = state.covered if state else 0
     gaps = list(state.gaps) if state else []
     is_unchanged = state and (state.cron, state.zone) == (cron, zone)
-    if state and (is_unchanged or latest_slot(state.cron, state.zone, slot) == slot):
-        covered = before
-    else:
-        # No run was due at this slot before a build with the new schedule started.
-        covered = max(before, since)
+    was_scheduled = state and (is_unchanged or latest_slot(state.cron, state.zone, slot) == slot)
+    # No run was due at any other slot before a build with the new schedule started.
+    covered = before if was_scheduled else max(before, since)
     is_due = slot > covered
     covered = max(slot, covered)
     changed = [Gap(before, covered)]
     for gap in gaps:
-        if max(gap.start, since) < slot < gap.end:
-            is_due = True
+        if gap.start < slot < gap.end:
+            # A downtime can follow the correction of a clock. The gap from 0 precedes the first
+            # deployment, and a clock that is only slightly behind sees the last slot of a gap.
+            was_missed = was_scheduled and gap.start and next_slot(cron, zone, now) < gap.end
+            is_due = since < slot or bool(was_missed)
             gaps.remove(gap)
             changed += [gap._replace(end=slot), gap._replace(start=slot)]
             break

@@ -56,6 +56,16 @@ def test_first_deployment_with_a_wrong_clock_runs_the_slots_after_its_correction
     assert hours_of_runs((AT_9, 1000, 1000), (AT_9, 10, 10), (AT_9, 10, 33)) == [33]
 
 
+def test_downtime_after_the_correction_of_a_clock_runs_the_latest_missed_slot() -> None:
+    jump = (AT_9, 0, 9), (AT_9, 0, 1000)
+    assert hours_of_runs(*jump, (AT_9, 58, 58), (AT_9, 59, 59)) == [9, 993, 57]
+    assert hours_of_runs(*jump, (AT_14, 15, 15), (AT_14, 16, 16)) == [9, 993]
+
+
+def test_slow_clock_runs_no_further_slot_of_a_downtime() -> None:
+    assert hours_of_runs((AT_9, 0, 9), (AT_9, 81, 81), (AT_9, 80.9, 80.9)) == [9, 81]
+
+
 def test_no_slot_runs_twice_however_the_clock_jumps() -> None:
     hours = hours_of_runs(*[(AT_9, 0, number * 7919 % 2000) for number in range(150)])
     assert len(hours) == len(set(hours)) > 40
