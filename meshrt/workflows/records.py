@@ -44,6 +44,7 @@ from meshrt.workflows.rules.record import (
     SignalCount,
     has_state,
     short_name,
+    uid_of,
 )
 from meshrt.workflows.rules.slots import Lane, Slot
 
@@ -458,6 +459,7 @@ def host(workflow: Workflow) -> EntityType:
     )
     # A run that waits must not use memory.
     records.stays_active = partial(has_state, (RUNNING,))
+    records.incarnation_of = uid_of
     for tag, handler in _HANDLERS.items():
         records.call(tag, handler, inline=True, guard=_GUARDS.get(tag))
     records.cast(requests.NotifyPage.TAG, _notify_page, suspends=True)

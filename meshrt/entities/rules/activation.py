@@ -13,10 +13,15 @@ from operator import attrgetter
 from typing import Any, Final
 
 from meshrt.entities.rules.membership import Membership
-from meshrt.entities.rules.protocol import OVERLOADED, REDIRECTED, REFUSED
+from meshrt.entities.rules.protocol import OVERLOADED, REDIRECTED, REFUSED, Request
 from meshrt.entities.rules.quarantine import MAX_CRASHES, SET_ASIDE
 from meshrt.entities.rules.replies import DROPPED, MAX_CALLERS, MAX_RETAINED_BYTES, Replies
-from meshrt.entities.rules.request_digest import mismatch, request_digest
+from meshrt.entities.rules.request_digest import (
+    incarnation_prefix,
+    mismatch,
+    request_digest,
+    split_prefix,
+)
 from meshrt.entities.rules.turn import ABSENT, Behaviour, Handler, State, Turn, unreadable
 from meshrt.store.checksums import MISMATCH, is_intact, state_row, with_checksum
 from meshrt.store.interface import (
@@ -48,14 +53,21 @@ class IdRecord:
         is_loaded: Whether the store has been asked for it.
         is_corrupt: Whether its stored row is damaged.
         outcome: The digest of the first request and its reply, or None if there was none.
+        is_retained, holder: The properties of that request, as in `Request`.
     """
 
-    __slots__ = ("is_corrupt", "is_loaded", "outcome", "users")
+    __slots__ = ("holder", "is_corrupt", "is_loaded", "is_retained", "outcome", "users")
 
     def __init__(self) -> None:
-        self.is_loaded = self.is_corrupt = False
+        self.is_loaded = self.is_corrupt = self.is_retained = False
+        self.holder = ""
         self.outcome: tuple[bytes, bytes] | None = None
         self.users = 0
+
+    def is_resumed_by(self, request: Request) -> bool:
+        """Return whether `request` continues the unfinished operation that first used the id."""
+        is_same_step = bool(self.holder) and self.holder == request.holder
+        return is_same_step or (self.is_retained and request.is_retained)
 
 
 class Activation:
@@ -199,13 +211,26 @@ class Activation:
                 turn.fail(f"the stored reply for the id cannot be read: {MISMATCH}", REFUSED)
                 return True
             if (outcome := self.ids[request.id].outcome) is not None:
-                digest, reply = outcome
+                stored_digest, reply = outcome
+                prefix, digest = split_prefix(stored_digest)
+                is_outdated = prefix and self._prefix_of(turn.before) not in (b"", prefix)
+                if is_outdated and not self.ids[request.id].is_resumed_by(request):
+                    return False
                 if reason := mismatch(digest, request, reply):
                     turn.fail(reason, REFUSED)
                     return True
         if reply is not None:
             turn.data = reply
         return reply is not None
+
+    def _prefix_of(self, state: State) -> bytes:
+        """Return the `incarnation_prefix` of a state, which is empty if it has no incarnation."""
+        incarnation_of = self.behaviour.incarnation_of
+        if incarnation_of is None or not state.exists:
+            return b""
+        if state.stored is not None:
+            state.decode()
+        return incarnation_prefix(incarnation_of(state.value)) if state.is_usable else b""
 
     def _resolve(self, turn: Turn) -> Handler:
         """Return the handler to run. Raises `UnreadableState` if this build has none."""
@@ -233,7 +258,10 @@ class Activation:
             return
         if request.id is not None:
             assert self.ids is not None
-            self.ids[request.id].outcome = (request_digest(request), turn.data)
+            record = self.ids[request.id]
+            record.outcome = self._prefix_of(turn.after) + request_digest(request), turn.data
+            record.is_retained = request.is_retained
+            record.holder = request.holder
             turn.keeps_reply = True
         elif turn.may_be_repeated and turn.has_effect:
             if request.client and not self.replies.admits(request.client, membership):

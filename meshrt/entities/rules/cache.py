@@ -11,7 +11,7 @@ from meshrt.entities.rules.activation import Activation, IdRecord
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.placement import is_pinned
 from meshrt.store.checksums import is_intact
-from meshrt.store.interface import Address, Loaded
+from meshrt.store.interface import NEVER, Address, Loaded
 
 _IDLE_TIME: Final = 120.0
 
@@ -144,6 +144,8 @@ class Cache:
                 record.is_loaded = True
                 record.outcome = request and (request.digest, request.reply)
                 record.is_corrupt = request is not None and not is_intact(request)
+                record.is_retained = request is not None and request.expiry == NEVER
+                record.holder = request.holder if request else ""
             elif self.entities.get(entity.address) is entity:
                 entity.load(state := states.get(entity.address))
                 self.resize(entity, 0 if state is None else state.size)

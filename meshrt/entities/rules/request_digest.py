@@ -1,7 +1,7 @@
 """Request digests, which detect the reuse of an `id:` for a different request.
 
 A digest is the content digest (`meshrt.terms.digest`) and a hash of the reply type. A legacy digest
-lacks that hash.
+lacks that hash. For a type with `incarnation_of`, a mark and a hash of the incarnation come first.
 """
 
 from __future__ import annotations
@@ -21,6 +21,19 @@ from meshrt.terms.digest import (
     items_of,
     unpack,
 )
+
+_INCARNATION: Final = b"incarnation:"
+
+
+def incarnation_prefix(incarnation: str) -> bytes:
+    """Return the start of the stored digests of one incarnation of an entity."""
+    return _INCARNATION + hash_value(incarnation)
+
+
+def split_prefix(stored: bytes) -> tuple[bytes, bytes]:
+    """Return the `incarnation_prefix` of a stored digest, which may be empty, and the rest."""
+    size = len(_INCARNATION) + HASH_SIZE if stored.startswith(_INCARNATION) else 0
+    return stored[:size], stored[size:]
 
 
 def request_digest(request: Request) -> bytes:

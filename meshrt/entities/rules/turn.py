@@ -102,6 +102,8 @@ class Behaviour:
         is_idempotent: Whether a repeated call is harmless, so that a handler needs no `id:` for it.
         stays_active: None, or a function of the state, which is None for an entity that does not
             exist. If it returns False, the entity is passivated as soon as it has no turns.
+        incarnation_of: None, or a function that returns a random identifier in an existing state.
+            An `id:` then does not apply to a later entity with the same key.
     """
 
     def __init__(
@@ -122,6 +124,7 @@ class Behaviour:
         self.handlers: dict[str, Handler] = {}
         self.is_idempotent = False
         self.stays_active: Callable[[Any], bool] | None = None
+        self.incarnation_of: Callable[[Any], str] | None = None
 
 
 class State:

@@ -313,6 +313,11 @@ def has_state(states: tuple[State, ...], term: Term) -> bool:
     return bool(term) and term[_STATE_POSITION] in states
 
 
+def uid_of(term: Term) -> str:
+    """Return the `uid` of an encoded run without decoding all of it, or "" if there is no run."""
+    return str(term[Record._NAMES.index("uid")]) if term else ""
+
+
 def is_clustered_work(type: str) -> bool:
     """Return whether the runs with this entity type implement a `@cluster` function."""
     return type.startswith(TYPE_PREFIX + INTERNAL_PREFIX)

@@ -9,10 +9,12 @@ from typing import Any
 import pytest
 
 from meshrt.entities.errors import EntityCallFailed
-from meshrt.values import Ok
+from meshrt.node.wire import statuses
+from meshrt.values import Ok, Some
 from meshrt.workflows.registry import TailCall
 from meshrt.workflows.rules import lifecycle
 from tests.unit.workflows.program import (
+    GO,
     HOUR,
     NOT_FOUND,
     WEEK,
@@ -20,6 +22,7 @@ from tests.unit.workflows.program import (
     await_run,
     panic,
     receive,
+    signal,
     sleep,
     start,
 )
@@ -106,6 +109,36 @@ def test_run_of_clustered_work_hands_over_its_outcome_and_is_deleted(
     run = program.run(receive, last, on_settled=lambda record: program.effects.append(record.state))
     run.signal()
     assert (program.effects, run.result) == ([state], NOT_FOUND)
+
+
+def test_id_of_a_signal_does_not_apply_to_a_later_run(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_WORKFLOW_RETENTION_MS", "1000")
+    flow = program.workflow(lambda: (receive(), receive()))
+    for value in 1, 1, 2:
+        run = program.start(flow)
+        for _ in range(2):
+            program.do(signal, run.run, GO, value, "once")
+        run.signal(9)
+        assert run.result == Ok((Some(value), Some(9)))
+        program.advance(1000)
+        program.do(signal, run.run, GO, value, "once")
+
+
+@pytest.mark.parametrize("is_step", [False, True])
+def test_repeated_operation_does_not_signal_a_later_run(
+    program: Program, is_step: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_WORKFLOW_RETENTION_MS", "100")
+    target = program.workflow(receive, name="target")
+    send = partial(signal, program.start(target).run, GO, 1, "once")
+    program.fail("signal", statuses.UNAVAILABLE, is_applied=True)
+    sender = program.run(program.step("send", send) if is_step else send)
+    program.advance(100)
+    later = program.start(target)
+    program.advance(1000)
+    assert (sender.state, later.state) == ("completed", "waiting")
 
 
 def test_waiting_run_uses_no_memory(program: Program) -> None:
