@@ -7,6 +7,7 @@ that field. If a later build declares the field again, it reads the values there
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from meshrt.schema.difference import Difference
 from meshrt.schema.evidence import VALUE_KINDS, WITH_KEY, Evidence
@@ -20,7 +21,7 @@ def with_carriers(
     """Extend the evidence of a difference from `old` to the carriers of the builds `schemas`."""
     # A separate item for each type keeps the marks of absent evidence valid if a type is added.
     added = {
-        extra
+        replace(extra, scope=item.scope)
         for item in difference.evidence
         if item.kind in VALUE_KINDS
         for struct, field in _enclosing_fields(item, old, build)

@@ -10,6 +10,7 @@ each unchanged signature to the declarations that it reaches, and notes which ro
     of a step or of a workflow,
     signal
 
+Replies and the results of workflows are also stored as outcomes, with their entity or their run.
 The arguments of calls and steps are stored only as digests.
 """
 
@@ -77,7 +78,8 @@ class _Comparison:
                         "entity", subject, before, after, evidence, is_silent=True, others=others
                     )
                 subject = f"entity {after.source_name}"
-                self._handlers(name, subject, before, after, rows, self._journals)
+                replies = self._journals._replace(replies=frozenset({name}))
+                self._handlers(name, subject, before, after, rows, replies)
                 self._key(subject, before, after, rows)
                 self._states(name, subject, before, after, rows)
                 self._view(subject, before, after)
@@ -266,6 +268,8 @@ class _Comparison:
             runs = Use(workflows=frozenset({name}))
             uses = self._journals.evidence(STEP, name)
             after = new.get(successors.get(name, name))
+            results = self._journals._replace(results=frozenset({name}))
+            self._follow_result(before, after, results)
             if after is None:
                 text, stranded = f"{subject} was removed", runs.evidence(RUN) + uses
                 report.add(before, "breaking", text, _keep_for_runs(name), stranded=stranded)
@@ -286,10 +290,20 @@ class _Comparison:
             evidence = runs.evidence(RUN, "", before.signature)
             starts = self._journals.evidence(STEP, name, before.signature)
             if report.compare_endpoints(subject, before, after, advice, evidence, starts):
-                report.follow(before, after, runs, self._journals)
+                report.follow(before, after, runs, results)
         for name, after in new.items():
             if name not in old and name not in successors.values():
                 report.add(after, "safe", f"workflow {after.source_name} was added")
+
+    def _follow_result(self, old: Endpoint, new: Endpoint | None, use: Use) -> None:
+        """Follow the result of a removed or changed workflow, if a handle can still read it."""
+        if old.returns is None or (new is not None and new.signature == old.signature):
+            return
+        _, arrow, type_ = old.signature.rpartition(" -> ")
+        is_unchanged = new is not None and new.signature.endswith(arrow + type_)
+        if is_unchanged or f"Run<{type_}>" in self._new.to_json():
+            result = Endpoint(signature=type_, accepts=old.returns)
+            self._report.follow(result, result, use, use)
 
     def _steps(self) -> None:
         """Compare the steps. The replay of the unfinished runs detects a changed or removed one."""

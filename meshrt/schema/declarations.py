@@ -191,7 +191,10 @@ class _StructComparison:
         steps = [f"run `meshc entities upgrade {name} --all`" for name in owners]
         # The command rewrites only states.
         rows = ["timers"] * bool(owners) + ["runs"] * bool(self._use.workflows)
-        steps.append(f"wait for the {' and '.join(rows)} that are older than the field")
+        if rows:
+            steps.append(f"wait for the {' and '.join(rows)} that are older than the field")
+        if self._use.replies or self._use.results:
+            steps.append("let the stored replies and results without the field expire")
         advice += f". Or, while the old build still runs, {' and '.join(steps)}"
         report.add(new, "breaking", text, advice, evidence, is_silent=True)
 

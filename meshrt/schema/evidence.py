@@ -40,6 +40,12 @@ VARIANT: Final = "variant"
 VALUE_KINDS: Final = frozenset({STRUCT, WITH_KEY, WITHOUT_KEY, VARIANT})
 """The kinds that can occur at any depth of a state, of a message's arguments or of a run's data."""
 
+# The scopes. An *outcome* is the result of a finished run, or the reply to a request with an `id:`.
+AWAITED: Final = "awaited"
+"""The outcomes that are kept for an unfinished run."""
+READABLE: Final = "readable"
+"""All outcomes that any caller can still read."""
+
 
 @dataclass(frozen=True, slots=True, order=True)
 class Evidence:
@@ -49,6 +55,7 @@ class Evidence:
         kind: One of this module's constants, which defines `name` and `detail`.
         entities: The entity types whose states and stored messages can contain the data, sorted.
         workflows: The workflows whose unfinished runs can contain it, sorted.
+        scope: "" for those rows, or the outcomes of the same owners that are meant instead.
     """
 
     kind: str
@@ -56,6 +63,7 @@ class Evidence:
     detail: str = ""
     entities: tuple[str, ...] = ()
     workflows: tuple[str, ...] = ()
+    scope: str = ""
 
 
 def evidence_to_json(evidence: Iterable[Evidence]) -> str:

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 from meshrt.schema.difference import Difference, Severity
-from meshrt.schema.evidence import STRUCT, VARIANT, Evidence
+from meshrt.schema.evidence import AWAITED, READABLE, STRUCT, VALUE_KINDS, VARIANT, Evidence
 from meshrt.schema.model import (
     Definition,
     Endpoint,
@@ -26,11 +27,14 @@ class Use(NamedTuple):
     Attributes:
         entities, workflows: The owners of the stored rows that can contain the values.
         is_key: Whether a value can be inside a key of a map or a member of a set.
+        replies, results: The entity types and the workflows whose outcomes can contain the values.
     """
 
     entities: frozenset[str] = frozenset()
     workflows: frozenset[str] = frozenset()
     is_key: bool = False
+    replies: frozenset[str] = frozenset()
+    results: frozenset[str] = frozenset()
 
     def union(self, other: Use) -> Use:
         """Return the places of both uses."""
@@ -38,14 +42,20 @@ class Use(NamedTuple):
             self.entities | other.entities,
             self.workflows | other.workflows,
             self.is_key or other.is_key,
+            self.replies | other.replies,
+            self.results | other.results,
         )
 
     def evidence(self, kind: str, name: str = "", detail: str = "") -> tuple[Evidence, ...]:
         """Return the evidence in these places, or none if the values are never stored."""
-        if not self.entities and not self.workflows:
-            return ()
-        owners = tuple(sorted(self.entities)), tuple(sorted(self.workflows))
-        return (Evidence(kind, name, detail, *owners),)
+        places = [(self.entities, self.workflows, "")]
+        if kind in VALUE_KINDS:
+            places.append((self.replies, self.results, AWAITED))
+        return tuple(
+            Evidence(kind, name, detail, tuple(sorted(entities)), tuple(sorted(workflows)), scope)
+            for entities, workflows, scope in places
+            if entities or workflows
+        )
 
     def any_value(self, declaration: Struct | Sum) -> tuple[Evidence, ...]:
         """Return the evidence of any value of a type in these places."""
@@ -89,6 +99,11 @@ class Report:
         stranded: tuple[Evidence, ...] = (),
     ) -> None:
         """Report a difference at the place of `definition`."""
+        if is_silent:
+            # Any other read of an outcome fails with an error, which only a run cannot get past.
+            evidence = tuple(replace(item, scope=item.scope and READABLE) for item in evidence)
+        elif self.old.workflows.keys().isdisjoint(self.new.workflows):
+            evidence = tuple(item for item in evidence if not item.scope)
         flags = is_silent, is_suspicion
         self._differences.append(
             Difference(severity, text, advice, definition.place, evidence, *flags, stranded)

@@ -200,6 +200,13 @@ class Retry(NamedTuple):
     crashes: int = 0
 
 
+STEP_UID: Final = "[0-9a-f]{32}(?=-[0-9](?![0-9a-f]{31}))"
+"""The pattern of a run's `uid` in a text that contains the idempotency key of a step."""
+
+BODY_ID_PREFIX: Final = b"\xff"
+"""The start of the ids that a workflow's body generates. It is not UTF-8, so no other id has it."""
+
+
 class RequestRow(NamedTuple):
     """The reply to a request with an `id:`. `type`, `key` and `id` identify the row.
 

@@ -119,7 +119,6 @@ ON CONFLICT (type, key, id) DO UPDATE SET
 # The key of a run's pending step is the run's `uid` and the next position of its journal. A request
 # is held while its `{text}` contains that key. Nothing has to release it, so it cannot leak.
 # The ids of a body start with the byte 255. They are retained instead, so `{text}` omits them.
-STEP_UID: Final = "[0-9a-f]{32}(?=-[0-9](?![0-9a-f]{31}))"
 IS_HELD: Final = """coalesce((
     SELECT {find}({text}, stream || '-' || (position + 1)) > 0 FROM _mesh_store_journal
     WHERE length(stream) = 32 AND stream = {uid} ORDER BY position DESC LIMIT 1), false)"""

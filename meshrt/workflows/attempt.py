@@ -35,7 +35,7 @@ from meshrt.process.core.reason import KILLED, Reason
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.schema.source_names import handler_title
-from meshrt.store.interface import decode_key, encode_key
+from meshrt.store.interface import BODY_ID_PREFIX, decode_key, encode_key
 from meshrt.store.queries import run_index
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import redact
@@ -530,8 +530,8 @@ class Attempt:
         """
         self._has_children |= operation.kind == journal.START
         while (yield from self._begin(me, operation)):
-            # No id of a program starts with this byte, because it is not valid UTF-8.
-            request_id = fields.id or b"\xff" + f"{self.record.uid}-{self._position}".encode()
+            key = f"{self.record.uid}-{self._position}"
+            request_id = fields.id or BODY_ID_PREFIX + key.encode()
             send = partial(self._call, me, fields._replace(id=request_id))
             try:
                 if operation.kind in (journal.SIGNAL, journal.CANCEL):

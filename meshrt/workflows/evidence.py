@@ -1,22 +1,34 @@
-"""The rows of unfinished runs, as sources for the check of a build against a store.
+"""The rows of runs, as sources for the check of a build against a store.
 
 A run needs the types in its record, its journal and its unread signals, and in the stored casts
-that start or signal it. A finished run is never replayed, so its rows are ignored.
+that start or signal it. A finished run is never replayed, so only its result counts.
 """
 
 from __future__ import annotations
 
+import re
+from collections.abc import Sequence
 from functools import partial
 from typing import Final
 
 from meshrt.entities.interface.schemas import SOURCES, Contents, Fact, Source
-from meshrt.schema.evidence import RUN, SIGNAL, STEP, VALUE_KINDS
-from meshrt.store.interface import JournalRow, Message, StateRow
-from meshrt.store.queries import row_pages
+from meshrt.schema.evidence import AWAITED, READABLE, RUN, SIGNAL, STEP, VALUE_KINDS
+from meshrt.schema.model import Schema
+from meshrt.store.interface import (
+    BODY_ID_PREFIX,
+    NEVER,
+    STEP_UID,
+    JournalRow,
+    Message,
+    RequestRow,
+    StateRow,
+)
+from meshrt.store.queries import row_pages, run_index
+from meshrt.store.tables import SqlStore
 from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry, Operation
-from meshrt.workflows.rules.record import FINISHED, Record, split_signal_name
+from meshrt.workflows.rules.record import FINISHED, TYPE_PREFIX, Record, split_signal_name
 from meshrt.workflows.rules.requests import SignalRun, StartRun, decode_change
 
 
@@ -29,10 +41,15 @@ def _read_cast(row: Message) -> Contents:
     return [], []
 
 
-def _read_record(row: StateRow) -> Contents:
+def _record_of(row: StateRow) -> Record | None:
     try:
-        record = Record.from_stored(decode_term(row.state or b""))
+        return Record.from_stored(decode_term(row.state or b""))
     except UnreadableState:
+        return None
+
+
+def _read_record(row: StateRow) -> Contents:
+    if (record := _record_of(row)) is None:
         return [], []
     facts = [_run(record.parameters, record.result_type), *_facts_of(record.operation)]
     return facts + [_signal(name) for name, _ in record.signals], []
@@ -47,6 +64,52 @@ def _read_journal(row: JournalRow) -> Contents:
     except UnreadableState:
         return [], []
     return _facts_of(entry.operation), [entry.data]
+
+
+def _read_result(row: StateRow) -> Contents:
+    record = _record_of(row)
+    return [], [record.result] if record else []
+
+
+async def _continuing(
+    store: SqlStore, build: Schema, uids: set[str]
+) -> list[run_index.JournalSpan]:
+    """Return the journals of those of some runs that `build` would continue."""
+    spans = await run_index.journal_spans(store, sorted(uids)) if uids else []
+    return [
+        span
+        for span in spans
+        if span.state not in FINISHED and span.type.removeprefix(TYPE_PREFIX) in build.workflows
+    ]
+
+
+async def _awaited_results(
+    store: SqlStore, build: Schema, rows: Sequence[StateRow]
+) -> list[StateRow]:
+    """Return the runs that the current journal of an unfinished run has started."""
+    parents = {
+        row: (parent.uid, parent.base)
+        for row in rows
+        if (record := _record_of(row)) and (parent := record.parent or record.starter)
+    }
+    spans = await _continuing(store, build, {uid for uid, _ in parents.values()})
+    journals = {(span.stream, span.base) for span in spans}
+    return [row for row, parent in parents.items() if parent in journals]
+
+
+async def _awaited_replies(
+    store: SqlStore, build: Schema, rows: Sequence[RequestRow]
+) -> list[RequestRow]:
+    """Return the replies that are held or retained for a pending operation."""
+    texts = {row: row.holder or row.id.decode(errors="replace") for row in rows}
+    uids = {row: uid[0] for row, text in texts.items() if (uid := re.search(STEP_UID, text))}
+    spans = await _continuing(store, build, {*uids.values()})
+    keys = {span.stream: f"{span.stream}-{span.stop}" for span in spans}
+    pending = [row for row, uid in uids.items() if uid in keys and keys[uid] in texts[row]]
+    # An `id:` that a body has chosen does not name its run.
+    return pending + [
+        row for row in rows if row.expiry == NEVER and not row.id.startswith(BODY_ID_PREFIX)
+    ]
 
 
 def _run(parameters: str, result_type: str) -> Fact:
@@ -76,6 +139,17 @@ _SOURCES: Final = (
     ),
     _source(_RECORDS, frozenset({RUN, STEP, SIGNAL}), _read_record),
     _source(_JOURNALS, VALUE_KINDS | {STEP, SIGNAL}, _read_journal),
+    _source(row_pages.states(), VALUE_KINDS, _read_result, scopes=(READABLE,)),
+    _source(
+        row_pages.states(), VALUE_KINDS, _read_result, scopes=(AWAITED,), select=_awaited_results
+    ),
+    Source(
+        row_pages.request_rows(with_expired=True),
+        VALUE_KINDS,
+        lambda row: ([], [row.reply]),
+        scopes=(AWAITED, READABLE),
+        select=_awaited_replies,
+    ),
 )
 
 

@@ -8,10 +8,10 @@ from typing import Final
 
 from meshrt.entities.admission import Candidate
 from meshrt.entities.schemas.check import Finding, Location
-from meshrt.schema.evidence import MESSAGE, RUN, SIGNAL, STATE, Evidence
+from meshrt.schema.evidence import AWAITED, MESSAGE, RUN, SIGNAL, STATE, Evidence
 from meshrt.store.shards import WORKFLOW_PREFIX
 from meshrt.store.tables import SqlStore
-from meshrt.system.settings import SCHEMA_CHECK, STORE
+from meshrt.system.settings import SCHEMA_CHECK, STORE, WORKFLOW_RETENTION_MS
 
 NOT_MIGRATED: Final = (
     "This build has not migrated the store, so the older version of Mesh can still use it."
@@ -26,6 +26,15 @@ def refusal_lines(
 ) -> Iterator[str]:
     """Yield the lines of the message for a refused build. See `Check.locate`."""
     yield from _conflict_lines(store, findings)
+    # A deletion would also remove states and unfinished runs, and let requests run again.
+    for (type_, _), evidence in locations.items():
+        if scopes := {item.scope for item in evidence if item.scope}:
+            yield _outcome_advice(type_, is_only_awaited=scopes == {AWAITED})
+    locations = {
+        location: rest
+        for location, evidence in locations.items()
+        if (rest := [item for item in evidence if not item.scope])
+    }
     if locations:
         yield "If that data is no longer needed, remove it:"
     for location, evidence in locations.items():
@@ -65,6 +74,24 @@ def _conflict_lines(store: SqlStore, findings: Sequence[Finding]) -> Iterator[st
     for finding in findings:
         yield f"  * {finding.text}"
         yield f"    help: {finding.difference.advice}"
+
+
+def _outcome_advice(type_: str, *, is_only_awaited: bool) -> str:
+    if type_.startswith(WORKFLOW_PREFIX):
+        subject = f"Results of finished runs of {type_.removeprefix(WORKFLOW_PREFIX)}"
+        lifetime = f"{WORKFLOW_RETENTION_MS}"
+    else:
+        subject = f"Stored replies of {type_}"
+        lifetime = "24 hours"
+    if is_only_awaited:
+        return (
+            f"{subject} have that data, and unfinished runs can read them. Let those runs "
+            "finish, or cancel them, while the old build runs."
+        )
+    return (
+        f"{subject} have that data, and can still be read. While the old build runs, they "
+        f"expire after {lifetime}, unless an unfinished run needs them."
+    )
 
 
 def _is_safe_to_force(findings: Sequence[Finding]) -> bool:

@@ -6,21 +6,32 @@ the rows that cannot match. It ignores a row with a wrong checksum, which no bui
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Awaitable, Callable, Collection, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Any, Final, NamedTuple
 
 from meshrt.entities.schemas.facts import Fact, TermReader, is_instance
 from meshrt.entities.schemas.tasks import Task
-from meshrt.schema.evidence import ENTITY, MESSAGE, RUN, STATE, VALUE_KINDS, WITHOUT_KEY, Evidence
+from meshrt.schema.evidence import (
+    ENTITY,
+    MESSAGE,
+    READABLE,
+    RUN,
+    STATE,
+    VALUE_KINDS,
+    WITHOUT_KEY,
+    Evidence,
+)
 from meshrt.schema.model import Schema
 from meshrt.store.checksums import is_intact
 from meshrt.store.interface import (
+    BODY_ID_PREFIX,
     DELETE,
     REWRITE,
     Address,
     Message,
+    RequestRow,
     StateRow,
     StoreFailure,
 )
@@ -40,12 +51,16 @@ class Source(NamedTuple):
         kinds: The kinds of evidence that they can have.
         read: A function that returns the contents of an intact row.
         has_runs: Whether the source applies to the types of workflows instead of the others.
+        scopes: The values of `Evidence.scope` to which it applies.
+        select: None, or a function that returns those rows of a page that a build can read.
     """
 
     rows: row_pages.RowSet
     kinds: frozenset[str]
     read: Callable[[Any], Contents]
     has_runs: bool = False
+    scopes: tuple[str, ...] = ("",)
+    select: Callable[[SqlStore, Schema, Sequence[Any]], Awaitable[Sequence[Any]]] | None = None
 
 
 def _read_message(row: Message) -> Contents:
@@ -56,12 +71,20 @@ def _read_state(row: StateRow) -> Contents:
     return [(ENTITY, "", ""), (STATE, row.state_type, "")], [row.state or b""]
 
 
+def _read_reply(row: RequestRow) -> Contents:
+    # Only its own run can repeat the request of a body, so the sources of runs decide on it.
+    return [], [] if row.id.startswith(BODY_ID_PREFIX) else [row.reply]
+
+
 SOURCES: Final = [
     *(
         Source(rows, VALUE_KINDS | {ENTITY, MESSAGE}, _read_message)
         for rows in row_pages.messages_except(REWRITE, DELETE)
     ),
     Source(row_pages.states(), VALUE_KINDS | {ENTITY, STATE}, _read_state),
+    Source(
+        row_pages.request_rows(with_expired=False), VALUE_KINDS, _read_reply, scopes=(READABLE,)
+    ),
 ]
 """All sources. Values move from messages into states, so the search follows that order.
 
@@ -111,9 +134,12 @@ class Search:
         it: it is inside of an unknown field, or a search has failed.
         """
         results: dict[Evidence, Address | None] = {}
-        for type_ in sorted({type_ for item in evidence for type_ in types_of(item)}):
+        places = {(item.scope, type_) for item in evidence for type_ in types_of(item)}
+        for scope, type_ in sorted(places):
             pending = sorted(
-                item for item in evidence if not results.get(item) and type_ in types_of(item)
+                item
+                for item in evidence
+                if not results.get(item) and item.scope == scope and type_ in types_of(item)
             )
             reader = TermReader(self._build)
 
@@ -145,7 +171,11 @@ class Search:
             if source.has_runs != type_.startswith(WORKFLOW_PREFIX):
                 continue
             page = row_pages.Page()
-            while relevant := [item for item in evidence if item.kind in source.kinds]:
+            while relevant := [
+                item
+                for item in evidence
+                if item.kind in source.kinds and item.scope in source.scopes
+            ]:
                 page = yield partial(self._read_page, source, type_, relevant, page.end)
                 self._rows += page.scanned
                 examples: dict[frozenset[Fact], bytes] = {}
@@ -167,7 +197,11 @@ class Search:
         parts = {_part_of(item) for item in evidence if item.kind in VALUE_KINDS}
         names = {item.name for item in evidence if item.kind not in VALUE_KINDS}
         try:
-            return await row_pages.read_page(self._store, source.rows, type_, after, names, parts)
+            page = await row_pages.read_page(self._store, source.rows, type_, after, names, parts)
+            if source.select is None:
+                return page
+            rows = [*filter(is_intact, page.rows)]
+            return page._replace(rows=await source.select(self._store, self._build, rows))
         except StoreFailure as error:
             # Another attempt would fail too, and `MESH_SCHEMA_CHECK=warn` must get past it.
             self.failures[type_] = str(error)

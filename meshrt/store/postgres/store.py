@@ -33,6 +33,7 @@ from meshrt.store import schema, tables
 from meshrt.store.interface import (
     NEVER,
     READ_BYTES,
+    STEP_UID,
     Address,
     Commit,
     Index,
@@ -114,7 +115,7 @@ _HOLDER: Final = """coalesce(nullif(holder, ''),
     CASE WHEN found.id < decode('ff', 'hex') THEN encode(found.id, 'escape') ELSE '' END)"""
 # The first condition spares most ids, such as UUIDs, the slow regular expression.
 _IS_HELD: Final = f"strpos(substr({_HOLDER}, 33), '-') > 0 AND " + tables.IS_HELD.format(
-    find="strpos", text=_HOLDER, uid=f"substring({_HOLDER} FROM '{tables.STEP_UID}')"
+    find="strpos", text=_HOLDER, uid=f"substring({_HOLDER} FROM '{STEP_UID}')"
 )
 
 # The queries below number the keys that they are given as `n`. `LIMIT` forces one index lookup for

@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from meshrt.store.interface import JournalRow, Message, StateRow
+from meshrt.store.interface import JournalRow, Message, RequestRow, StateRow
 from meshrt.store.statements import Parameters, literals
-from meshrt.store.tables import JOURNAL_COLUMNS, STATE_COLUMNS, SqlStore
+from meshrt.store.tables import JOURNAL_COLUMNS, REQUEST_COLUMNS, STATE_COLUMNS, SqlStore
 
 # The size of a page. Reading it stalls the node's processes for a few dozen milliseconds.
 _PAGE_ROWS: Final = 2000
@@ -40,7 +40,7 @@ class _Table(NamedTuple):
     """
 
     name: str
-    row: type[StateRow | Message | JournalRow]
+    row: type[StateRow | Message | JournalRow | RequestRow]
     columns: str
     data: str
     order: str
@@ -67,12 +67,17 @@ _JOURNAL: Final = _Table(
     "_mesh_store_journal", JournalRow, JOURNAL_COLUMNS, "data", "key, stream, position"
 )
 
+_REQUESTS: Final = _Table("_mesh_store_requests", RequestRow, REQUEST_COLUMNS, "reply", "key, id")
+
+# The first schema of the store with the column `holder`.
+_HOLDER_VERSION: Final = 5
+
 
 class RowSet(NamedTuple):
     """Some rows of a table. Only this module creates one or reads its fields.
 
     Attributes:
-        condition: The SQL condition that selects them.
+        condition: The SQL condition that selects them. `{now}` stands for the store's time.
         name_column: The column that `read_page` compares with its `names`, or "".
     """
 
@@ -95,7 +100,7 @@ class Page(NamedTuple):
         end: The `after` of the next page, or `()` if no row was left for this one.
     """
 
-    rows: Sequence[StateRow | Message | JournalRow] = ()
+    rows: Sequence[StateRow | Message | JournalRow | RequestRow] = ()
     scanned: int = 0
     end: Sequence[object] = ()
 
@@ -114,6 +119,11 @@ def messages_except(*handlers: str) -> list[RowSet]:
 def messages_of(*handlers: str) -> list[RowSet]:
     """Return the casts and the timers of some of the runtime's own handlers."""
     return [RowSet(table, f"handler IN ({literals(handlers)})") for table in _MESSAGE_TABLES]
+
+
+def request_rows(*, with_expired: bool) -> RowSet:
+    """Return the replies to requests with an `id:`. An expired one may still be held."""
+    return RowSet(_REQUESTS, "true" if with_expired else "expiry >= {now}")
 
 
 def runs_except(run_states: Sequence[str]) -> tuple[RowSet, RowSet]:
@@ -147,10 +157,14 @@ async def read_page(
     if not (ends := await store.select(sql, *parameters)):
         return Page()
     scanned, *end = ends[0]
+    columns = table.columns
+    if store.version < _HOLDER_VERSION:
+        columns = columns.replace("holder", "'' AS holder")
+    condition = rows.condition.replace("{now}", store.NOW)
     sql = f"""
-        SELECT {table.columns} FROM {table.name} AS candidate
+        SELECT {columns} FROM {table.name} AS candidate
         WHERE {scope} AND ({table.order}) <= ({parameters.add(*end)})
-        AND ({_may_match(store, rows, names, parts, parameters)}) AND {rows.condition}"""
+        AND ({_may_match(store, rows, names, parts, parameters)}) AND {condition}"""
     return Page(await store.select_records(table.row, sql, *parameters), scanned, end)
 
 

@@ -53,6 +53,16 @@ class Lane(NamedTuple):
     state: str
 
 
+class JournalSpan(NamedTuple):
+    """The journal of a run, with its `RunRow.state`, its first position and its next one."""
+
+    type: str
+    state: str
+    stream: str
+    base: int
+    stop: int
+
+
 def _one_of(states: Sequence[str]) -> str:
     return f"state IN ({literals(states)})"
 
@@ -98,6 +108,17 @@ async def runs_without_member(store: SqlStore, state: str) -> list[IndexedRun]:
     is_lost = "member NOT IN (SELECT id FROM _mesh_store_members)"
     sql = f"{_SELECT} WHERE {_one_of([state])} AND {is_lost}"
     return await store.select_records(IndexedRun, sql)
+
+
+async def journal_spans(store: SqlStore, uids: Sequence[str]) -> list[JournalSpan]:
+    """Return the journals of those of one to a few thousand runs that exist."""
+    parameters = Parameters()
+    sql = f"""
+        SELECT type, state, stream, min(position) AS base, max(position) + 1 AS stop
+        FROM _mesh_store_journal JOIN _mesh_store_runs USING (type, key)
+        WHERE length(stream) = 32 AND stream IN ({parameters.add(*uids)})
+        GROUP BY type, state, stream"""
+    return await store.select_records(JournalSpan, sql, *parameters)
 
 
 async def owns_run(store: SqlStore, member: int, states: Sequence[str]) -> bool:

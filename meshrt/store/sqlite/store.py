@@ -23,6 +23,7 @@ from meshrt.store import schema, tables
 from meshrt.store.interface import (
     NEVER,
     READ_BYTES,
+    STEP_UID,
     Address,
     Commit,
     Index,
@@ -95,7 +96,7 @@ _RELEASE_REQUEST: Final = tables.RESET_EXPIRY.format(
 )
 _HOLDER: Final = "CAST(coalesce(nullif(holder, ''), iif(id < x'ff', id, '')) AS blob)"
 _IS_HELD: Final = tables.IS_HELD.format(
-    find="instr", text=_HOLDER, uid=f"first_match({_HOLDER}, '{tables.STEP_UID}')"
+    find="instr", text=_HOLDER, uid=f"first_match({_HOLDER}, '{STEP_UID}')"
 )
 _EXPIRED: Final = f"""rowid IN (
 SELECT rowid FROM _mesh_store_requests WHERE expiry < (SELECT {_NOW}) LIMIT {tables.PURGE_LIMIT})"""

@@ -69,9 +69,9 @@ def test_evidence_names_the_rows_that_can_contain_a_type() -> None:
         "Old": [(CART, ())],
         "Note": [(CART, ())],
         "Query": [],
-        "Reply": [((), RUNS)],
+        "Reply": [((), RUNS), (("Main.Cart",), ())],
         "Input": [((), CHECKOUT)],
-        "Output": [((), RUNS)],
+        "Output": [((), RUNS), ((), CHECKOUT)],
         "Parcel": [((), RUNS)],
         "Verdict": [((), RUNS)],
     }

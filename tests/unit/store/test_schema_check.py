@@ -24,6 +24,7 @@ from meshrt.entities.schemas.tasks import Rounds, Task, complete
 from meshrt.schema.model import Schema
 from meshrt.store.checksums import with_checksum
 from meshrt.store.interface import (
+    NEVER,
     REWRITE,
     Commit,
     JournalRow,
@@ -46,7 +47,7 @@ from meshrt.terms.stored import encode_term
 from meshrt.workflows.evidence import add_sources
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry, Operation
-from meshrt.workflows.rules.record import COMPLETED, WAITING, Record, signal_name
+from meshrt.workflows.rules.record import COMPLETED, WAITING, Parent, Record, signal_name
 from tests.unit.schema.programs import contract, edited
 
 SHOP = """
@@ -404,6 +405,79 @@ def test_only_unfinished_runs_are_evidence(site: Site) -> None:
     assert refusals() == [True, False, True]
     site.write(messages=[message(RUNS, "a", "start", "", ["(Int)", "Bool", b"\x91\x01", []])])
     assert refusals() == [False, True, False]
+
+
+OUTCOMES = (
+    "  cast Add",
+    "  call Get() :: Cart do |cart| (cart, cart) end\n  cast Add",
+    "@step",
+    "@workflow fn child() = Cart { items: [] }\n@step",
+)
+UID = "a" * 32
+
+
+def refusals_of_outcome(site: Site, status: str) -> list[bool]:
+    """Return whether a silent and a loud change are refused, if the run `UID` has `status`."""
+    write_run(site, "a", status, (UID, b""))
+    refusals = []
+    for edits in MEMO, NO_PAID:
+        site.sql("DELETE FROM _mesh_store_schemas")
+        assert site.start(*OUTCOMES) == ""
+        refusals.append(site.start(*OUTCOMES, *edits))
+    assert "meshc entities delete" not in "".join(refusals)
+    return [*map(bool, refusals)]
+
+
+def write_result(site: Site, parent: Parent | None) -> None:
+    result = cart("", "Paid", note="x").state
+    record = Record("c", "()", "Main.Cart", b"", parent, "", 0, COMPLETED, result=result)
+    row = state("@workflow Main.child", "c", "WorkflowRun", encode_term(record.to_term()))
+    site.write(states=[row], runs=[RunRow(*row[:3], COMPLETED, 0, 0, "")])
+
+
+@pytest.mark.parametrize(
+    ("status", "base", "is_awaited"),
+    [(WAITING, 1, True), (WAITING, 0, False), (COMPLETED, 1, False)],
+)
+def test_result_stops_a_build_that_misreads_it_or_strands_its_parent(
+    site: Site, status: str, base: int, is_awaited: bool
+) -> None:
+    write_result(site, Parent(RUNS, "a", UID, base))
+    assert refusals_of_outcome(site, status) == [True, is_awaited]
+
+
+@only_sqlite
+def test_result_counts_while_a_handle_can_read_it(site: Site) -> None:
+    site.start(*OUTCOMES)
+    write_result(site, None)
+    assert "finished runs of Main.child" in site.start(
+        *OUTCOMES, *MEMO, "child()", "child(n :: Int)"
+    )
+    assert "Main.child" in site.start(*MEMO, "Add(item :: Item)", "Add(run :: Run<Cart>)")
+    assert site.start(*OUTCOMES, "note ::", '@stored("note") memo ::') == ""
+    assert site.start(*MEMO) == ""
+
+
+@pytest.mark.parametrize(
+    ("id", "expiry", "holder", "status", "refusals"),
+    [
+        (b"id", NEVER - 1, "", WAITING, [True, False]),
+        (b"id", 1, "", WAITING, [False, False]),
+        (b"id", 1, f"{UID}-2", WAITING, [True, True]),
+        (b"id", 1, f"{UID}-1", WAITING, [False, False]),
+        (b"id", NEVER, "", WAITING, [True, True]),
+        (b"\xff" + f"{UID}-2".encode(), NEVER, "", WAITING, [True, True]),
+        (b"\xff" + f"{UID}-2".encode(), NEVER, "", COMPLETED, [False, False]),
+    ],
+    ids=["recent", "expired", "held", "passed", "chosen", "retained", "abandoned"],
+)
+def test_reply_stops_a_build_that_misreads_it_or_strands_its_run(
+    site: Site, id: bytes, expiry: int, holder: str, status: str, refusals: list[bool]
+) -> None:
+    row = RequestRow(TYPE, b"sa", id, b"", cart("", "Paid", note="x").state, holder=holder)
+    site.write(requests=[with_checksum(row)])
+    site.sql(f"UPDATE _mesh_store_requests SET expiry = {expiry}")
+    assert refusals_of_outcome(site, status) == refusals
 
 
 def test_data_without_a_record_is_compared_with_the_build(site: Site) -> None:
