@@ -402,6 +402,7 @@ class Lifecycle:
         record.traceback = ""
         record.is_protected = record.is_notified = False
         record.failures = record.crashes = record.excused = record.reached = record.due = 0
+        record.late_signal = 0
         record.input = b""
         record.lost = record.outages = ()
 
@@ -453,7 +454,9 @@ class Lifecycle:
         # The replay permits another duration only under `Workflow.accept_duration`.
         if pending != operation:
             record.due = min(record.reached + max(ms, 0), NEVER)
-            record.is_notified |= context.now < record.due and _has_signal(record)
+            record.is_notified |= (record.late_signal or context.now) < record.due and _has_signal(
+                record
+            )
         if record.must_cancel:
             return CANCEL
         if record.is_notified:
@@ -657,6 +660,8 @@ class Lifecycle:
             record.is_notified = True
             if record.state == WAITING:
                 self.activate()
+        elif _has_signal(record):
+            record.late_signal = record.late_signal or self._context.now
 
     def _check_signal_types(self, names: Iterable[str]) -> None:
         operation = self._record.operation

@@ -154,6 +154,7 @@ class Record(Positional, required=36):
         is_awaited: Whether this run is the `awaited_child` of its parent.
         omitted_signals: The unread signals of a finished run for which `signals` has no room.
         permit_hosts: The members that may use the permit. See `limits`.
+        late_signal: The arrival of the first signal that has missed the pending `receive`, or 0.
     """
 
     uid: str
@@ -206,6 +207,7 @@ class Record(Positional, required=36):
     is_awaited: bool = False
     omitted_signals: int = 0
     permit_hosts: tuple[int, ...] = ()
+    late_signal: int = 0
 
     @staticmethod
     def from_stored(state: object) -> Record:

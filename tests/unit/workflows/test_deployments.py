@@ -131,13 +131,17 @@ def test_accepted_duration_counts_from_the_start_of_the_wait(
     assert [run.result for run in runs] == [Ok(NONE)] * 3
 
 
-def test_longer_timeout_receives_a_signal_that_was_late_for_the_old_one(program: Program) -> None:
+@pytest.mark.parametrize(("hours", "result"), [(2, Some(7)), (4, NONE)])
+def test_longer_timeout_receives_a_signal_that_was_late_only_for_the_old_one(
+    program: Program, hours: int, result: object
+) -> None:
     run = program.run(partial(receive, HOUR))
     with program.without_slots():
-        program.advance(2 * HOUR)
+        program.advance(hours * HOUR)
         run.signal(7)
+        program.advance(9 * HOUR)
         program.workflow(partial(accept_duration, HOUR, partial(receive, 3 * HOUR)))
-    assert run.result == Ok(Some(7))
+    assert run.result == Ok(result)
 
 
 def test_waiting_executor_does_not_restore_an_old_duration(
