@@ -48,6 +48,7 @@ from meshrt.workflows.evidence import add_sources
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry, Operation
 from meshrt.workflows.rules.record import COMPLETED, WAITING, Parent, Record, signal_name
+from tests.support import forking
 from tests.unit.schema.programs import contract, edited
 
 SHOP = """
@@ -298,12 +299,11 @@ def test_advice_removes_exactly_the_conflicting_rows_and_their_ids(site: Site) -
 
 
 @only_sqlite
-def test_data_that_a_build_leaves_behind_is_staged_and_logged(
-    site: Site, tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_data_that_a_build_leaves_behind_is_staged_and_logged(site: Site, tmp_path: Path) -> None:
     def compat(*edits: str) -> tuple[int, str]:
         (tmp_path / "new.mpl").write_text(edited(SHOP, *edits))
-        return main(["compat", str(tmp_path / "new.mpl")]), capsys.readouterr().out
+        done = forking.meshc(["compat", "new.mpl"], tmp_path, dict(os.environ))
+        return done.returncode, done.stdout
 
     step = "charge(cents :: Int)", "charge(cents :: Float)", "charge(cents)", "charge(1.0)"
     no_shop = "@entity ", "", "_key :: String", ""
@@ -583,8 +583,8 @@ def test_compat_calls_breaking_exactly_what_would_stop_the_build(
     site: Site, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     def compat(*options: str) -> tuple[int, str]:
-        status = main(["compat", str(tmp_path / "new.mpl"), *options])
-        return status, "".join(capsys.readouterr())
+        done = forking.meshc(["compat", "new.mpl", *options], tmp_path, dict(os.environ))
+        return done.returncode, done.stdout + done.stderr
 
     (tmp_path / "new.mpl").write_text(edited(SHOP, *NO_PAID))
     site.start()
