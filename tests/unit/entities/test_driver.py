@@ -294,7 +294,7 @@ def test_turn_that_the_shutdown_kills_is_redirected(
     def wait(me: Process, _count: int) -> Steps:
         yield from me.receive()
 
-    monkeypatch.setattr("meshrt.process.lifecycle.TERMINATE_SECONDS", -0.99)
+    monkeypatch.setattr("meshrt.process.lifecycle.TERMINATE_SECONDS", -0.5)
     assert outcome_during_shutdown(counter, monkeypatch, wait) == (protocol.REDIRECTED, None)
 
 
