@@ -523,13 +523,16 @@ class Attempt:
             return
         process.interrupt(_INTERRUPTED)
 
-    def request(self, me: Process, operation: Operation, fields: CallFields) -> Operating:
+    def request(
+        self, me: Process, operation: Operation, fields: CallFields, reuse: str
+    ) -> Operating:
         """Make an entity call take effect exactly once. Raises `Blocked`.
 
-        Its reply stays in the store until the journal has it, however long that takes.
+        Its reply stays in the store until the journal has it, however long that takes. A `reuse`
+        that is not empty is the reason why the start of a child blocks the run instead.
         """
         self._has_children |= operation.kind == journal.START
-        while (yield from self._begin(me, operation)):
+        while not reuse and (yield from self._begin(me, operation)):
             key = f"{self.record.uid}-{self._position}"
             request_id = fields.id or BODY_ID_PREFIX + key.encode()
             send = partial(self._call, me, fields._replace(id=request_id))
@@ -541,7 +544,7 @@ class Attempt:
                     reply = yield from send()
             except EntityCallFailed as failure:
                 if operation.kind == journal.START and failure.text.endswith(REUSED_CHILD_ID):
-                    yield from self._advance(me, commands.Retract(_storable(failure.text)))
+                    reuse = failure.text
                     break
                 if not client.is_transient(failure, self._driver):
                     description = journal.CallFailure(failure.status, _storable(failure.text))
@@ -550,6 +553,8 @@ class Attempt:
                 continue
             self._request = commands.AnsweredRequest(fields.type, fields.key, request_id)
             return self._conclude(operation, journal.RETURNED, reply)
+        if reuse:
+            yield from self._advance(me, commands.Retract(_storable(reuse)))
         return self._conclude(operation, journal.CANCELLED)
 
     def _require_host(self, type: str, handler: str) -> None:

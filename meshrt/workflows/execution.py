@@ -7,6 +7,9 @@ none. The body always receives a deserialized value, so it cannot tell a replay 
 from __future__ import annotations
 
 from collections.abc import Callable, Generator, Sequence
+from inspect import currentframe
+from itertools import islice
+from traceback import walk_stack
 from types import GeneratorType
 from typing import Any, Final, NamedTuple, TypeVarTuple
 
@@ -40,6 +43,7 @@ from meshrt.workflows.rules.journal import (
     Replay,
     encode_duration,
 )
+from meshrt.workflows.rules.lifecycle import REUSED_CHILD_ID
 from meshrt.workflows.rules.positional import decode_part
 from meshrt.workflows.rules.record import TYPE_PREFIX, Address, Parent, Record
 from meshrt.workflows.rules.requests import CancelRun, SignalRun, StartRun
@@ -51,6 +55,9 @@ _Action = Callable[[Attempt, Process, Operation, *Ts], Operating]
 
 # The journal has only a digest of a step's arguments.
 _ANY_SIZE: Final = 2**63
+
+# The frames that identify a call site. Without a limit, a recursion would take quadratic time.
+_MAX_FRAMES: Final = 32
 
 EXECUTIONS: Final[dict[object, Execution]] = per_run({})
 """The executions by process."""
@@ -114,6 +121,9 @@ class Execution:
         self._is_compensating = self._has_compensated = False
         # The runs that this journal has cancelled since the last effect of a compensation.
         self._cancelled: list[Address] = []
+        # The number of waits so far, and that number at the first start of a child at a call site.
+        self._waits = 0
+        self._starts: dict[object, dict[Address, int]] = {}
 
     @property
     def is_replaying(self) -> bool:
@@ -190,6 +200,7 @@ class Execution:
                 self.patches = {}
                 self._path = journal.Path()
                 self._cancelled = []
+                self._starts = {}
         except _Cancelled:
             return None
         except Exception as failure:
@@ -267,6 +278,7 @@ class Execution:
         if self._is_compensating and operation.kind in (journal.STEP, journal.CALL, journal.START):
             yield from self._await_cancelled_children(me)
         entry = self._replay.take(operation)
+        self._waits += operation.kind in journal.WAITS
         if self._attempt is not None:
             self._attempt.path = self._path.extend(operation)
         if entry is None:
@@ -299,8 +311,10 @@ class Execution:
         digest = _digest(fields.data, fields.key)
         return self._request(me, Operation(journal.CALL, name, fields.signature, digest), fields)
 
-    def _request(self, me: Process, operation: Operation, fields: CallFields) -> Later:
-        entry, value = yield from self._perform(me, operation, Attempt.request, fields)
+    def _request(
+        self, me: Process, operation: Operation, fields: CallFields, reuse: str = ""
+    ) -> Later:
+        entry, value = yield from self._perform(me, operation, Attempt.request, fields, reuse)
         if entry.outcome == journal.FAILED:
             failure = decode_part(journal.CallFailure, value)
             raise client.call_failure(fields.type, fields.handler, failure.status, failure.text)
@@ -313,7 +327,18 @@ class Execution:
         request = StartRun(workflow.parameters, workflow.result_type, data, parent)
         types = f"{workflow.parameters} -> {workflow.result_type}"
         operation = _operation(journal.START, address, types, data)
-        return self._request(me, operation, client.fields_of(address, request))
+        reuse = ""
+        if address == parent.address:
+            reuse = f"the child `{id}` would be this run itself, {REUSED_CHILD_ID}"
+        elif (
+            self._starts.setdefault(_call_site(), {}).setdefault(address, self._waits)
+            != self._waits
+        ):
+            reuse = (
+                f"an earlier round of a loop has already started the child `{id}`, "
+                f"{REUSED_CHILD_ID}. Keep the id of the first round, which is in the journal"
+            )
+        return self._request(me, operation, client.fields_of(address, request), reuse)
 
     def signal(
         self, me: Process, address: Address, name: str, data: bytes, id: bytes | None
@@ -381,6 +406,16 @@ class Execution:
             return (yield from call(me, function))
         finally:
             self._replay.accepted.pop()
+
+
+def _call_site() -> frozenset[tuple[str, int]]:
+    """Return the lines that lead from the body to the caller, without any recursion."""
+    lines = set()
+    for frame, line in islice(walk_stack(currentframe()), _MAX_FRAMES):
+        if frame.f_code is Execution.run.__code__:
+            break
+        lines.add((frame.f_code.co_filename, line))
+    return frozenset(lines)
 
 
 def _digest(arguments: bytes, head: object = None) -> bytes:

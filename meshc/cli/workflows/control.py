@@ -16,6 +16,7 @@ from meshc.cli.workflows.inspection import awaited_child_note, run_row
 from meshc.cli.workflows.selection import named_run, run_filter
 from meshrt.store.interface import Address
 from meshrt.store.pace import BATCH
+from meshrt.store.queries import run_index
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.workflows.admin import requests, runs
@@ -99,6 +100,12 @@ async def _change_run(store: SqlStore, change: _Change, options: argparse.Namesp
                     if latest.state == COMPLETED
                     else "The run is cancelled as soon as its remaining steps have finished."
                 )
+            elif latest.state == CANCELLED and latest.record:
+                for child in (await run_index.children(store, latest.record.uid, ("", b"")))[:1]:
+                    report["note"] = (
+                        f"Its children, such as `{runs.id_of(child.key)}`, still finish their "
+                        "steps and compensations. A child that hangs needs its own --force."
+                    )
     return report
 
 

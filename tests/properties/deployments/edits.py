@@ -130,6 +130,8 @@ class Editor:
             elif kind in ("step", "receive", "await") and random.random() < 0.2 * (2 - depth):
                 statement = statement._replace(first=inner(1), second=inner(0))
             block.append(statement)
+        if _reuses_ids(tuple(block)):
+            return self._block(length, depth=depth, has_children=has_children)
         return tuple(block)
 
     def _retire(self, program: Program, name: str) -> Edit:
@@ -179,7 +181,7 @@ class Editor:
         while True:
             (kind,) = random.choices([*changes], (8, 8, 12, 2, 1, 3, 16, 3))
             body = self._change_block(program.body(workflow), changes[kind])
-            if body and body != program.body(workflow):
+            if body and body != program.body(workflow) and not _reuses_ids(body):
                 return Edit(kind, program._replace(**{workflow: body}))
 
     def _change_block(self, block: Block, change: Callable[[Block], Block]) -> Block:
@@ -203,6 +205,20 @@ def _from_similar(block: Block) -> Block:
         if (statement.kind, statement.name) == (block[0].kind, block[0].name):
             return block[index:]
     return block
+
+
+def _reuses_ids(block: Block, *, is_in_loop: bool = False, repeats: bool = False) -> bool:
+    """Return whether a loop may start a child whose id lacks its index, which blocks a run."""
+    return any(
+        (repeats and s.kind in ("start", "await"))
+        or _reuses_ids(s.second, is_in_loop=is_in_loop, repeats=repeats)
+        or _reuses_ids(
+            s.first,
+            is_in_loop=is_in_loop or s.kind == "loop",
+            repeats=repeats or (is_in_loop and s.kind != "patch"),
+        )
+        for s in block
+    )
 
 
 def _length(block: Block, child: int) -> int:

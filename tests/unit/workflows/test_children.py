@@ -226,3 +226,36 @@ def test_await_does_not_time_out_while_its_run_is_blocked(program: Program) -> N
     program.wait(3000)
     chain[-1].signal()
     assert chain[0].result == Ok(None)
+
+
+def test_loop_that_waits_cannot_start_one_child_twice(program: Program) -> None:
+    child = program.workflow(program.step("bill"), name="child")
+    ids = ["a", "a"]
+    run = program.run(lambda: [await_run(start(id_, child), HOUR) for id_ in ids])
+    program.wait(300)
+    assert run.state == "blocked" and "an earlier round of a loop" in run.record.error
+    ids[1] = "b"
+    run.resume()
+    program.wait(300)
+    assert (run.state, program.effects) == ("completed", ["bill", "bill"])
+
+
+def test_other_repeated_starts_return_the_same_child(program: Program) -> None:
+    def body() -> Any:
+        for _ in range(2):
+            start("a", child)
+        receive(0)
+        return await_run(start("a", child), HOUR)
+
+    child = program.workflow(program.step("bill"), name="child")
+    run = program.run(body)
+    program.wait(300)
+    assert (run.state, program.effects) == ("completed", ["bill"])
+
+
+def test_run_cannot_start_itself(program: Program) -> None:
+    flow = program.workflow(lambda: start("a", flow))
+    run = program.start(flow)
+    assert "would be this run itself" in run.record.error
+    run.cancel()
+    assert run.result == CANCELLED
