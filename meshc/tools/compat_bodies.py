@@ -119,4 +119,6 @@ def _arguments(old: Outline, new: Outline, body: _Body) -> Iterator[Difference]:
         else:
             duration = versions.ACCEPT_DURATION.format("OLD" if before.ms is None else before.ms)
             advice = duration if after.duration else versions.ACCEPT_ARGUMENTS
+            if not new.version.may_accept(old.version, may_compensate=body.may_compensate):
+                advice = versions.ADD_PATCH
             yield Difference("breaking", f"{subject} may have changed", advice, place)

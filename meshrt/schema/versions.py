@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from hashlib import blake2b
+from operator import ne
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 if TYPE_CHECKING:
@@ -18,10 +19,17 @@ ADMITTED: Final = "admitted"
 DEPLOYED: Final = "deployed"
 """The kind of the mark whose `detail` is the digest of the version in a record's last admission."""
 
-ACCEPT_ARGUMENTS: Final = "wrap the call in `Workflow.accept_arguments(fn -> … end)`"
-ACCEPT_DURATION: Final = "wrap the wait in `Workflow.accept_duration({}, fn -> … end)`"
+ACCEPT_ARGUMENTS: Final = (
+    "wrap the call in `Workflow.accept_arguments(fn -> … end)`. Use a patch instead if a later "
+    "step must agree with the old value, as a refund does with a charge"
+)
+ACCEPT_DURATION: Final = (
+    "wrap the wait in `Workflow.accept_duration({}, fn -> … end)`. If the old duration varied, "
+    "write the expression that computed it"
+)
 ADD_PATCH: Final = (
-    'keep the old code for unfinished runs: `if Workflow.patched("NAME") do NEW else OLD end`'
+    'keep the old code for unfinished runs: `if Workflow.patched("NAME") do NEW else OLD end`, '
+    "with a name that the workflow has not used before"
 )
 DEPRECATE_PATCH: Final = (
     'if only its new code remains, write `Workflow.deprecate_patch("{}")` in its place. Otherwise '
@@ -95,6 +103,14 @@ class Version(NamedTuple):
         changed = [(a, b) for a, b in zip(old.arguments, self.arguments, strict=True) if a != b]
         return not {before for before, _ in changed} & {after for _, after in changed}
 
+    def may_accept(self, old: Version, *, may_compensate: bool) -> bool:
+        """Return whether a tool may propose to accept the changes without a patch.
+
+        If a step and its compensation have both changed, a run would undo what it has not done.
+        """
+        changes = sum(map(ne, old.arguments, self.arguments))
+        return self.has_same_operations(old) and not (may_compensate and changes > 1)
+
 
 def _hash(*parts: str) -> str:
     return blake2b(ascii(parts).encode(), digest_size=8).hexdigest()
@@ -140,8 +156,14 @@ def patch_history(admitted: dict[str, Version], build: Version, digest: str) -> 
     if (version := versions.get(digest)) is None:
         return PatchHistory(in_build, retired_by_build=retired_by_build)
     retired, dropped = _former_patches(versions, version)
-    paths = zip(build.patches, build.old_paths, strict=False)
-    reverted = {name for name, fingerprint in paths if fingerprint == version.fingerprint}
+    # A later version may have used the name for another change.
+    predecessors = [*versions.values()][: [*versions].index(build.digest) + 1]
+    reverted = {
+        name
+        for other in predecessors
+        for name, fingerprint in zip(other.patches, other.old_paths, strict=False)
+        if fingerprint == version.fingerprint
+    }
     return PatchHistory(
         in_build, in_build & retired, (in_build & dropped) - reverted, retired_by_build
     )

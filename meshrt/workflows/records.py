@@ -212,7 +212,7 @@ class _Turn:
         if record.state == BLOCKED and WORKFLOWS[self.address.type].on_settled is None:
             remedy = f"Fix the cause and run `meshc workflows resume {name} ID`"
             if record.is_stranded:
-                remedy = "Run `meshc workflows check` to see the remedy"
+                remedy = "Run `meshc workflows check PROJECT` to see the remedy"
             text = (
                 f"{logs.title(address)} is blocked: {record.error}. {remedy}, or run "
                 f"`meshc workflows cancel {name} ID`"

@@ -57,6 +57,8 @@ def test_build_is_checked_again_after_a_let_that_uses_the_store(
         "mail(subject)", "Workflow.accept_arguments(fn -> mail(subject) end)"
     )
     assert run(tmp_path, store, repaired).stdout == "new\n"
+    rollback = run(tmp_path, store, PROGRAM, "compat")
+    assert rollback.returncode == 3 and "such runs are blocked" in rollback.stdout
 
 
 def test_refused_build_does_not_migrate_the_store(tmp_path: Path) -> None:

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from contextlib import aclosing, suppress
+from functools import partial
 
 import trio
 
@@ -17,7 +17,6 @@ from meshc.discovery import ProjectError, add_library_entry, discover
 from meshc.modules.project import package_name
 from meshc.reporting.reporter import Reporter
 from meshc.tools.compat import contract_of
-from meshc.types.typed import TypedModule
 from meshrt.entities.schemas.check import Check, describe, start_check, taken_view_names
 from meshrt.entities.schemas.records import read_marks
 from meshrt.entities.schemas.search import any_data
@@ -28,9 +27,10 @@ from meshrt.schema.evidence import RUN, SIGNAL, STEP, WITHOUT_KEY, Evidence
 from meshrt.schema.history import differences_from
 from meshrt.schema.model import Schema
 from meshrt.schema.record import Record
-from meshrt.schema.versions import Version, admitted_versions
+from meshrt.schema.versions import ADMITTED
 from meshrt.store.interface import StoreError
 from meshrt.store.opening import existing_store
+from meshrt.store.queries import run_lists
 from meshrt.store.queries.header import recorded_package
 from meshrt.store.tables import SqlStore
 from meshrt.system.settings import STORE
@@ -54,8 +54,8 @@ def compat_store(setting: str | None, new: str, *, strict: bool, no_color: bool)
         if build is None:
             return 1
         changes = trio.run(_compare, setting, build, package_name(discover(new)))
-        if modules and all(change.severity != "breaking" for change in changes):
-            changes += trio.run(_replay, setting, new, modules)
+        if build.workflows and all(change.severity != "breaking" for change in changes):
+            changes += trio.run(_replay, setting, new)
     except (StoreError, Rejected) as error:
         return failure("compat", str(error))
     return print_differences(changes, strict=strict)
@@ -83,30 +83,28 @@ def stored_conflicts(path: str) -> list[str]:
         if modules := load_modules(path, Reporter()):
             return trio.run(search, contract_of(modules, only_stored=True)) or [
                 line
-                for change in trio.run(_replay, STORE.get(), path, modules)
+                for change in trio.run(partial(_replay, only_new=True), STORE.get(), path)
                 for line in (f"  {change.text}", f"    help: {change.advice}")
             ]
     return []
 
 
-async def _replay(
-    setting: str | None, path: str, modules: Sequence[TypedModule]
-) -> list[Difference]:
-    """Return the reasons why the unfinished runs would stop the build. Raises `Rejected`."""
-    if not (workflows := [function for module in modules for function in module.workflows]):
-        return []
+async def _replay(setting: str | None, path: str, *, only_new: bool = False) -> list[Difference]:
+    """Return the runs that would stop the build, or be blocked by it. Raises `Rejected`."""
     async with aclosing(await existing_store(setting, read_only=True)) as store:
-        marks = await read_marks(store)
-        if not any(module.workflow_impls for module in modules) and all(
-            Version.from_json(function.version).digest
-            in admitted_versions(marks, function.stored_name)
-            for function in workflows
-        ):
+        if not await run_lists.run_types(store):
             return []
         await load_project(store, path, json=False)
-        check = BuildCheck(store, new_workflows(marks), marks, is_offline=True)
+        new = new_workflows(marks := await read_marks(store))
+        check = BuildCheck(store, new, marks, is_offline=True)
         await complete(check.begin())
-    return [Difference("breaking", *finding) for finding in check.take_findings()]
+        changes = [Difference("breaking", *finding) for finding in check.take_findings()]
+        admitted = [w for w in new_workflows(()) if not (only_new or w in new)]
+        history = [mark for mark in marks if mark.kind == ADMITTED]
+        check = BuildCheck(store, admitted, history, is_offline=True)
+        await complete(check.begin())
+    advice = "the build starts, but such runs are blocked while no running build can replay them"
+    return changes + [Difference("staged", text, advice) for text, _ in check.take_findings()]
 
 
 def _print_nested_keys(setting: str | None, new: str) -> None:

@@ -50,8 +50,6 @@ _SLICE: Final = 0.02
 
 _MAX_COHORTS: Final = 20_000
 
-_VARIANTS: Final = ". The value differs between the runs, so write the expression that computed it"
-
 _STATES: Final = [state for state in PUBLIC_STATES if state not in SETTLED]
 
 
@@ -69,7 +67,6 @@ class _Group:
     id: str
     problem: Problem
     count: int = 0
-    has_variants: bool = False
 
 
 class BuildCheck:
@@ -126,7 +123,7 @@ class BuildCheck:
             affected = logs.title(Address(type_, group.id))
             affected += f" and {group.count - 1} more" if group.count > 1 else ""
             text = f"{file}:{line}: {hide_passwords(problem.text)} (affects at least {affected})"
-            findings.append(Finding(text, problem.advice + _VARIANTS * group.has_variants))
+            findings.append(Finding(text, problem.advice))
         self._groups = {}
         return findings
 
@@ -233,7 +230,6 @@ class BuildCheck:
                 (type, problem.file, problem.line, remedy), _Group(run.id, problem)
             )
             group.count += 1
-            group.has_variants |= problem.advice != group.problem.advice
 
 
 async def _wait_briefly(event: trio.Event) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Generator, Sequence
 from functools import cache, partial
+from itertools import dropwhile
 from typing import Any, Final, NamedTuple
 
 from meshrt.process.core.process import Process
@@ -18,6 +19,9 @@ from meshrt.workflows.rules.record import Record
 
 _LOOPS: Final = "the body may loop forever"
 _CORRECT_LOOP: Final = "correct the loop, or move a long computation into a step"
+_ROLLED_BACK: Final = (
+    ". The run belongs to a build that was rolled back, so its old code is that build's"
+)
 _UNVERSIONED: Final = (
     ". Mesh 0.3.0 advanced the run last, so the edit may be an earlier one. First read "
     '"Edited workflows" in docs/how-to/upgrading.md'
@@ -39,6 +43,7 @@ class Lineage:
     Attributes:
         equivalent: The digests of the versions of which the loaded one is a refactoring. It is
             empty unless the last node has started with one of them.
+        rolled_back: The digests of the versions that are newer than that of the last node.
     """
 
     def __init__(self, workflow: Workflow, marks: Sequence[Evidence]) -> None:
@@ -47,6 +52,9 @@ class Lineage:
         deployed = [m.detail for m in marks if (m.kind, m.name) == (DEPLOYED, workflow.name)]
         same = {v.digest for v in self.versions.values() if workflow.version.is_refactoring_of(v)}
         self.equivalent = same if same.intersection(deployed[-1:]) else set()
+        self.rolled_back = [*dropwhile(lambda digest: digest not in deployed[-1:], self.versions)][
+            1:
+        ]
 
 
 class DryRun:
@@ -69,6 +77,8 @@ class DryRun:
         self._old = lineage.versions.get(record.version)
         has_advanced = record.operation or len(entries) > 1
         self._note = _UNVERSIONED if has_advanced and not record.version else ""
+        if record.version in lineage.rolled_back:
+            self._note = _ROLLED_BACK
         history = lineage.patch_history(record.version)
         self.execution = Execution(workflow, id, record, entries, None, history)
         self.id = id
@@ -85,7 +95,9 @@ class DryRun:
             yield from self.execution.run(me)
             self.problem = None
         except Mismatch as mismatch:
-            is_small = self._old is not None and workflow.version.has_same_operations(self._old)
+            is_small = self._old is not None and workflow.version.may_accept(
+                self._old, may_compensate=workflow.may_compensate
+            )
             advice = (is_small and mismatch.shortcut) or mismatch.advice
             advice += self._note if advice != CORRECT_PANIC else ""
             self.problem = Problem(str(mismatch), *source_of(mismatch, workflow), advice)

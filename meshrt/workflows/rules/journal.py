@@ -59,7 +59,7 @@ ANY_ARGUMENTS: Final = b""
 """The item of `Replay.accepted` for the arguments of steps."""
 
 CORRECT_PANIC: Final = "correct the panic"
-_RESTORE_TYPES: Final = "keep the old types until such runs have finished"
+_RESTORE_TYPES: Final = "keep the old types for such runs. `meshc compat` names the change"
 
 # The milliseconds from which a wait has no timeout.
 _ENDLESS: Final = 2**61

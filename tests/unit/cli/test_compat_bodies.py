@@ -95,6 +95,7 @@ def build(folder: Path, body: str, prelude: str = PRELUDE) -> Sequence[TypedModu
             f"{UNDO}; if n > 1 do Ok(1) else Err(1) end",
             "staged: result",
         ),
+        (f"{A}; {UNDO}", f"{A}; {UNDO}".replace(A, B), "Workflow.patched|Workflow.patched"),
         (A, PATCH, ADDED),
         (A, 'mail(if not Workflow.patched("p") do "a" else "b" end)', ADDED),
         (A, f'if n > 0 and Workflow.patched("p") do {B} end; {A}', ADDED),
@@ -168,3 +169,7 @@ def test_reverted_patch_can_be_added_again(tmp_path: Path) -> None:
     assert patch_history(admitted, first, reverted.digest).dropped_by_run == {"p"}
     assert not patch_history(admitted, again, reverted.digest).dropped_by_run
     assert not patch_history(admitted, deprecated, reverted.digest).retired_by_run
+    edited = again._replace(digest="edited", old_paths=["other"])
+    assert not patch_history(
+        admitted | {again.digest: again}, edited, reverted.digest
+    ).dropped_by_run
