@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from meshrt.entities.interface.runtime import BuildRefused, Task
 from meshrt.loading.loader import EVALUATING_LETS
+from meshrt.process.core.scheduler import scheduler
 from meshrt.schema.versions import ADMITTED, DEPLOYED, admitted_versions
 from meshrt.store.tables import SqlStore
 from meshrt.system.settings import SCHEMA_CHECK
@@ -62,6 +63,9 @@ class ReplayCheck:
 
         check = BuildCheck(self._store, self._checked, marks)
         is_complete = yield from check.begin()
+        while scheduler.exiting:
+            # The shutdown has killed the replays, so the version must stay unadmitted.
+            yield 1.0
         findings = [
             finding
             for finding in check.take_findings()
@@ -86,6 +90,8 @@ class ReplayCheck:
     def _finish(self, check: BuildCheck) -> Task[None]:
         self._log(f"this build has replayed {check.runs} runs, and checks the others as it runs")
         yield from check.finish()
+        if scheduler.exiting:
+            return
         for finding in check.take_findings():
             self._log(f"this build cannot replay all runs: {finding.text}. Help: {finding.advice}")
         self._log(f"this build has finished its check of {check.runs} runs")

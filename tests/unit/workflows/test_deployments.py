@@ -7,11 +7,13 @@ from functools import partial
 from typing import Any
 
 import pytest
+import trio
 
 from meshrt.entities.admission import BuildRefused, Candidate
 from meshrt.entities.schemas.start_up import admit
 from meshrt.entities.schemas.tasks import complete
 from meshrt.process import Process
+from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.schema.model import Schema
 from meshrt.schema.versions import Version
@@ -406,3 +408,15 @@ def test_slow_replays_refuse_a_build_before_their_batch_has_finished(
         program.start(flow, str(ms), ms)
     with pytest.raises(BuildRefused, match="write the expression that computed it"):
         deploy("2", lambda ms: (pause(1000), sleep(2 * ms)), structure="1", result="other")
+
+
+def test_shutdown_during_the_check_admits_no_version(program: Program, deploy: Deployer) -> None:
+    async def check_while_exiting() -> object:
+        with pytest.MonkeyPatch.context() as patch, trio.move_on_after(2):
+            patch.setattr(scheduler, "exiting", True)
+            return await complete(ReplayCheck(program.store, print).run([], only_warns=False))
+        return None
+
+    program.start(deploy("1", now, receive))
+    program.workflow(receive, version=Version("2").to_json())
+    assert program.call(in_trio, check_while_exiting) is None
