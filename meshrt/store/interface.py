@@ -257,7 +257,7 @@ class RunRow(NamedTuple):
         since: The time that orders the runs with the same state.
         member: The id of the member that executes the run, or 0.
         parent: The run that started this one, or "".
-        cohort: A text that the runs with the same version and position share, or "".
+        cohort: A string that the runs with the same version and position share, or "".
     """
 
     type: str

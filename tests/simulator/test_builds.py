@@ -124,4 +124,4 @@ def test_a_rolling_upgrade_under_faults_passes_only_if_it_is_compatible() -> Non
     results = outcomes(UPGRADES, "--sim-no-shrink")
     assert results["compatible"].failure == ""
     assert "this build cannot start" in results["state without an upgrade"].failure
-    assert "Blocked" in results["step without a patch"].failure
+    assert "it would block runs" in results["step without a patch"].failure

@@ -275,6 +275,7 @@ def unpatched_upgrade(shop: Shop, orders: int) -> str:
     shop.grow(len(shop.nodes) or 3)
     # The store admits the build now. With the runs below, it would refuse it.
     shop.replace(shop.nodes[-1], "unpatched")
+    shop.gather("await-orders", ["unknown"], shop.nodes[-1])
     shop.replace(shop.nodes[-1], "old")
     *others, last = shop.nodes
     shop.gather("checkout", early + late)

@@ -119,6 +119,7 @@ pub fn run(name :: String, payload :: String) -> Bool do
       let started = Workflow.start(id, flow, "wait", "")
       Workflow.signal(started, texts(), payload)
       Workflow.await(started, long()) == Ok(Ok(payload))
+        and not Workflow.try_signal(started, texts(), payload)
     "await times out and run is cancelled" ->
       let started = Workflow.start(id, flow, "wait", payload)
       let timed_out = Workflow.await(started, 1).is_err()
