@@ -44,7 +44,8 @@ class Version(NamedTuple):
         digest: The hash of that code, which identifies the version.
         structure: A hash of its operations and of the control flow around them, without the
             arguments of steps and the durations of waits. Most refactorings keep it.
-        arguments: A hash of each call of a step and of each wait, with those values.
+        arguments: Two hashes of each call of a step and of each wait, with those values. The second
+            does not distinguish between the results of equal operations.
         result: A hash of the expression for the body's result.
         patches, deprecated: The names that it passes to `Workflow.patched`, and to
             `Workflow.deprecate_patch`. A `*` is a computed part.
@@ -100,7 +101,8 @@ class Version(NamedTuple):
         """
         if self.structure != old.structure or len(self.arguments) != len(old.arguments):
             return False
-        changed = [(a, b) for a, b in zip(old.arguments, self.arguments, strict=True) if a != b]
+        pairs = zip(" ".join(old.arguments).split(), " ".join(self.arguments).split(), strict=False)
+        changed = [(before, after) for before, after in pairs if before != after]
         return not {before for before, _ in changed} & {after for _, after in changed}
 
     def may_accept(self, old: Version, *, may_compensate: bool) -> bool:

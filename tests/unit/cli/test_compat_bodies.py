@@ -96,6 +96,11 @@ def build(folder: Path, body: str, prelude: str = PRELUDE) -> Sequence[TypedModu
             "staged: result",
         ),
         (f"{A}; {UNDO}", f"{A}; {UNDO}".replace(A, B), "Workflow.patched|Workflow.patched"),
+        (
+            'mail("a${count()}"); mail("b${count()}")',
+            'mail("b${count()}"); mail("a${count()}")',
+            CHANGED,
+        ),
         (A, PATCH, ADDED),
         (A, 'mail(if not Workflow.patched("p") do "a" else "b" end)', ADDED),
         (A, f'if n > 0 and Workflow.patched("p") do {B} end; {A}', ADDED),

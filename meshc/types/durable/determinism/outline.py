@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Generator, Iterable, Mapping, Sequence
 from enum import Flag
 from hashlib import blake2b
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple, cast
 
 from meshc.source import Span
 from meshc.syntax import tree
@@ -113,20 +113,15 @@ def outline_of(
     """Return the outline of a workflow of `modules.current`, with `assumed` results of patches."""
     clauses = definitions_of(modules.current, workflow)
     evaluator = _Evaluator(world, modules, assumed)
-    # Use an explicit stack, because operator chains may be thousands of nodes deep.
-    stack = [evaluator.body(clauses)]
-    result: Any = None
-    while stack:
-        try:
-            stack.append(stack[-1].send(result))
-            result = None
-        except StopIteration as end:
-            stack.pop()
-            result = end.value
+    result = _complete(evaluator.body(clauses))
+    # The numbers of the results that a call uses change when it moves together with them.
+    unnumbered = _Evaluator(world, modules, assumed, increment=0)
+    _complete(unnumbered.body(clauses))
+    sites = zip(evaluator.sites, unnumbered.sites, strict=True)
     version = Version(
         "",
         _combine(*evaluator.trace).digest,
-        [site.digest[:8] for site in evaluator.sites],
+        [f"{site.digest[:8]} {other.digest[:8]}" for site, other in sites],
         _combine(result, sorted(evaluator.defaults.items())).digest,
         sorted(evaluator.patches),
         sorted(evaluator.deprecated),
@@ -140,6 +135,20 @@ def outline_of(
         evaluator.defaults,
         result.digest,
     )
+
+
+def _complete(task: _Task) -> _Value:
+    # Use an explicit stack, because operator chains may be thousands of nodes deep.
+    stack = [task]
+    result: Any = None
+    while stack:
+        try:
+            stack.append(stack[-1].send(result))
+            result = None
+        except StopIteration as end:
+            stack.pop()
+            result = end.value
+    return cast(_Value, result)
 
 
 def _combine(*parts: object, effect: _Effect = _Effect.NONE) -> _Value:
@@ -161,7 +170,9 @@ _UNIT: Final = _combine("unit")
 class _Evaluator(Writer):
     """The evaluation of one body. `Writer` supplies the parts of the nodes without a rule here."""
 
-    def __init__(self, world: GlobalEnv, modules: Modules, assumed: Mapping[str, bool]) -> None:
+    def __init__(
+        self, world: GlobalEnv, modules: Modules, assumed: Mapping[str, bool], increment: int = 1
+    ) -> None:
         super().__init__(world, modules)
         self.trace: list[_Value] = []
         self.sites: list[Site] = []
@@ -170,6 +181,7 @@ class _Evaluator(Writer):
         self.accepts_durations = False
         self.defaults: dict[tuple[str, str], str] = {}
         self._assumed = assumed
+        self._increment = increment
         self._module = modules.current
         self._variables: dict[str, _Value] = {}
         self._returned: list[_Value] = []
@@ -547,7 +559,7 @@ class _Evaluator(Writer):
 
     def _outcome(self, event: _Value) -> _Value:
         """Return the result of an operation, which differs from that of each equal operation."""
-        self._operations += 1
+        self._operations += self._increment
         return _combine(event, self._operations)
 
 
