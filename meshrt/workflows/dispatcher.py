@@ -189,7 +189,8 @@ class Dispatcher:
         hosts.forget_hosted(self.driver)
         membership = self.driver.membership
         members = [
-            (member.id, member.leaving, len(member.types)) for member in membership.members.values()
+            (member.id, member.leaving, len(WORKFLOWS.keys() & member.types))
+            for member in membership.members.values()
         ]
         if members != self._members:
             self._members = members
