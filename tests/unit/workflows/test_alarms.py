@@ -96,11 +96,12 @@ def test_schedule_of_an_untested_module_does_not_run(
     assert program.requests == []
 
 
+@pytest.mark.parametrize("error", [HOUR, WEEK])
 def test_node_that_has_started_with_a_fast_clock_runs_the_slots_after_its_correction(
-    program: Program,
+    program: Program, error: int
 ) -> None:
     schedule(program)
-    wall_clock._last_reading -= WEEK
+    wall_clock._last_reading -= error
     program.advance(0)
     program.advance(HOUR)
     assert program.effects == ["report"]
