@@ -8,7 +8,8 @@ A repetition can come from another build, whose structs have their fields in ano
 other optional fields. A digest therefore starts with three hashes: of the required fields, of those
 and the names of the optional fields, and of everything. The second does not look into optional
 fields, which can contain structs. With any optional field, the *layout* of each struct type
-therefore follows.
+therefore follows. If the layouts differ, only the first hash can be compared, so `field_hashes`
+can add a hash for each optional field.
 
 Mesh 0.2.0 stored *legacy* digests. They have only the three hashes, and depend on the
 representation of the arguments, such as the insertion order of a map.
@@ -16,6 +17,7 @@ representation of the arguments, such as the insertion order of a map.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable
 from hashlib import blake2b
 from typing import Any, Final
@@ -31,6 +33,9 @@ LEGACY_SIZE: Final = 3 * HASH_SIZE
 
 # A layout is a hash of a struct's name and a hash of its keys, each of this size.
 _LAYOUT_PART: Final = 4
+
+# The result of `field_hashes` has pairs of the same size, and starts with this one.
+_SEPARATOR: Final = bytes(_LAYOUT_PART)
 
 _pack: Final = msgpack.Packer().pack
 
@@ -56,15 +61,69 @@ def content_digest(data: bytes, head: object = None, *, is_legacy: bool = False)
     return hashes if is_legacy else hashes + _layouts(structs)
 
 
+def field_hashes(data: bytes) -> bytes:
+    """Return a suffix for `content_digest` with a hash of the values of each optional field.
+
+    `data` must be well-formed, and have no unknown fields. A field has a separate hash for each set
+    of optional fields that enclose it, because another build may lack one of those.
+    """
+    # Each reduced value with its entries. The former keeps its `id` from being reused.
+    maps: dict[int, tuple[object, Entries]] = {}
+
+    def reduce_map(entries: Entries) -> object:
+        is_struct = entries[0][0] == terms.STRUCT
+        required = [entries[0], *sorted(_SELECTIONS[0](entries[1:]))] if is_struct else entries
+        value = _reduce_value(required)
+        maps[id(value)] = value, entries
+        return value
+
+    sums: Counter[frozenset[tuple[str, str]]] = Counter()
+    stack = [(unpack(data, reduce_map, _normalize_floats), b"", frozenset[tuple[str, str]]())]
+    while stack:
+        value, place, enclosing = stack.pop()
+        entries = maps[id(value)][1] if type(value) is msgpack.ExtType else [(terms.LIST, value)]
+        tag, name = entries[0]
+        for label, part in _labelled_parts(entries):
+            fields = enclosing
+            if tag == terms.STRUCT and "#" in label:
+                fields |= {(name, label)}
+                # A sum does not depend on the order of fields, or on that of a map's entries.
+                sums[fields] += int.from_bytes(hash_value(_normalize_floats([place, label, part])))
+            if type(part) in (list, msgpack.ExtType):
+                stack.append((part, hash_value((place, label)), fields))
+    pairs = (
+        hash_value(sorted(fields))[:_LAYOUT_PART] + (total % 2**32).to_bytes(_LAYOUT_PART)
+        for fields, total in sums.items()
+    )
+    return b"".join([2 * _SEPARATOR, *sorted(pairs)])
+
+
+def _labelled_parts(entries: Entries) -> Entries:
+    """Return the parts of a value, with labels that do not depend on its representation."""
+    match entries[0][0]:
+        case terms.STRUCT | terms.VARIANT:
+            return entries[1:]
+        case terms.LIST | terms.QUEUE:
+            return [*enumerate(items_of(entries))]
+        case terms.SET:
+            return [(item, item) for item in _normalize_floats(items_of(entries))]
+        case terms.MAP:
+            items = _normalize_floats(items_of(entries))
+            return [((items[at & ~1], at & 1), item) for at, item in enumerate(items)]
+    return []
+
+
 def is_same_content(first: bytes, second: bytes) -> bool:
     """Return whether two results of `content_digest` have equal arguments."""
-    # Optional fields count only if both have the same ones.
-    ours, theirs = _split_layouts(first), _split_layouts(second)
-    has_same_fields = first[: 2 * HASH_SIZE] == second[: 2 * HASH_SIZE] and all(
-        keys == theirs.get(name, keys) for name, keys in ours.items()
-    )
-    size = LEGACY_SIZE if has_same_fields else HASH_SIZE
-    return first[:size] == second[:size]
+    (layouts, fields), (other_layouts, other_fields) = _split(first), _split(second)
+    is_comparable = first[: 2 * HASH_SIZE] == second[: 2 * HASH_SIZE]
+    if is_comparable and _agree(layouts, other_layouts):
+        return first[:LEGACY_SIZE] == second[:LEGACY_SIZE]
+    return first[:HASH_SIZE] == second[:HASH_SIZE] and _agree(fields, other_fields)
+
+
+def _agree(first: dict[bytes, bytes], second: dict[bytes, bytes]) -> bool:
+    return all(value == second.get(key, value) for key, value in first.items())
 
 
 def _layouts(structs: list[Entries]) -> bytes:
@@ -78,10 +137,13 @@ def _layouts(structs: list[Entries]) -> bytes:
     )
 
 
-def _split_layouts(digest: bytes) -> dict[bytes, bytes]:
+def _split(digest: bytes) -> tuple[dict[bytes, bytes], dict[bytes, bytes]]:
+    """Return the layouts of a digest, and the hashes of its optional fields."""
     starts = range(LEGACY_SIZE, len(digest), _LAYOUT_PART)
     parts = [digest[start : start + _LAYOUT_PART] for start in starts]
-    return dict(zip(parts[::2], parts[1::2], strict=False))
+    pairs = [*zip(parts[::2], parts[1::2], strict=False)]
+    count = parts.index(_SEPARATOR) // 2 if _SEPARATOR in parts else len(pairs)
+    return dict(pairs[:count]), dict(pairs[count + 1 :])
 
 
 def _canonical(

@@ -22,7 +22,7 @@ from meshrt.process.core.suspending import call
 from meshrt.schema.versions import ADD_PATCH, PatchHistory
 from meshrt.system.muting import MUTED
 from meshrt.terms.codec import without_unknown_fields
-from meshrt.terms.digest import content_digest
+from meshrt.terms.digest import LEGACY_SIZE, content_digest, field_hashes
 from meshrt.terms.stored import UnreadableState, decode_term, serialize
 from meshrt.values import Err
 from meshrt.values.panic import CallPanic, Panic
@@ -424,7 +424,9 @@ def _digest(arguments: bytes, head: object = None) -> bytes:
     A build that declares an optional field may update it, while this one passes on the old value.
     Each must be able to replay the journal of the other.
     """
-    return content_digest(without_unknown_fields(arguments), head)
+    data = without_unknown_fields(arguments)
+    digest = content_digest(data, head)
+    return digest + field_hashes(data) if len(digest) > LEGACY_SIZE else digest
 
 
 def _operation(

@@ -191,6 +191,42 @@ def test_replay_ignores_a_field_that_only_the_other_build_updates(build: Build) 
     assert content_digest(passed_on) == content_digest(loaded)
 
 
+@pytest.mark.parametrize(
+    ("first", "second", "is_same"),
+    [
+        ("bill(1)", "bill(1)", True),
+        ("bill(1)", "bill(2)", False),
+        ("[bill(1), bill(2)]", "[bill(2), bill(1)]", False),
+        ("Some((0, bill(1)))", "Some((0, bill(2)))", False),
+        ("Bill { next: Some(bill(1)) }", "Bill { next: Some(bill(1)) }", True),
+        ("Bill { next: Some(bill(1)) }", "Bill { next: Some(bill(2)) }", False),
+        ("Bill { rate: 0.0 }", "Bill { rate: -0.0 }", True),
+        ("%{1 => bill(1), 2 => bill(2)}", "%{2 => bill(2), 1 => bill(1)}", True),
+        ("%{1 => bill(1), 2 => bill(2)}", "%{1 => bill(2), 2 => bill(1)}", False),
+        ("Set.from_list([bill(1), bill(2)])", "Set.from_list([bill(2), bill(1)])", True),
+        ("Set.from_list([bill(1), bill(2)])", "Set.from_list([bill(1), bill(3)])", False),
+    ],
+)
+def test_new_field_hides_no_change_of_another_optional_field(
+    build: Build, first: str, second: str, is_same: bool
+) -> None:
+    source = """
+        struct Part do cents :: Int = 0 end
+        struct Bill do
+          part :: Part = Part {}
+          rate :: Float = 1.0
+          next :: Bill? = None
+          FIELD
+        end
+        fn bill(cents) = Bill { part: Part { cents: cents } }
+        fn value() = """
+    old, new = (
+        execution._digest(encode_state(build(source.replace("FIELD", field) + value)))
+        for field, value in [("", first), ("tip :: Part = Part { cents: 5 }", second)]
+    )
+    assert is_same_content(old, new) == is_same_content(new, old) == is_same
+
+
 @pytest.mark.parametrize(("name", "status"), [("tea", OK), ("milk", REFUSED)])
 def test_read_only_turn_may_rebuild_the_state(build: Build, name: str, status: int) -> None:
     data = encode_state(build(BOTH))
