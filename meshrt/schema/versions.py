@@ -52,6 +52,7 @@ class Version(NamedTuple):
         accepts_durations: Whether it calls `Workflow.accept_duration`.
         old_paths: For each of `patches`, the `fingerprint` of the body with only its old path.
         accepted: A hash of the changes that it accepts at each of `arguments`.
+        new_paths: Like `old_paths`, for the new path of each patch.
     """
 
     digest: str = ""
@@ -63,6 +64,7 @@ class Version(NamedTuple):
     accepts_durations: bool = False
     old_paths: Sequence[str] = ()
     accepted: str = ""
+    new_paths: Sequence[str] = ()
 
     def to_json(self) -> str:
         """Return the text for generated code and for the store."""
@@ -142,12 +144,16 @@ class PatchHistory(NamedTuple):
         dropped_by_run: Those of which that version may have had only the new path. The removal of
             a patch that was not deprecated looks like its reversal.
         retired_by_build: The patches that the build has retired.
+        belated: The patches whose new path was deployed before the patch itself.
+        assumed: Those of them whose new path the run has taken without an entry.
     """
 
     in_build: frozenset[str] = frozenset()
     retired_by_run: frozenset[str] = frozenset()
     dropped_by_run: frozenset[str] = frozenset()
     retired_by_build: frozenset[str] = frozenset()
+    belated: frozenset[str] = frozenset()
+    assumed: frozenset[str] = frozenset()
 
 
 def patch_history(admitted: dict[str, Version], build: Version, digest: str) -> PatchHistory:
@@ -155,11 +161,12 @@ def patch_history(admitted: dict[str, Version], build: Version, digest: str) -> 
     versions = admitted | {build.digest: build}
     in_build = frozenset([*build.patches, *build.deprecated])
     retired_by_build, _ = _former_patches(versions, build)
-    if (version := versions.get(digest)) is None:
-        return PatchHistory(in_build, retired_by_build=retired_by_build)
-    retired, dropped = _former_patches(versions, version)
-    # A later version may have used the name for another change.
+    # A later version may have used a name for another change.
     predecessors = [*versions.values()][: [*versions].index(build.digest) + 1]
+    belated = _belated_patches(predecessors).intersection(build.patches)
+    if (version := versions.get(digest)) is None:
+        return PatchHistory(in_build, retired_by_build=retired_by_build, belated=belated)
+    retired, dropped = _former_patches(versions, version)
     reverted = {
         name
         for other in predecessors
@@ -167,8 +174,19 @@ def patch_history(admitted: dict[str, Version], build: Version, digest: str) -> 
         if fingerprint == version.fingerprint
     }
     return PatchHistory(
-        in_build, in_build & retired, (in_build & dropped) - reverted, retired_by_build
+        in_build, in_build & retired, (in_build & dropped) - reverted, retired_by_build, belated
     )
+
+
+def _belated_patches(versions: Iterable[Version]) -> frozenset[str]:
+    """Return the patches whose new path is evidently one of the preceding `versions`."""
+    names: set[str] = set()
+    earlier: set[str] = set()
+    for version in versions:
+        paths = zip(version.patches, version.new_paths, strict=False)
+        names.update(name for name, fingerprint in paths if fingerprint in earlier)
+        earlier.add(version.fingerprint)
+    return frozenset(names)
 
 
 def _former_patches(

@@ -408,6 +408,38 @@ class Execution:
             self._replay.accepted.pop()
 
 
+@preemptible_passthrough
+def infer_paths(
+    me: Process,
+    workflow: Workflow,
+    id: str,
+    record: Record,
+    entries: Sequence[Entry],
+    history: PatchHistory,
+) -> Generator[Any, Any, PatchHistory]:
+    """Return `history` with the belated patches whose new paths the run has evidently taken.
+
+    While two builds with and without a change were running, runs took both paths without an entry.
+    Only their later operations differ, so this is a backtracking search that prefers old paths. A
+    journal only grows, so a path that it has once excluded stays excluded.
+    """
+    trial = history
+    while history.belated:
+        execution = Execution(workflow, id, record, entries, None, trial)
+        try:
+            yield from execution.run(me)
+            return trial
+        except Mismatch:
+            choices = [item for item in execution.patches.items() if item[0] in history.belated]
+        while choices and choices[-1][1]:
+            choices.pop()
+        if not choices:
+            break
+        assumed = {name for name, is_new in choices if is_new} | {choices[-1][0]}
+        trial = history._replace(assumed=frozenset(assumed))
+    return history
+
+
 def _call_site() -> frozenset[tuple[str, int]]:
     """Return the lines that lead from the body to the caller, without any recursion."""
     lines = set()

@@ -12,7 +12,7 @@ from meshrt.process.offline import CpuTimeout, as_process, cpu_limit
 from meshrt.schema.evidence import Evidence
 from meshrt.schema.versions import DEPLOYED, admitted_versions, patch_history
 from meshrt.values.preemption_marks import preemptible_passthrough
-from meshrt.workflows.execution import Execution, source_of
+from meshrt.workflows.execution import Execution, infer_paths, source_of
 from meshrt.workflows.registry import Workflow
 from meshrt.workflows.rules.journal import CORRECT_PANIC, Entry, Mismatch
 from meshrt.workflows.rules.record import Record
@@ -63,6 +63,7 @@ class DryRun:
     Attributes:
         problem: The reason why the build cannot continue the run, or None.
         is_finished: Whether the replay has reached the end of the journal, or a mismatch.
+        unmarked_patches: The patches that the run has passed without an entry.
     """
 
     def __init__(
@@ -79,8 +80,9 @@ class DryRun:
         self._note = _UNVERSIONED if has_advanced and not record.version else ""
         if record.version in lineage.rolled_back:
             self._note = _ROLLED_BACK
-        history = lineage.patch_history(record.version)
-        self.execution = Execution(workflow, id, record, entries, None, history)
+        self._history = lineage.patch_history(record.version)
+        self._run = workflow, id, record, entries
+        self.unmarked_patches: list[str] = []
         self.id = id
         code = workflow.function.__code__
         place = code.co_filename, code.co_firstlineno
@@ -91,9 +93,13 @@ class DryRun:
     def run(self, me: Process) -> Generator[Any, Any, None]:
         """Replay the run in a process."""
         workflow = self._workflow
+        history = yield from infer_paths(me, *self._run, self._history)
+        execution = Execution(*self._run, None, history)
         try:
-            yield from self.execution.run(me)
+            yield from execution.run(me)
             self.problem = None
+            old_paths = (name for name, is_new in execution.patches.items() if not is_new)
+            self.unmarked_patches = [*old_paths, *history.assumed]
         except Mismatch as mismatch:
             is_small = self._old is not None and workflow.version.may_accept(
                 self._old, may_compensate=workflow.may_compensate

@@ -163,12 +163,11 @@ class Checker:
         run.run_offline(self._timeout)
         self._timeouts[workflow.name] += not run.is_finished
         build = workflow.version
-        old_paths = [name for name, is_new in run.execution.patches.items() if not is_new]
         marked = [
             e.operation.name for e in entries if e.operation == Operation(PATCH, e.operation.name)
         ]
         for patch in sorted({*build.patches, *build.deprecated}):
-            names = old_paths if patch in build.patches else marked
+            names = run.unmarked_patches if patch in build.patches else marked
             if run.problem or any(is_among(name, [patch]) for name in names):
                 self._obstacles[workflow.name, patch] += 1
         return [run.problem] if run.problem else []

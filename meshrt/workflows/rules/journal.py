@@ -241,7 +241,7 @@ class Replay:
             )
         if is_deprecated and not is_among(name, self._patches.retired_by_run):
             raise old_path_mismatch(name)
-        return is_deprecated
+        return is_deprecated or name in self._patches.assumed
 
     def finish(self) -> None:
         """Raise `Mismatch` if the journal continues although the body has returned."""

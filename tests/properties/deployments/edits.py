@@ -16,6 +16,7 @@ from tests.properties.deployments.program import (
     Program,
     Statement,
     stages,
+    with_stage,
 )
 
 # Each refactoring is switched on or off, so a helper is extracted or inlined.
@@ -192,11 +193,6 @@ class Editor:
             inner = self._change_block(getattr(rest[0], side), change)
             return (*block[:index], rest[0]._replace(**{side: inner}), *rest[1:])
         return block[:index] + change(rest)
-
-
-def with_stage(program: Program, name: str, stage: str) -> Program:
-    """Deprecate or remove a patch."""
-    return program.rewrite(lambda s: (s._replace(stage=stage, second=()) if s.name == name else s,))
 
 
 def _from_similar(block: Block) -> Block:

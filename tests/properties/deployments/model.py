@@ -5,6 +5,8 @@ A build may continue a run only if it could have written the run's history:
 * It performs the same operations with the same arguments and durations, unless it accepts others.
 * It reaches each patch whose new path the run has taken while the patch was active.
 * It takes no old path that the build which last advanced the run had retired.
+* It takes the new path of a patch that the run has passed without an entry only if the old path
+  contradicts the history, and the new one was deployed before the patch.
 
 Such a build also *must* continue the run, unless the past of a patch leaves a doubt about the path.
 
@@ -16,6 +18,7 @@ from __future__ import annotations
 
 from collections.abc import Generator, Iterator, Sequence
 from dataclasses import dataclass, field
+from itertools import product
 from typing import NamedTuple
 
 from tests.properties.deployments.program import (
@@ -27,6 +30,7 @@ from tests.properties.deployments.program import (
     child_id,
     rewrite,
     stages,
+    with_stage,
 )
 
 HANGS = -1
@@ -192,14 +196,17 @@ class _Objection(Exception):
 class _Replayer:
     """The computation of one `Replay`."""
 
-    def __init__(self, admitted: Sequence[Build], run: Run, state: State, build: Build) -> None:
+    def __init__(
+        self, admitted: Sequence[Build], run: Run, state: State, build: Build, assumed: set[str]
+    ) -> None:
+        self._assumed = assumed
         self._admitted = admitted
         self._workflow = run.workflow
         self._build = build
         self._last = state.last
         self._rest = [*state.history]
         self._paths: dict[str, bool] = {}
-        self._is_certain = True
+        self._is_certain = not assumed
         self._events: list[Event] = []
         self._body = _interpret(
             build.program.body(run.workflow), run.id, state.rounds, run.argument
@@ -273,12 +280,12 @@ class _Replayer:
         has_retired = self._has_retired(self._last, event.name)
         if has_retired is None:
             self._is_certain = False
-            return event.kind == "deprecated"
+            return event.kind == "deprecated" or event.name in self._assumed
         if has_retired and event.kind == "active":
             raise _Objection(f"takes a retired path: {self._last} had retired `{event.name}`")
         if has_retired:
             self._is_certain &= self._follows_deprecation(self._last, event.name)
-        return has_retired
+        return has_retired or event.name in self._assumed
 
     def _follows_deprecation(self, build: Build, patch: str) -> bool:
         """Return whether the first stage was deployed. Otherwise a removal may be a reversal."""
@@ -323,8 +330,25 @@ class Model:
     def replay(self, run: Run, state: State, build: Build) -> Replay:
         key = run.id, state, build, len(self.admitted)
         if key not in self._replays:
-            self._replays[key] = _Replayer(self.admitted, run, state, build).replay()
+            names = self._belated_patches(build, run.workflow)
+            choices = product(*([None, name] for name in names))
+            replays = [_Replayer(self.admitted, run, state, build, {*c} - {None}) for c in choices]
+            self._replays[key] = min((r.replay() for r in replays), key=lambda r: bool(r.objection))
         return self._replays[key]
+
+    def _belated_patches(self, build: Build, workflow: str) -> list[str]:
+        """Return the active patches whose new path was deployed before the patch."""
+        return [
+            name
+            for name, stage in stages(build.program.body(workflow)).items()
+            if stage == "active"
+            and any(
+                Build("", with_stage(patched.program, name, "removed")).meaning(workflow)
+                in [earlier.meaning(workflow) for earlier in patched.earlier]
+                for patched in (*self.admitted, build)
+                if patched.stage(workflow, name) == "active"
+            )
+        ]
 
     def may_continue(self, build: Build, run: Run) -> bool:
         return any(not self.replay(run, state, build).objection for state in run.states)

@@ -99,3 +99,8 @@ def stages(block: Block) -> dict[str, Stage]:
 def child_id(parent: str, name: str, rounds: int, argument: int) -> str:
     """Return an id that no other round uses, and no start with another argument."""
     return f"{parent}/{name}-{rounds}-{argument}"
+
+
+def with_stage(program: Program, name: str, stage: str) -> Program:
+    """Deprecate or remove a patch."""
+    return program.rewrite(lambda s: (s._replace(stage=stage, second=()) if s.name == name else s,))

@@ -8,9 +8,16 @@ from random import Random
 from typing import NamedTuple
 
 from tests.properties.deployments.code import Source
-from tests.properties.deployments.edits import Edit, Editor, with_stage
+from tests.properties.deployments.edits import Edit, Editor
 from tests.properties.deployments.model import Build, Run
-from tests.properties.deployments.program import INFINITY, SECOND, Program, Statement, walk
+from tests.properties.deployments.program import (
+    INFINITY,
+    SECOND,
+    Program,
+    Statement,
+    walk,
+    with_stage,
+)
 from tests.properties.deployments.traffic import Traffic, stopped_runs
 
 FAMILY_SIZE = 10

@@ -178,3 +178,15 @@ def test_reverted_patch_can_be_added_again(tmp_path: Path) -> None:
     assert not patch_history(
         admitted | {again.digest: again}, edited, reverted.digest
     ).dropped_by_run
+
+
+@pytest.mark.parametrize(("deployed", "belated"), [(B, {"p"}), ("count()", set())])
+def test_patch_is_belated_if_its_new_path_was_deployed(
+    tmp_path: Path, deployed: str, belated: set[str]
+) -> None:
+    *earlier, edited = (
+        Version.from_json(build(tmp_path, body)[-1].workflows[0].version)
+        for body in (A, deployed, PATCH, f"{PATCH}; count()")
+    )
+    admitted = {version.digest: version for version in earlier}
+    assert patch_history(admitted, edited, earlier[1].digest).belated == belated

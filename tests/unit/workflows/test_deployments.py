@@ -290,26 +290,49 @@ def test_no_stage_of_a_patch_takes_a_run_along_the_other_path(
         assert run.result == Ok(price) if price else run.state == "blocked", stage
 
 
-def test_check_counts_the_runs_that_delay_each_stage(program: Program, deploy: Deployer) -> None:
-    async def obstacles() -> list[int]:
-        checker = Checker(program.store, {}, 60)
-        assert not [verdict async for verdict in checker.verdicts() if verdict.problems]
-        return [patch.runs for patch in checker.patches()]
+async def obstacles(program: Program) -> list[int]:
+    """Return the number of runs that delay the next stage of each patch."""
+    checker = Checker(program.store, {}, 60)
+    assert not [verdict async for verdict in checker.verdicts() if verdict.problems]
+    return [patch.runs for patch in checker.patches()]
 
+
+def test_check_counts_the_runs_that_delay_each_stage(program: Program, deploy: Deployer) -> None:
     run = program.start(deploy_stage(deploy, "old"))
     for stage, following, advice in [
         ("patched", "deprecated", "keep `Workflow.patched"),
         ("deprecated", "removed", "write `Workflow.deprecate_patch"),
     ]:
         later = program.start(deploy_stage(deploy, stage), stage)
-        assert program.call(in_trio, obstacles) == [1]
+        assert program.call(in_trio, obstacles, program) == [1]
         with pytest.raises(BuildRefused, match=advice):
             deploy_stage(deploy, following)
         deploy_stage(deploy, stage)
         run.signal()
-        assert program.call(in_trio, obstacles) == [0]
+        assert program.call(in_trio, obstacles, program) == [0]
         run = later
     deploy_stage(deploy, "removed")
+
+
+@pytest.mark.parametrize("was_deployed", [True, False])
+def test_belated_patch_finishes_the_runs_of_both_paths(
+    program: Program, deploy: Deployer, was_deployed: bool
+) -> None:
+    screen, ship, close = map(program.step, ["screen", "ship", "close"])
+    rest = ship, receive, receive, close
+    runs = [program.start(deploy("1", *rest), "old")]
+    runs.append(program.start(deploy("2", screen, *rest, is_forced=True), "new"))
+    new_path = Version("2", "2" if was_deployed else "other").fingerprint
+    repair = partial(deploy, "3", lambda: patched("p") and screen(), *rest, patches=["p"])
+    if not was_deployed:
+        with pytest.raises(BuildRefused):
+            repair(new_paths=[new_path])
+        return
+    repair(new_paths=[new_path])
+    assert program.call(in_trio, obstacles, program) == [2]
+    for run in runs * 2:
+        run.signal()
+    assert program.effects == ["ship", "screen", "ship", "close", "close"]
 
 
 # The check at start-up.

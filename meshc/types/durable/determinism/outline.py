@@ -103,8 +103,14 @@ def version_of(world: GlobalEnv, modules: Modules, workflow: FunctionRef) -> Ver
     """Return the version of a workflow of `modules.current`."""
     version = outline_of(world, modules, workflow, {}).version
     digest = code_digest(world, modules, [definitions_of(modules.current, workflow)], None)
-    paths = [outline_of(world, modules, workflow, {name: False}) for name in version.patches]
-    return version._replace(digest=digest[:16], old_paths=[p.version.fingerprint for p in paths])
+    old_paths, new_paths = (
+        [
+            outline_of(world, modules, workflow, {name: is_new}).version.fingerprint
+            for name in version.patches
+        ]
+        for is_new in (False, True)
+    )
+    return version._replace(digest=digest[:16], old_paths=old_paths, new_paths=new_paths)
 
 
 def outline_of(
