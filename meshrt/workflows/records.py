@@ -83,6 +83,7 @@ class _Turn:
         type_, _ = turn.address
         self.address = Address(type_, str(turn.key))
         self.now = driver.clock.wall()
+        self.arrival = min(turn.message.sent, self.now) if turn.message else self.now
         self.member = driver.membership.me.id
         self.node = driver.membership.me.node
         self.append = turn.append

@@ -41,6 +41,10 @@ class Turn(Protocol):
     def is_for_client(self) -> bool:
         """Whether the request comes from a client of the cluster."""
 
+    @property
+    def message(self) -> Message | None:
+        """The stored message that the turn handles, or None."""
+
     def cast(self, message: Message, delay: int | None) -> None:
         """Store a message that is due after `delay` milliseconds, or at once for None."""
 

@@ -110,11 +110,13 @@ class Context(Protocol):
 
     Attributes:
         now: The wall-clock time in milliseconds.
+        arrival: The time at which the request was stored, or `now` if it is a call.
         member, node: The record's owner.
     """
 
     address: Address
     now: int
+    arrival: int
     member: int
     node: str
 
@@ -655,13 +657,13 @@ class Lifecycle:
         record.signal_count += 1
         if record.state == WAITING:
             self._check_signal_types([name])
-        # After an outage or in a backlog, the run handles its timeout later than it is due.
-        if self._context.now < record.due and _has_signal(record):
+        # After an outage or in a backlog, the run handles signals and timeouts late.
+        if self._context.arrival < record.due and _has_signal(record):
             record.is_notified = True
             if record.state == WAITING:
                 self.activate()
         elif _has_signal(record):
-            record.late_signal = record.late_signal or self._context.now
+            record.late_signal = record.late_signal or self._context.arrival
 
     def _check_signal_types(self, names: Iterable[str]) -> None:
         operation = self._record.operation

@@ -37,6 +37,10 @@ class Owner:
         self.record = lifecycle.start(self, None, StartRun("()", "()", b"\x90"), "")
         self.rules = Lifecycle(self.record, self)
 
+    @property
+    def arrival(self) -> int:
+        return self.now
+
     def hosts(self) -> Sequence[int]:
         return self._hosts
 

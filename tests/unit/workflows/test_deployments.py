@@ -12,12 +12,12 @@ import trio
 from meshrt.entities.admission import BuildRefused, Candidate
 from meshrt.entities.schemas.start_up import admit
 from meshrt.entities.schemas.tasks import complete
-from meshrt.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.schema.model import Schema
 from meshrt.schema.versions import Version
 from meshrt.store.queries import run_index, run_lists
+from meshrt.terms.stored import encode_term
 from meshrt.values import NONE, Err, Ok, Some
 from meshrt.workflows import admission, api
 from meshrt.workflows.admin import build_check
@@ -26,6 +26,8 @@ from meshrt.workflows.admission import ReplayCheck
 from meshrt.workflows.registry import Workflow
 from meshrt.workflows.rules import commands
 from meshrt.workflows.rules.journal import Operation
+from meshrt.workflows.rules.requests import SignalRun
+from tests.unit.workflows.operating import in_trio, send
 from tests.unit.workflows.program import (
     CANCELLED,
     HOUR,
@@ -44,7 +46,6 @@ from tests.unit.workflows.program import (
 accept_arguments = Suspending(api.accept_arguments)
 accept_duration = Suspending(api.accept_duration)
 deprecate_patch = Suspending(api.deprecate_patch)
-in_trio = Suspending(Process.trio)
 
 
 class Deployer:
@@ -143,6 +144,19 @@ def test_longer_timeout_receives_a_signal_that_was_late_only_for_the_old_one(
         run.signal(7)
         program.advance(9 * HOUR)
         program.workflow(partial(accept_duration, HOUR, partial(receive, 3 * HOUR)))
+    assert run.result == Ok(result)
+
+
+@pytest.mark.parametrize(("hours", "result"), [(1, Some(7)), (3, NONE)])
+def test_signal_counts_from_the_time_at_which_it_was_stored(
+    program: Program, hours: int, result: object
+) -> None:
+    run = program.run(partial(receive, 2 * HOUR))
+    with program.holding_casts():
+        program.advance(hours * HOUR)
+        send(program, SignalRun("go :: Int", encode_term(7)), run)
+        program.advance(9 * HOUR)
+    program.wait(3000)
     assert run.result == Ok(result)
 
 
