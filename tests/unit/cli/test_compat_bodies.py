@@ -190,3 +190,13 @@ def test_patch_is_belated_if_its_new_path_was_deployed(
     )
     admitted = {version.digest: version for version in earlier}
     assert patch_history(admitted, edited, earlier[1].digest).belated == belated
+
+
+def test_computed_name_retires_no_other_patch(tmp_path: Path) -> None:
+    deprecated = 'for p in ["q"] do Workflow.deprecate_patch(p) end'
+    old, new = (
+        Version.from_json(build(tmp_path, f"{deprecated}; {body}")[-1].workflows[0].version)
+        for body in (A, PATCH)
+    )
+    history = patch_history({old.digest: old}, new, old.digest)
+    assert not (history.retired_by_run or history.dropped_by_run)

@@ -512,7 +512,9 @@ class _Evaluator(Writer):
         if name == "panic":
             return _Value(self._emit(name, effect=_Effect.CALL).digest)
         if name == "Workflow.deprecate_patch":
-            self.deprecated.add(arguments[0].pattern)
+            # A name without any literal part would retire all other patches as well.
+            if arguments[0].pattern.strip("*"):
+                self.deprecated.add(arguments[0].pattern)
             return _UNIT
         if name == "Workflow.patched":
             self.patches.add(arguments[0].pattern)
