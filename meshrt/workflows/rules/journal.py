@@ -262,7 +262,8 @@ class Replay:
         return self._entries.popleft()
 
     def _compare(self, recorded: Operation, requested: Operation) -> None:
-        if recorded == requested:
+        # After the correction of a panic, its cancellation takes the place of any operation.
+        if recorded == requested or recorded.kind == PANIC:
             return
         if requested.kind == PANIC:
             raise self._mismatch(recorded, "panics before it")

@@ -203,6 +203,17 @@ def test_compensation_does_not_become_a_part_of_the_body(program: Program) -> No
     assert (run.state, program.effects) == ("blocked", ["refund"])
 
 
+def test_panic_can_be_corrected_while_its_run_compensates(
+    program: Program, deploy: Deployer
+) -> None:
+    undo = program.undo(failures=1)
+    run = program.start(deploy("1", undo, panic))
+    run.cancel()
+    deploy("2", undo, program.step("ship"))
+    program.advance(1000)
+    assert (run.result, program.effects) == (CANCELLED, ["undo", "undo"])
+
+
 # Stranded runs.
 
 
