@@ -50,6 +50,9 @@ from meshrt.workflows.rules.requests import CancelRun, SignalRun, StartRun
 
 Later = Generator[Any, Any, Any]
 
+# The files and lines that lead from a body to a call.
+_CallSite = frozenset[tuple[str, int]]
+
 Ts = TypeVarTuple("Ts")
 _Action = Callable[[Attempt, Process, Operation, *Ts], Operating]
 
@@ -123,7 +126,7 @@ class Execution:
         self._cancelled: list[Address] = []
         # The number of waits so far, and that number at the first start of a child at a call site.
         self._waits = 0
-        self._starts: dict[object, dict[Address, int]] = {}
+        self._starts: dict[Address, dict[_CallSite, int]] = {}
 
     @property
     def is_replaying(self) -> bool:
@@ -327,18 +330,25 @@ class Execution:
         request = StartRun(workflow.parameters, workflow.result_type, data, parent)
         types = f"{workflow.parameters} -> {workflow.result_type}"
         operation = _operation(journal.START, address, types, data)
-        reuse = ""
-        if address == parent.address:
-            reuse = f"the child `{id}` would be this run itself, {REUSED_CHILD_ID}"
-        elif (
-            self._starts.setdefault(_call_site(), {}).setdefault(address, self._waits)
-            != self._waits
-        ):
-            reuse = (
-                f"an earlier round of a loop has already started the child `{id}`, "
-                f"{REUSED_CHILD_ID}. Keep the id of the first round, which is in the journal"
-            )
-        return self._request(me, operation, client.fields_of(address, request), reuse)
+        return self._request(me, operation, client.fields_of(address, request), self._reuse(address))
+
+    def _reuse(self, child: Address) -> str:
+        """Note the start of a child. Return the reason why it blocks the run, or ""."""
+        address = Address(self._workflow.type, self.id)
+        if child == address:
+            return f"the child `{child.id}` would be this run itself, {REUSED_CHILD_ID}"
+        site, starts = _call_site(), self._starts.setdefault(child, {})
+        earlier = [other for other, waits in starts.items() if waits != self._waits]
+        starts.setdefault(site, self._waits)
+        text = f"has already started the child `{child.id}`, {REUSED_CHILD_ID}"
+        # A recursion only adds lines to the site of its first round.
+        if any(other <= site for other in earlier):
+            advice = "Keep the id of the first round, which is in the journal"
+            return f"an earlier round of a loop {text}. {advice}"
+        if earlier and not self.is_replaying:
+            line = f"{logs.title(address)} {text}"
+            logs.write_failure("warning", "likely mistakes", address, line)
+        return ""
 
     def signal(
         self, me: Process, address: Address, name: str, data: bytes, id: bytes | None
@@ -440,7 +450,7 @@ def infer_paths(
     return history
 
 
-def _call_site() -> frozenset[tuple[str, int]]:
+def _call_site() -> _CallSite:
     """Return the lines that lead from the body to the caller, without any recursion."""
     lines = set()
     for frame, line in islice(walk_stack(currentframe()), _MAX_FRAMES):

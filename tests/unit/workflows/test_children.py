@@ -240,7 +240,20 @@ def test_loop_that_waits_cannot_start_one_child_twice(program: Program) -> None:
     assert (run.state, program.effects) == ("completed", ["bill", "bill"])
 
 
-def test_other_repeated_starts_return_the_same_child(program: Program) -> None:
+def test_recursion_that_waits_cannot_start_one_child_twice(program: Program) -> None:
+    def bill(months: int) -> int:
+        await_run(start("a", child), HOUR)
+        return months and 1 + bill(months - 1)
+
+    child = program.workflow(program.step("bill"), name="child")
+    run = program.run(lambda: bill(1))
+    program.wait(300)
+    assert run.state == "blocked" and "an earlier round of a loop" in run.record.error
+
+
+def test_other_repeated_starts_return_the_same_child_with_a_warning(
+    program: Program, capfd: pytest.CaptureFixture[str]
+) -> None:
     def body() -> Any:
         for _ in range(2):
             start("a", child)
@@ -251,6 +264,7 @@ def test_other_repeated_starts_return_the_same_child(program: Program) -> None:
     run = program.run(body)
     program.wait(300)
     assert (run.state, program.effects) == ("completed", ["bill"])
+    assert capfd.readouterr().err.count("has already started the child `a`") == 1
 
 
 def test_run_cannot_start_itself(program: Program) -> None:
