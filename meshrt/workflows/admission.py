@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from meshrt.entities.interface.runtime import BuildRefused, Task
 from meshrt.loading.loader import EVALUATING_LETS
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.schema.versions import ADMITTED, DEPLOYED, admitted_versions
 from meshrt.store.tables import SqlStore
@@ -19,6 +20,12 @@ if TYPE_CHECKING:
     from meshrt.workflows.admin.build_check import BuildCheck
 
 __mesh_preload__ = ("meshrt.schema.evidence", "meshrt.workflows.admin.build_check")
+
+# The kind of the mark whose `detail` is the `cron:` of a workflow in a record's last admission.
+_SCHEDULED: Final = "scheduled"
+
+WITHOUT_SCHEDULE: Final[set[str]] = per_run(set())
+"""The workflows that had no schedule in the previous build, so that they have missed no slot."""
 
 
 def new_workflows(marks: Sequence[Evidence]) -> list[Workflow]:
@@ -50,13 +57,23 @@ class ReplayCheck:
         if any(workflow not in self._checked for workflow in workflows):
             self._checked = workflows
             yield from self._check(marks, only_warns)
+        previous = {(m.kind, m.name): m for m in marks if m.kind in (DEPLOYED, _SCHEDULED)}
+        WITHOUT_SCHEDULE.update(
+            name
+            for (kind, name), mark in previous.items()
+            if kind == _SCHEDULED and not mark.detail
+        )
         if self._is_provisional:
-            return [*{mark.name: mark for mark in marks if mark.kind == DEPLOYED}.values()]
+            return [*previous.values()]
         number = sum(mark.kind == ADMITTED for mark in marks)
         return [
             Evidence(ADMITTED, workflow.name, f"{number} {workflow.version.to_json()}")
             for workflow in workflows
-        ] + [Evidence(DEPLOYED, w.name, w.version.digest) for w in new_workflows(())]
+        ] + [
+            Evidence(kind, workflow.name, detail)
+            for workflow in new_workflows(())
+            for kind, detail in [(DEPLOYED, workflow.version.digest), (_SCHEDULED, workflow.cron)]
+        ]
 
     def _check(self, marks: Sequence[Evidence], only_warns: bool) -> Task[None]:
         from meshrt.workflows.admin.build_check import BuildCheck

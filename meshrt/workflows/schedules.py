@@ -42,6 +42,7 @@ from meshrt.process.core.timers import Timer
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.terms.stored import encode_term
 from meshrt.workflows import client
+from meshrt.workflows.admission import WITHOUT_SCHEDULE
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules import schedule
 from meshrt.workflows.rules.positional import Term
@@ -60,7 +61,10 @@ def _fire(_me: Process, state: Term, term: Term) -> tuple[Term, int]:
     turn = current_turn("Workflow")
     now = current_driver().clock.wall()
     try:
-        decision = schedule.decide(stored, request.cron, request.zone, now - request.age, now)
+        times = now - request.age, now
+        decision = schedule.decide(
+            stored, request.cron, request.zone, *times, is_new=request.is_new
+        )
         upcoming = next_slot(request.cron, request.zone, now)
     except CronError as error:
         raise Refusal(f"its schedule is invalid: {error}") from None
@@ -130,6 +134,7 @@ class _Alarm:
         self._pause = min(2 * self._pause, _MAX_PAUSE)
         age = max(sent_at - self._since, 0)
         request = Fire(workflow.parameters, workflow.result_type, workflow.cron, workflow.zone, age)
+        request.is_new = workflow.name in WITHOUT_SCHEDULE
         try:
             address = Address(schedule.TYPE, workflow.name)
             delay = yield from client.send(me, driver, address, request)

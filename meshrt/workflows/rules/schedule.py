@@ -26,11 +26,11 @@ TYPE: Final = "@schedule"
 _MAX_GAPS: Final = 16
 
 
-class Fire(Request[int], tag="fire"):
+class Fire(Request[int], tag="fire", required=5):
     """Start the run that is due, if any. The reply is the delay until the next slot.
 
     The request describes the workflow, because the owner's build may not have it. `age` is the time
-    for which the sender has had the schedule.
+    for which the sender has had the schedule. `is_new` means that the previous build lacked it.
     """
 
     parameters: str
@@ -38,6 +38,7 @@ class Fire(Request[int], tag="fire"):
     cron: str
     zone: str
     age: int
+    is_new: bool = False
 
 
 class Gap(NamedTuple):
@@ -83,16 +84,18 @@ class Decision(NamedTuple):
     next_slot: int
 
 
-def decide(state: Schedule | None, cron: str, zone: str, since: int, now: int) -> Decision:
+def decide(
+    state: Schedule | None, cron: str, zone: str, since: int, now: int, *, is_new: bool = False
+) -> Decision:
     """Handle the request of a node that has had this schedule since the time `since`.
 
-    `state` is None before the first request. Raises `CronError`.
+    `state` is None before the first request. `is_new` is as in `Fire`. Raises `CronError`.
     """
     slot = latest_slot(cron, zone, now)
     before = state.covered if state else 0
     gaps = list(state.gaps) if state else []
-    is_unchanged = state and (state.cron, state.zone) == (cron, zone)
-    was_scheduled = state and (is_unchanged or latest_slot(state.cron, state.zone, slot) == slot)
+    old = (state.cron, state.zone) if state and not is_new else None
+    was_scheduled = old and (old == (cron, zone) or latest_slot(*old, slot) == slot)
     # No run was due at any other slot before a build with the new schedule started.
     covered = before if was_scheduled else max(before, since)
     is_due = slot > covered

@@ -58,12 +58,17 @@ class Deployer:
         self._program = program
 
     def __call__(
-        self, digest: str, *parts: Callable[..., Any], is_forced: bool = False, **fields: Any
+        self,
+        digest: str,
+        *parts: Callable[..., Any],
+        is_forced: bool = False,
+        cron: str = "",
+        **fields: Any,
     ) -> Workflow:
         """Check a body as a start would, and restart with it. Raises `BuildRefused`."""
         program = self._program
         version = Version(digest, digest)._replace(**fields)
-        workflow = program.workflow(*parts, version=version.to_json())
+        workflow = program.workflow(*parts, version=version.to_json(), cron=cron)
         member = program.member
         program.wait(30)
         self.log = []
@@ -358,6 +363,21 @@ def test_belated_patch_finishes_the_runs_of_both_paths(
     for run in runs * 2:
         run.signal()
     assert program.effects == ["ship", "screen", "ship", "close", "close"]
+
+
+# Schedules.
+
+
+def test_restored_schedule_starts_no_run_for_the_past(program: Program, deploy: Deployer) -> None:
+    hourly = "0 * * * *"
+    report = program.step("report")
+    deploy("1", report, cron=hourly)
+    deploy("1", report)
+    program.advance(3 * HOUR)
+    deploy("1", report, cron=hourly)
+    assert program.effects == []
+    program.advance(HOUR)
+    assert len(program.effects) == 1
 
 
 # The check at start-up.

@@ -150,7 +150,7 @@ def test_advance_names_the_schedule_at_which_it_gives_up(monkeypatch: pytest.Mon
 def test_failed_request_is_repeated(
     monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:
-    def fail_once(*_arguments: Any) -> None:
+    def fail_once(*_arguments: Any, **_options: Any) -> None:
         monkeypatch.setattr(schedules.schedule, "decide", decide)
         raise schedules.CronError("zone", "unknown time zone")
 
