@@ -250,7 +250,7 @@ def test_operators_can_read_a_stored_request_with_later_fields(message: Position
 
 def test_changed_parts_of_a_record_keep_their_later_fields() -> None:
     record = Record.from_term(later(replace(RECORD, state="running")))
-    context = Mock(now=0, address=RUN)
+    context = Mock(now=0, arrival=0, address=RUN)
     rules = Lifecycle(record, context)
     rules.signal("go", b"")
     rules.subscribe(RUN)
