@@ -58,6 +58,14 @@ def body_differences(old: Sequence[TypedModule], new: Sequence[TypedModule]) -> 
 
 def _patches(old: Version, body: _Body) -> Iterator[Difference]:
     new, place = body.version, body.place
+    if len(added := sorted({*new.patches} - {*old.patches})) > 1:
+        names = ", ".join(f'"{name}"' for name in added)
+        text = f"{body.subject} has several new patches: {names}"
+        advice = (
+            "a run between two of them takes an old and a new path. Use one name if they belong "
+            "together, as a charge and its refund do"
+        )
+        yield Difference("staged", text, advice, place)
     for name in sorted({*old.patches, *old.deprecated, *new.patches}):
         subject = f'patch "{name}" of {body.subject}'
         if name in new.patches:

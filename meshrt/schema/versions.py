@@ -20,8 +20,8 @@ DEPLOYED: Final = "deployed"
 """The kind of the mark whose `detail` is the digest of the version in a record's last admission."""
 
 ACCEPT_ARGUMENTS: Final = (
-    "wrap the call in `Workflow.accept_arguments(fn -> … end)`. Use a patch instead if a later "
-    "step must agree with the old value, as a refund does with a charge"
+    "wrap the call in `Workflow.accept_arguments(fn -> … end)`. Use a patch instead if the "
+    "value must agree with another step, as a refund does with a charge"
 )
 ACCEPT_DURATION: Final = (
     "wrap the wait in `Workflow.accept_duration({}, fn -> … end)`. If the old duration varied, "
@@ -29,7 +29,8 @@ ACCEPT_DURATION: Final = (
 )
 ADD_PATCH: Final = (
     'keep the old code for unfinished runs: `if Workflow.patched("NAME") do NEW else OLD end`, '
-    "with a name that the workflow has not used before"
+    "with a name that the workflow has not used before. Use that one name for all parts of the "
+    "change, also for the later steps and compensations that must agree with it"
 )
 DEPRECATE_PATCH: Final = (
     'if only its new code remains, write `Workflow.deprecate_patch("{}")` in its place. Otherwise '
@@ -106,6 +107,13 @@ class Version(NamedTuple):
         pairs = zip(" ".join(old.arguments).split(), " ".join(self.arguments).split(), strict=False)
         changed = [(before, after) for before, after in pairs if before != after]
         return not {before for before, _ in changed} & {after for _, after in changed}
+
+    def covers(self, old: Version) -> bool:
+        """Return whether the runs of `old` evidently keep operations that agree with each other."""
+        if old.fingerprint in (self.fingerprint, *self.old_paths):
+            return True
+        is_accepted = self.accepted != old.accepted and self.may_accept(old, may_compensate=True)
+        return is_accepted or self.fingerprint in old.new_paths
 
     def may_accept(self, old: Version, *, may_compensate: bool) -> bool:
         """Return whether a tool may propose to accept the changes without a patch.

@@ -101,6 +101,8 @@ class ReplayCheck:
             raise BuildRefused("\n".join(lines))
         for finding in findings:
             self._log(f"this build starts although it cannot replay all runs: {finding.text}")
+        for warning in () if self._is_provisional else check.take_warnings():
+            self._log(warning)
         if not (is_complete or self._is_provisional):
             self.rest = self._finish(check)
 
@@ -111,4 +113,6 @@ class ReplayCheck:
             return
         for finding in check.take_findings():
             self._log(f"this build cannot replay all runs: {finding.text}. Help: {finding.advice}")
+        for warning in check.take_warnings():
+            self._log(warning)
         self._log(f"this build has finished its check of {check.runs} runs")

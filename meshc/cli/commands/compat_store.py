@@ -99,6 +99,7 @@ async def _replay(setting: str | None, path: str, *, only_new: bool = False) -> 
         check = BuildCheck(store, new, marks, is_offline=True)
         await complete(check.begin())
         changes = [Difference("breaking", *finding) for finding in check.take_findings()]
+        changes += [Difference("staged", text) for text in check.take_warnings() if not only_new]
         admitted = [w for w in new_workflows(()) if not (only_new or w in new)]
         history = [mark for mark in marks if mark.kind == ADMITTED]
         check = BuildCheck(store, admitted, history, is_offline=True)

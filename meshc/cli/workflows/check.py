@@ -11,7 +11,7 @@ from meshc.cli.workflows.project import load_project
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
-from meshrt.workflows.admin.dry_run import Problem
+from meshrt.workflows.admin.dry_run import Problem, risk_warnings
 from meshrt.workflows.admin.replay import Checker
 from meshrt.workflows.registry import WORKFLOWS
 
@@ -42,7 +42,8 @@ async def check(store: SqlStore, options: argparse.Namespace) -> Report:
     totals = {"runs": checker.runs, "requests": checker.casts, "affected_runs": len(affected)}
     patches = [patch._asdict() for patch in checker.patches()]
     versions = {w.name: w.version.digest for w in WORKFLOWS.values() if w.version.digest}
-    return {"findings": findings, "patches": patches, "versions": versions} | totals
+    notes = {"warnings": risk_warnings(checker.at_risk), "patches": patches, "versions": versions}
+    return {"findings": findings, **notes, **totals}
 
 
 def findings_text(report: Report) -> str:
@@ -56,6 +57,7 @@ def findings_text(report: Report) -> str:
         lines.append(place + finding["problem"])
         lines.append(f"  {counted(finding['count'], 'run')} of {finding['workflow']}: {ids}")
         lines += [f"  help: {finding['help']}"] if finding["help"] else []
+    lines += [f"warning: {warning}" for warning in report["warnings"]]
     lines += map(_patch_line, report["patches"])
     checked = counted(report["runs"], "unfinished run")
     if report["requests"]:

@@ -6,6 +6,7 @@ blocked run does not count, and neither does a damaged one, which no build can c
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Awaitable, Callable, Generator, Sequence
 from dataclasses import dataclass
 from functools import partial
@@ -29,9 +30,16 @@ from meshrt.terms.stored import UnreadableState
 from meshrt.values.preemption_marks import preemptible_passthrough
 from meshrt.workflows import logs, queries
 from meshrt.workflows.admin import runs
-from meshrt.workflows.admin.dry_run import DryRun, Lineage, Problem
+from meshrt.workflows.admin.dry_run import DryRun, Lineage, Problem, risk_warnings
 from meshrt.workflows.registry import Workflow
-from meshrt.workflows.rules.record import FORCED, PUBLIC_STATES, RUNNING, SETTLED, Address
+from meshrt.workflows.rules.record import (
+    FORCED,
+    PUBLIC_STATES,
+    RUNNING,
+    SETTLED,
+    TYPE_PREFIX,
+    Address,
+)
 
 T = TypeVar("T")
 
@@ -94,6 +102,7 @@ class BuildCheck:
         self._pause = 0.0
         self._task = self._check_all()
         self.runs = 0
+        self._at_risk: Counter[str] = Counter()
 
     def begin(self) -> Task[bool]:
         """Check runs until the time budget is used up. Return whether none is left."""
@@ -126,6 +135,12 @@ class BuildCheck:
             findings.append(Finding(text, problem.advice))
         self._groups = {}
         return findings
+
+    def take_warnings(self) -> list[str]:
+        """Return the `risk_warnings` for the runs since the last call."""
+        warnings = risk_warnings(self._at_risk)
+        self._at_risk.clear()
+        return warnings
 
     def _read(self, query: Callable[..., Awaitable[T]], *arguments: object) -> Task[T | None]:
         """Return the result of a query, or None if the rows are damaged."""
@@ -222,6 +237,7 @@ class BuildCheck:
 
     def _count(self, type: str, run: DryRun) -> None:
         self.runs += 1
+        self._at_risk[type.removeprefix(TYPE_PREFIX)] += run.is_at_risk
         if not run.is_finished:
             del self._workflows[type]
         if (problem := run.problem) is not None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator, Sequence
+from collections.abc import Generator, Mapping, Sequence
 from functools import cache, partial
 from itertools import dropwhile
 from typing import Any, Final, NamedTuple
@@ -10,7 +10,7 @@ from typing import Any, Final, NamedTuple
 from meshrt.process.core.process import Process
 from meshrt.process.offline import CpuTimeout, as_process, cpu_limit
 from meshrt.schema.evidence import Evidence
-from meshrt.schema.versions import DEPLOYED, admitted_versions, patch_history
+from meshrt.schema.versions import DEPLOYED, admitted_versions, is_among, patch_history
 from meshrt.values.preemption_marks import preemptible_passthrough
 from meshrt.workflows.execution import Execution, infer_paths, source_of
 from meshrt.workflows.registry import Workflow
@@ -20,7 +20,8 @@ from meshrt.workflows.rules.record import Record
 _LOOPS: Final = "the body may loop forever"
 _CORRECT_LOOP: Final = "correct the loop, or move a long computation into a step"
 _ROLLED_BACK: Final = (
-    ". The run belongs to a build that was rolled back, so its old code is that build's"
+    ". The run belongs to a build that was rolled back, so its old code is that build's. "
+    "Keep that build's patches and accepted changes"
 )
 _UNVERSIONED: Final = (
     ". Mesh 0.3.0 advanced the run last, so the edit may be an earlier one. First read "
@@ -35,6 +36,18 @@ class Problem(NamedTuple):
     file: str = ""
     line: int = 0
     advice: str = ""
+
+
+def risk_warnings(counts: Mapping[str, int]) -> list[str]:
+    """Return a warning for each workflow, from its number of runs with `DryRun.is_at_risk`."""
+    return [
+        f"{count} unfinished {'run' if count == 1 else 'runs'} of {name} may continue with changed "
+        "compensations, or with only a part of a patched change. If a later operation must agree "
+        "with an earlier one, as a refund does with a charge, put both under one patch name. "
+        "`meshc compat OLD NEW` lists the changes"
+        for name, count in sorted(counts.items())
+        if count
+    ]
 
 
 class Lineage:
@@ -64,6 +77,8 @@ class DryRun:
         problem: The reason why the build cannot continue the run, or None.
         is_finished: Whether the replay has reached the end of the journal, or a mismatch.
         unmarked_patches: The patches that the run has passed without an entry.
+        is_at_risk: Whether the run continues with changed operations that may have to agree with
+            its past ones. A journal has no future operations, so this is only a suspicion.
     """
 
     def __init__(
@@ -82,7 +97,9 @@ class DryRun:
             self._note = _ROLLED_BACK
         self._history = lineage.patch_history(record.version)
         self._run = workflow, id, record, entries
+        self._has_compensations = record.has_compensations
         self.unmarked_patches: list[str] = []
+        self.is_at_risk = False
         self.id = id
         code = workflow.function.__code__
         place = code.co_filename, code.co_firstlineno
@@ -100,6 +117,9 @@ class DryRun:
             self.problem = None
             old_paths = (name for name, is_new in execution.patches.items() if not is_new)
             self.unmarked_patches = [*old_paths, *history.assumed]
+            if (old := self._old) is not None and not workflow.version.covers(old):
+                is_patched = any(not is_among(name, old.patches) for name in self.unmarked_patches)
+                self.is_at_risk = self._has_compensations or is_patched
         except Mismatch as mismatch:
             is_small = self._old is not None and workflow.version.may_accept(
                 self._old, may_compensate=workflow.may_compensate

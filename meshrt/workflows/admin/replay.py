@@ -60,6 +60,7 @@ class Checker:
 
     Attributes:
         runs, casts: The numbers of the runs and the stored casts that have been checked.
+        at_risk: The number of runs with `DryRun.is_at_risk`, by workflow.
     """
 
     def __init__(
@@ -72,6 +73,7 @@ class Checker:
         self._obstacles: Counter[tuple[str, str]] = Counter()
         self._lineages: dict[str, Lineage] = {}
         self.runs = self.casts = 0
+        self.at_risk: Counter[str] = Counter()
 
     async def verdicts(self) -> AsyncGenerator[Verdict, None]:
         """Check each stored start and signal, and each unfinished run."""
@@ -162,6 +164,7 @@ class Checker:
         run = DryRun(workflow, id, record, entries, self._lineages[workflow.name])
         run.run_offline(self._timeout)
         self._timeouts[workflow.name] += not run.is_finished
+        self.at_risk[workflow.name] += run.is_at_risk
         build = workflow.version
         marked = [
             e.operation.name for e in entries if e.operation == Operation(PATCH, e.operation.name)
@@ -187,4 +190,9 @@ def _is_declared(type: str) -> bool:
 
 
 def _unknown_workflow(type: str) -> Problem:
-    return Problem(f"this build has no workflow {type.removeprefix(TYPE_PREFIX)}")
+    name = type.removeprefix(TYPE_PREFIX)
+    advice = (
+        f'if it was renamed, keep its name with `@stored("{name}")`. Otherwise keep it until its '
+        "runs have finished, or cancel them first"
+    )
+    return Problem(f"this build has no workflow {name}", advice=advice)

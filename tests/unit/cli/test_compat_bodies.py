@@ -106,6 +106,7 @@ def build(folder: Path, body: str, prelude: str = PRELUDE) -> Sequence[TypedModu
         (A, f'if n > 0 and Workflow.patched("p") do {B} end; {A}', ADDED),
         (A, f'case Workflow.patched("p") do; true -> {B}; false -> {A}; end', ADDED),
         (A, f"count(); {PATCH}", f"{ADDED}|{CHANGED}"),
+        (f"{A}; {A}", f"{PATCH}; " + PATCH.replace('"p"', '"q"'), "several new|added|added"),
         (PATCH, B, 'deprecate_patch("p")'),
         (PATCH, DEPRECATED, "staged: patch"),
         (PATCH, DEPRECATED.replace(B, A), f"staged: patch|{ARGUMENTS}"),
@@ -200,3 +201,25 @@ def test_computed_name_retires_no_other_patch(tmp_path: Path) -> None:
     )
     history = patch_history({old.digest: old}, new, old.digest)
     assert not (history.retired_by_run or history.dropped_by_run)
+
+
+@pytest.mark.parametrize(
+    ("charge", "refund", "is_covered"),
+    [
+        ('notify("a")', A, True),
+        (PATCH, PATCH, True),
+        (f"Workflow.accept_arguments(fn -> {B} end)", A, True),
+        (A, B, False),
+        (PATCH, B, False),
+        (PATCH, PATCH.replace('"p"', '"q"'), False),
+        (f"Workflow.accept_arguments(fn -> {B} end)", B, False),
+    ],
+)
+def test_change_of_a_compensation_must_be_under_the_patch_of_its_step(
+    tmp_path: Path, charge: str, refund: str, is_covered: bool
+) -> None:
+    old, new = (
+        Version.from_json(build(tmp_path, body)[-1].workflows[0].version)
+        for body in (f"{A}; {UNDO}", f"{charge}; {UNDO.replace(A, refund)}")
+    )
+    assert new.covers(old) == is_covered

@@ -402,6 +402,16 @@ def test_acceptance_is_proposed_only_for_the_same_operations(
     assert program.effects == ["mail a"]
 
 
+@pytest.mark.parametrize("past", ["step", "compensation", "old path"])
+def test_start_warns_of_a_change_that_may_contradict_the_past(
+    program: Program, deploy: Deployer, past: str
+) -> None:
+    first = program.undo() if past == "compensation" else program.step("charge")
+    program.start(deploy("1", first, receive))
+    deploy("2", lambda: past == "old path" and patched("p"), first, receive, patches=["p"])
+    assert ["1 unfinished run of Main.flow" in line for line in deploy.log] == [True][: past != "step"]
+
+
 def test_admitted_version_reads_no_run(
     program: Program, deploy: Deployer, monkeypatch: pytest.MonkeyPatch
 ) -> None:
