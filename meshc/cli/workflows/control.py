@@ -128,7 +128,10 @@ async def deliver(
         raise Rejected(f"the request has failed: {hide_passwords(outcomes.errors[address])}")
     if outcomes.applied:
         return {"request": "applied"}
-    return {"request": "stored", "note": await _why_stored(store, outcomes.stored)}
+    note = await _why_stored(store, outcomes.stored)
+    if request == CancelRun(True) and address[0] not in await requests.hosted_types(store):
+        note += f" If none will, remove the run with `meshc entities delete '{address[0]}' ID`."
+    return {"request": "stored", "note": note}
 
 
 async def _why_stored(store: SqlStore, addresses: list[Address]) -> str:
