@@ -338,14 +338,14 @@ class Execution:
         if child == address:
             return f"the child `{child.id}` would be this run itself, {REUSED_CHILD_ID}"
         site, starts = _call_site(), self._starts.setdefault(child, {})
-        earlier = [other for other, waits in starts.items() if waits != self._waits]
+        is_repeated = bool(starts)
         starts.setdefault(site, self._waits)
         text = f"has already started the child `{child.id}`, {REUSED_CHILD_ID}"
         # A recursion only adds lines to the site of its first round.
-        if any(other <= site for other in earlier):
+        if any(other <= site and waits != self._waits for other, waits in starts.items()):
             advice = "Keep the id of the first round, which is in the journal"
             return f"an earlier round of a loop {text}. {advice}"
-        if earlier and not self.is_replaying:
+        if is_repeated and not self.is_replaying:
             line = f"{logs.title(address)} {text}"
             logs.write_failure("warning", "likely mistakes", address, line)
         return ""

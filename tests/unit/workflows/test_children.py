@@ -264,7 +264,7 @@ def test_other_repeated_starts_return_the_same_child_with_a_warning(
     run = program.run(body)
     program.wait(300)
     assert (run.state, program.effects) == ("completed", ["bill"])
-    assert capfd.readouterr().err.count("has already started the child `a`") == 1
+    assert capfd.readouterr().err.count("has already started the child `a`") == 2
 
 
 def test_run_cannot_start_itself(program: Program) -> None:
