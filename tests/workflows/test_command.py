@@ -19,6 +19,7 @@ import trio
 from meshc.cli import main
 from meshc.cli.commands.observe import overview_lines
 from meshc.cli.output import terminal
+from meshc.cli.output.text import failure
 from meshc.tools.values.json_values import UnknownType, value_of
 from meshc.tools.values.term_text import term_text
 from meshrt.json.decode import JsonMismatch
@@ -381,3 +382,10 @@ def test_list_and_show_warn_of_a_workflow_without_a_host(operator: Operator) -> 
     for line in lines:
         assert "No running program has Main." in operator.run(line)[1]
     assert "warning" not in operator.report("list --status completed")
+    forced = shlex.join(["cancel", run["workflow"], run["id"], "--force"])
+    assert f"meshc entities delete '@workflow {run['workflow']}'" in operator.run(forced)[1]
+
+
+def test_long_error_keeps_its_remedy(capsys: pytest.CaptureFixture[str]) -> None:
+    failure("workflows", f"the run is blocked again: {'reason ' * 200}. Use --force")
+    assert capsys.readouterr().err.endswith("Use --force\n")

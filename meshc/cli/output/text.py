@@ -7,8 +7,7 @@ import os
 import sys
 from collections.abc import Sequence
 
-from meshrt.node.wire.peer_log import printable
-from meshrt.system.terminal import escape_controls
+from meshrt.system.terminal import escape_controls, safe_line
 
 
 def json_text(response: object, *, indent: int | None = None, sort_keys: bool = False) -> str:
@@ -18,7 +17,7 @@ def json_text(response: object, *, indent: int | None = None, sort_keys: bool = 
 
 def failure(command: str, text: str) -> int:
     """Print an error message, and return the exit status."""
-    sys.stderr.write(f"meshc {command}: {printable(text)}\n")
+    sys.stderr.write(f"meshc {command}: {safe_line(text)}\n")
     return 1
 
 
