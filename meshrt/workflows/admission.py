@@ -25,7 +25,7 @@ __mesh_preload__ = ("meshrt.schema.evidence", "meshrt.workflows.admin.build_chec
 _SCHEDULED: Final = "scheduled"
 
 WITHOUT_SCHEDULE: Final[set[str]] = per_run(set())
-"""The workflows that had no schedule in the previous build, so that they have missed no slot."""
+"""The workflows without a schedule in this build or the previous one. They miss no slot."""
 
 
 def new_workflows(marks: Sequence[Evidence]) -> list[Workflow]:
@@ -59,9 +59,8 @@ class ReplayCheck:
             yield from self._check(marks, only_warns)
         previous = {(m.kind, m.name): m for m in marks if m.kind in (DEPLOYED, _SCHEDULED)}
         WITHOUT_SCHEDULE.update(
-            name
-            for (kind, name), mark in previous.items()
-            if kind == _SCHEDULED and not mark.detail
+            [m.name for m in previous.values() if m.kind == _SCHEDULED and not m.detail],
+            [workflow.name for workflow in WORKFLOWS.values() if not workflow.cron],
         )
         if self._is_provisional:
             return [*previous.values()]

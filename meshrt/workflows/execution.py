@@ -330,7 +330,8 @@ class Execution:
         request = StartRun(workflow.parameters, workflow.result_type, data, parent)
         types = f"{workflow.parameters} -> {workflow.result_type}"
         operation = _operation(journal.START, address, types, data)
-        return self._request(me, operation, client.fields_of(address, request), self._reuse(address))
+        fields = client.fields_of(address, request)
+        return self._request(me, operation, fields, self._reuse(address))
 
     def _reuse(self, child: Address) -> str:
         """Note the start of a child. Return the reason why it blocks the run, or ""."""

@@ -62,9 +62,8 @@ def _fire(_me: Process, state: Term, term: Term) -> tuple[Term, int]:
     now = current_driver().clock.wall()
     try:
         times = now - request.age, now
-        decision = schedule.decide(
-            stored, request.cron, request.zone, *times, is_new=request.is_new
-        )
+        is_new = turn.key in WITHOUT_SCHEDULE
+        decision = schedule.decide(stored, request.cron, request.zone, *times, is_new=is_new)
         upcoming = next_slot(request.cron, request.zone, now)
     except CronError as error:
         raise Refusal(f"its schedule is invalid: {error}") from None
@@ -134,7 +133,6 @@ class _Alarm:
         self._pause = min(2 * self._pause, _MAX_PAUSE)
         age = max(sent_at - self._since, 0)
         request = Fire(workflow.parameters, workflow.result_type, workflow.cron, workflow.zone, age)
-        request.is_new = workflow.name in WITHOUT_SCHEDULE
         try:
             address = Address(schedule.TYPE, workflow.name)
             delay = yield from client.send(me, driver, address, request)

@@ -26,11 +26,11 @@ TYPE: Final = "@schedule"
 _MAX_GAPS: Final = 16
 
 
-class Fire(Request[int], tag="fire", required=5):
+class Fire(Request[int], tag="fire"):
     """Start the run that is due, if any. The reply is the delay until the next slot.
 
     The request describes the workflow, because the owner's build may not have it. `age` is the time
-    for which the sender has had the schedule. `is_new` means that the previous build lacked it.
+    for which the sender has had the schedule.
     """
 
     parameters: str
@@ -38,7 +38,6 @@ class Fire(Request[int], tag="fire", required=5):
     cron: str
     zone: str
     age: int
-    is_new: bool = False
 
 
 class Gap(NamedTuple):
@@ -89,7 +88,8 @@ def decide(
 ) -> Decision:
     """Handle the request of a node that has had this schedule since the time `since`.
 
-    `state` is None before the first request. `is_new` is as in `Fire`. Raises `CronError`.
+    `state` is None before the first request. `is_new` means that the previous build had no
+    schedule, so that no slot was missed. Raises `CronError`.
     """
     slot = latest_slot(cron, zone, now)
     before = state.covered if state else 0

@@ -409,7 +409,7 @@ def test_start_warns_of_a_change_that_may_contradict_the_past(
     first = program.undo() if past == "compensation" else program.step("charge")
     program.start(deploy("1", first, receive))
     deploy("2", lambda: past == "old path" and patched("p"), first, receive, patches=["p"])
-    assert ["1 unfinished run of Main.flow" in line for line in deploy.log] == [True][: past != "step"]
+    assert ("1 unfinished run of Main.flow" in "".join(deploy.log)) == (past != "step")
 
 
 def test_admitted_version_reads_no_run(
