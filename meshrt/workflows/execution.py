@@ -338,7 +338,8 @@ class Execution:
         address = Address(self._workflow.type, self.id)
         if child == address:
             return f"the child `{child.id}` would be this run itself, {REUSED_CHILD_ID}"
-        site, starts = _call_site(), self._starts.setdefault(child, {})
+        site = _call_site()
+        starts = self._starts.setdefault(child, {})
         is_repeated = bool(starts)
         starts.setdefault(site, self._waits)
         text = f"has already started the child `{child.id}`, {REUSED_CHILD_ID}"

@@ -116,7 +116,7 @@ class DryRun:
             yield from execution.run(me)
             self.problem = None
             old_paths = (name for name, is_new in execution.patches.items() if not is_new)
-            self.unmarked_patches = [*old_paths, *history.assumed]
+            self.unmarked_patches = [*old_paths, *sorted(history.assumed)]
             if (old := self._old) is not None and not workflow.version.covers(old):
                 is_patched = any(not is_among(name, old.patches) for name in self.unmarked_patches)
                 self.is_at_risk = self._has_compensations or is_patched
