@@ -53,7 +53,7 @@ class Version(NamedTuple):
         accepts_durations: Whether it calls `Workflow.accept_duration`.
         old_paths: For each of `patches`, the `fingerprint` of the body with only its old path.
         accepted: A hash of the changes that it accepts at each of `arguments`.
-        new_paths: Like `old_paths`, for the new path of each patch.
+        oldest, newest: The `fingerprint` of the body with only old paths, and with only new ones.
     """
 
     digest: str = ""
@@ -65,7 +65,8 @@ class Version(NamedTuple):
     accepts_durations: bool = False
     old_paths: Sequence[str] = ()
     accepted: str = ""
-    new_paths: Sequence[str] = ()
+    oldest: str = ""
+    newest: str = ""
 
     def to_json(self) -> str:
         """Return the text for generated code and for the store."""
@@ -94,8 +95,15 @@ class Version(NamedTuple):
         if not (impls := sorted(digests)):
             return self
         return self._replace(
-            digest=_hash(self.digest, *impls), structure=_hash(self.structure, *impls)
+            digest=_hash(self.digest, *impls),
+            structure=_hash(self.structure, *impls),
+            oldest=_hash(self.oldest, *impls),
+            newest=_hash(self.newest, *impls),
         )
+
+    def has_same_new_path(self, other: Version) -> bool:
+        """Return whether the two evidently differ in old paths, but not in the new ones."""
+        return self.newest == other.newest and self.oldest != other.oldest
 
     def has_same_operations(self, old: Version) -> bool:
         """Return whether at most the arguments of steps and the durations of waits have changed.
@@ -113,7 +121,7 @@ class Version(NamedTuple):
         if old.fingerprint in (self.fingerprint, *self.old_paths):
             return True
         is_accepted = self.accepted != old.accepted and self.may_accept(old, may_compensate=True)
-        return is_accepted or self.fingerprint in old.new_paths
+        return is_accepted or (self.has_same_new_path(old) and {*self.patches} != {*old.patches})
 
     def may_accept(self, old: Version, *, may_compensate: bool) -> bool:
         """Return whether a tool may propose to accept the changes without a patch.
@@ -152,8 +160,7 @@ class PatchHistory(NamedTuple):
         dropped_by_run: Those of which that version may have had only the new path. The removal of
             a patch that was not deprecated looks like its reversal.
         retired_by_build: The patches that the build has retired.
-        belated: The patches whose new path was deployed before the patch itself.
-        assumed: Those of them whose new path the run has taken without an entry.
+        belated: The patches whose new path the run's version had before the patch was added.
     """
 
     in_build: frozenset[str] = frozenset()
@@ -161,7 +168,6 @@ class PatchHistory(NamedTuple):
     dropped_by_run: frozenset[str] = frozenset()
     retired_by_build: frozenset[str] = frozenset()
     belated: frozenset[str] = frozenset()
-    assumed: frozenset[str] = frozenset()
 
 
 def patch_history(admitted: dict[str, Version], build: Version, digest: str) -> PatchHistory:
@@ -169,12 +175,15 @@ def patch_history(admitted: dict[str, Version], build: Version, digest: str) -> 
     versions = admitted | {build.digest: build}
     in_build = frozenset([*build.patches, *build.deprecated])
     retired_by_build, _ = _former_patches(versions, build)
-    # A later version may have used a name for another change.
-    predecessors = [*versions.values()][: [*versions].index(build.digest) + 1]
-    belated = _belated_patches(predecessors).intersection(build.patches)
     if (version := versions.get(digest)) is None:
-        return PatchHistory(in_build, retired_by_build=retired_by_build, belated=belated)
+        return PatchHistory(in_build, retired_by_build=retired_by_build)
     retired, dropped = _former_patches(versions, version)
+    # A later version may have used the name for another change.
+    predecessors = [*versions.values()][: [*versions].index(build.digest) + 1]
+    added = in_build.difference(dropped, version.patches)
+    belated = added.intersection(
+        name for other in predecessors if other.has_same_new_path(version) for name in other.patches
+    )
     reverted = {
         name
         for other in predecessors
@@ -184,17 +193,6 @@ def patch_history(admitted: dict[str, Version], build: Version, digest: str) -> 
     return PatchHistory(
         in_build, in_build & retired, (in_build & dropped) - reverted, retired_by_build, belated
     )
-
-
-def _belated_patches(versions: Iterable[Version]) -> frozenset[str]:
-    """Return the patches whose new path is evidently one of the preceding `versions`."""
-    names: set[str] = set()
-    earlier: set[str] = set()
-    for version in versions:
-        paths = zip(version.patches, version.new_paths, strict=False)
-        names.update(name for name, fingerprint in paths if fingerprint in earlier)
-        earlier.add(version.fingerprint)
-    return frozenset(names)
 
 
 def _former_patches(

@@ -126,7 +126,7 @@ class Attempt:
 
     Attributes:
         record: The record at the start of the attempt. Only `base` and `trace` are updated.
-        has_compensations, is_compensating, version, path: The state of the body, for `Progress`.
+        has_compensations, is_compensating, version, path, belated: The body's part of `Progress`.
         last_step: The step that the attempt has reached last, or None.
         step_process: The process of the running step, or None.
         is_over: Whether the record no longer counts on this attempt.
@@ -146,6 +146,7 @@ class Attempt:
         self.has_compensations = self.is_compensating = False
         self.version = ""
         self.path = 0
+        self.belated: tuple[str, ...] = ()
         self.last_step: Step | None = None
         self.step_process: Process | None = None
         # The outcomes since the last advance, as in `Progress`.
@@ -198,6 +199,7 @@ class Attempt:
             self.is_compensating and is_replayed,
             self.version if is_replayed else "",
             self.path,
+            self.belated,
         )
         request = commands.Advance(progress, command)
         self._busy_since = inf

@@ -115,6 +115,8 @@ class Execution:
         self._record = record
         self._base = record.base
         self._arguments = entries[0].data
+        if record.belated:
+            history = history._replace(belated=history.belated.union(record.belated))
         self._replay = Replay(entries[1:], record.pending, history)
         self._path = journal.Path()
         self._attempt = attempt
@@ -142,6 +144,7 @@ class Execution:
         if self._attempt is None:
             raise Stopped
         self._attempt.version = self._workflow.version.digest
+        self._attempt.belated = self._replay.belated
         return self._attempt
 
     # The body.
@@ -201,6 +204,7 @@ class Execution:
                 self._base = self._live.record.base
                 self._compensations = []
                 self.patches = {}
+                self._replay.belated = ()
                 self._path = journal.Path()
                 self._cancelled = []
                 self._starts = {}
@@ -418,38 +422,6 @@ class Execution:
             return (yield from call(me, function))
         finally:
             self._replay.accepted.pop()
-
-
-@preemptible_passthrough
-def infer_paths(
-    me: Process,
-    workflow: Workflow,
-    id: str,
-    record: Record,
-    entries: Sequence[Entry],
-    history: PatchHistory,
-) -> Generator[Any, Any, PatchHistory]:
-    """Return `history` with the belated patches whose new paths the run has evidently taken.
-
-    While two builds with and without a change were running, runs took both paths without an entry.
-    Only their later operations differ, so this is a backtracking search that prefers old paths. A
-    journal only grows, so a path that it has once excluded stays excluded.
-    """
-    trial = history
-    while history.belated:
-        execution = Execution(workflow, id, record, entries, None, trial)
-        try:
-            yield from execution.run(me)
-            return trial
-        except Mismatch:
-            choices = [item for item in execution.patches.items() if item[0] in history.belated]
-        while choices and choices[-1][1]:
-            choices.pop()
-        if not choices:
-            break
-        assumed = {name for name, is_new in choices if is_new} | {choices[-1][0]}
-        trial = history._replace(assumed=frozenset(assumed))
-    return history
 
 
 def _call_site() -> _CallSite:

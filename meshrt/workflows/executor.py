@@ -24,7 +24,7 @@ from meshrt.values.preemption_marks import preemptible_passthrough
 from meshrt.workflows import client, logs, queries
 from meshrt.workflows.attempt import SHUTDOWN_TIMEOUT, Assignment, Attempt
 from meshrt.workflows.client import Stopped
-from meshrt.workflows.execution import Execution, infer_paths, located
+from meshrt.workflows.execution import Execution, located
 from meshrt.workflows.instrument import INSTRUMENTS
 from meshrt.workflows.patches import patch_history_of
 from meshrt.workflows.registry import WORKFLOWS, Step
@@ -137,7 +137,6 @@ class Executor:
         if error := "" if entries else (yield from self._read_journal(me, attempt, entries)):
             yield from attempt.refuse(me, f"the journal cannot be read: {error}")
         history = yield from patch_history_of(me, self._driver, workflow, record, entries)
-        history = yield from infer_paths(me, workflow, id_, record, entries, history)
         execution = Execution(workflow, id_, record, entries, attempt, history)
         del entries
         try:

@@ -12,7 +12,7 @@ from meshrt.process.offline import CpuTimeout, as_process, cpu_limit
 from meshrt.schema.evidence import Evidence
 from meshrt.schema.versions import DEPLOYED, admitted_versions, is_among, patch_history
 from meshrt.values.preemption_marks import preemptible_passthrough
-from meshrt.workflows.execution import Execution, infer_paths, source_of
+from meshrt.workflows.execution import Execution, source_of
 from meshrt.workflows.registry import Workflow
 from meshrt.workflows.rules.journal import CORRECT_PANIC, Entry, Mismatch
 from meshrt.workflows.rules.record import Record
@@ -76,7 +76,7 @@ class DryRun:
     Attributes:
         problem: The reason why the build cannot continue the run, or None.
         is_finished: Whether the replay has reached the end of the journal, or a mismatch.
-        unmarked_patches: The patches that the run has passed without an entry.
+        old_paths: The patches whose old path the run has taken.
         is_at_risk: Whether the run continues with changed operations that may have to agree with
             its past ones. A journal has no future operations, so this is only a suspicion.
     """
@@ -95,10 +95,10 @@ class DryRun:
         self._note = _UNVERSIONED if has_advanced and not record.version else ""
         if record.version in lineage.rolled_back:
             self._note = _ROLLED_BACK
-        self._history = lineage.patch_history(record.version)
-        self._run = workflow, id, record, entries
+        history = lineage.patch_history(record.version)
+        self._execution = Execution(workflow, id, record, entries, None, history)
         self._has_compensations = record.has_compensations
-        self.unmarked_patches: list[str] = []
+        self.old_paths: list[str] = []
         self.is_at_risk = False
         self.id = id
         code = workflow.function.__code__
@@ -110,15 +110,13 @@ class DryRun:
     def run(self, me: Process) -> Generator[Any, Any, None]:
         """Replay the run in a process."""
         workflow = self._workflow
-        history = yield from infer_paths(me, *self._run, self._history)
-        execution = Execution(*self._run, None, history)
         try:
-            yield from execution.run(me)
+            yield from self._execution.run(me)
             self.problem = None
-            old_paths = (name for name, is_new in execution.patches.items() if not is_new)
-            self.unmarked_patches = [*old_paths, *sorted(history.assumed)]
+            patches = self._execution.patches
+            self.old_paths = [name for name, is_new in patches.items() if not is_new]
             if (old := self._old) is not None and not workflow.version.covers(old):
-                is_patched = any(not is_among(name, old.patches) for name in self.unmarked_patches)
+                is_patched = any(not is_among(name, old.patches) for name in self.old_paths)
                 self.is_at_risk = self._has_compensations or is_patched
         except Mismatch as mismatch:
             is_small = self._old is not None and workflow.version.may_accept(

@@ -170,7 +170,7 @@ class Checker:
             e.operation.name for e in entries if e.operation == Operation(PATCH, e.operation.name)
         ]
         for patch in sorted({*build.patches, *build.deprecated}):
-            names = run.unmarked_patches if patch in build.patches else marked
+            names = run.old_paths if patch in build.patches else marked
             if run.problem or any(is_among(name, [patch]) for name in names):
                 self._obstacles[workflow.name, patch] += 1
         return [run.problem] if run.problem else []

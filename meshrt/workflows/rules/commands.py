@@ -159,7 +159,7 @@ class Progress(Positional, required=8):
     Attributes:
         position: The position of the first of the serialized `entries`.
         signal, request: The signal and the reply that the entries have taken over.
-        version, path: As in `Record`. `version` is "" until the replay has succeeded.
+        version, path, belated: As in `Record`. `version` is "" until the replay has succeeded.
     """
 
     member: int
@@ -172,6 +172,7 @@ class Progress(Positional, required=8):
     is_compensating: bool = False
     version: str = ""
     path: int = 0
+    belated: tuple[str, ...] = ()
 
 
 class AdvanceReply(Positional, required=6):

@@ -190,6 +190,7 @@ class Replay:
 
     Attributes:
         accepted: The old durations that the running code accepts, and possibly `ANY_ARGUMENTS`.
+        belated: The belated patches that the body has passed on the new path, without an entry.
     """
 
     def __init__(
@@ -200,6 +201,7 @@ class Replay:
         self._patches = patches
         self._number = 0
         self.accepted: list[bytes] = []
+        self.belated: tuple[str, ...] = ()
 
     @property
     def is_active(self) -> bool:
@@ -232,6 +234,9 @@ class Replay:
                 return True
             if not self._is_removed_patch(entry.operation):
                 break
+        if is_among(name, self._patches.belated):
+            self.belated += (name,)
+            return True
         if not is_deprecated and is_among(name, self._patches.dropped_by_run):
             raise Mismatch(
                 f"the run has passed the patch `{name}` under a build that had removed it, so it "
@@ -241,7 +246,7 @@ class Replay:
             )
         if is_deprecated and not is_among(name, self._patches.retired_by_run):
             raise old_path_mismatch(name)
-        return is_deprecated or name in self._patches.assumed
+        return is_deprecated
 
     def finish(self) -> None:
         """Raise `Mismatch` if the journal continues although the body has returned."""

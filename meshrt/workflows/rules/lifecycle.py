@@ -351,6 +351,7 @@ class Lifecycle:
         if progress.version:
             record.version = progress.version
             record.path = progress.path
+            record.belated = progress.belated
         # An attempt that stops during its replay has not seen all compensations.
         record.has_compensations |= progress.has_compensations
         if progress.is_compensating and not record.is_compensating:

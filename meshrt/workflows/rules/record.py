@@ -155,6 +155,7 @@ class Record(Positional, required=36):
         omitted_signals: The unread signals of a finished run for which `signals` has no room.
         permit_hosts: The members that may use the permit. See `limits`.
         late_signal: The arrival of the first signal that has missed the pending `receive`, or 0.
+        belated: The patches of `version` whose new path the run took before they were added.
     """
 
     uid: str
@@ -208,6 +209,7 @@ class Record(Positional, required=36):
     omitted_signals: int = 0
     permit_hosts: tuple[int, ...] = ()
     late_signal: int = 0
+    belated: tuple[str, ...] = ()
 
     @staticmethod
     def from_stored(state: object) -> Record:

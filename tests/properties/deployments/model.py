@@ -5,8 +5,8 @@ A build may continue a run only if it could have written the run's history:
 * It performs the same operations with the same arguments and durations, unless it accepts others.
 * It reaches each patch whose new path the run has taken while the patch was active.
 * It takes no old path that the build which last advanced the run had retired.
-* It takes the new path of a patch that the run has passed without an entry only if the old path
-  contradicts the history, and the new one was deployed before the patch.
+* It takes the new path of a patch that the run has passed without an entry only if the build which
+  advanced the run had that path.
 
 Such a build also *must* continue the run, unless the past of a patch leaves a doubt about the path.
 
@@ -18,7 +18,6 @@ from __future__ import annotations
 
 from collections.abc import Generator, Iterator, Sequence
 from dataclasses import dataclass, field
-from itertools import product
 from typing import NamedTuple
 
 from tests.properties.deployments.program import (
@@ -30,7 +29,6 @@ from tests.properties.deployments.program import (
     child_id,
     rewrite,
     stages,
-    with_stage,
 )
 
 HANGS = -1
@@ -54,11 +52,14 @@ class Build:
     def __repr__(self) -> str:
         return self.name
 
-    def meaning(self, workflow: str) -> Block:
-        """Return a body without all that a refactoring or the second stage of a patch changes."""
+    def meaning(self, workflow: str, *, is_newest: bool = False) -> Block:
+        """Return a body without all that a refactoring or the second stage of a patch changes.
+
+        With `is_newest`, active patches have only their new paths as well.
+        """
 
         def strip(s: Statement) -> Block:
-            is_retired = s.kind == "patch" and s.stage != "active"
+            is_retired = s.kind == "patch" and (is_newest or s.stage != "active")
             return s.first if is_retired else (s._replace(site=0, style=frozenset(), accepted=()),)
 
         return rewrite(self.program.body(workflow), strip)
@@ -120,6 +121,7 @@ class State(NamedTuple):
         last: The build that has advanced the run last.
         received: The signals that the run has received.
         children: The ids of the runs that it has started.
+        belated: The patches whose new path it has taken before they were added.
     """
 
     rounds: int
@@ -129,6 +131,7 @@ class State(NamedTuple):
     last: Build | None = None
     received: frozenset[Signal] = frozenset()
     children: frozenset[str] = frozenset()
+    belated: frozenset[str] = frozenset()
 
     @property
     def pending(self) -> Event | None:
@@ -147,12 +150,14 @@ class Replay(NamedTuple):
         is_certain: Whether it must continue the run.
         events: The patches that it reaches after the history, and its next or pending operation.
         statements: The statement of each operation that it has reached.
+        belated: The `State.belated` if the build continues the run.
     """
 
     objection: str
     is_certain: bool
     events: Sequence[Event]
     statements: Sequence[Statement]
+    belated: frozenset[str] = frozenset()
 
 
 @dataclass
@@ -196,17 +201,16 @@ class _Objection(Exception):
 class _Replayer:
     """The computation of one `Replay`."""
 
-    def __init__(
-        self, admitted: Sequence[Build], run: Run, state: State, build: Build, assumed: set[str]
-    ) -> None:
-        self._assumed = assumed
+    def __init__(self, admitted: Sequence[Build], run: Run, state: State, build: Build) -> None:
+        self._belated = state.belated
+        self._passed: set[str] = set()
         self._admitted = admitted
         self._workflow = run.workflow
         self._build = build
         self._last = state.last
         self._rest = [*state.history]
         self._paths: dict[str, bool] = {}
-        self._is_certain = not assumed
+        self._is_certain = True
         self._events: list[Event] = []
         self._body = _interpret(
             build.program.body(run.workflow), run.id, state.rounds, run.argument
@@ -226,7 +230,8 @@ class _Replayer:
                     continue
                 statements.append(statement)
                 if (outcome := self._outcome(event, statement)) is None:
-                    return Replay("", self._is_certain, [*self._events, event], statements)
+                    events = [*self._events, event]
+                    return Replay("", self._is_certain, events, statements, frozenset(self._passed))
         except _Objection as objection:
             return Replay(str(objection), False, (), statements)
 
@@ -277,15 +282,18 @@ class _Replayer:
                 return True
             if recorded.kind != "deprecated":
                 break
+        if event.name in self._belated:
+            self._passed.add(event.name)
+            return True
         has_retired = self._has_retired(self._last, event.name)
         if has_retired is None:
             self._is_certain = False
-            return event.kind == "deprecated" or event.name in self._assumed
+            return event.kind == "deprecated"
         if has_retired and event.kind == "active":
             raise _Objection(f"takes a retired path: {self._last} had retired `{event.name}`")
         if has_retired:
             self._is_certain &= self._follows_deprecation(self._last, event.name)
-        return has_retired or event.name in self._assumed
+        return has_retired
 
     def _follows_deprecation(self, build: Build, patch: str) -> bool:
         """Return whether the first stage was deployed. Otherwise a removal may be a reversal."""
@@ -322,33 +330,37 @@ class Model:
     def __init__(self) -> None:
         self.runs: dict[str, Run] = {}
         self.admitted: list[Build] = []
-        self._replays: dict[object, Replay] = {}
+        self._replays: dict[object, list[Replay]] = {}
 
     def unfinished(self) -> list[Run]:
         return [run for run in self.runs.values() if run.status.state != "completed"]
 
-    def replay(self, run: Run, state: State, build: Build) -> Replay:
+    def replays(self, run: Run, state: State, build: Build) -> list[Replay]:
+        """Return the possible replays. The runtime need not recognize a belated patch."""
         key = run.id, state, build, len(self.admitted)
         if key not in self._replays:
-            names = self._belated_patches(build, run.workflow)
-            choices = product(*([None, name] for name in names))
-            replays = [_Replayer(self.admitted, run, state, build, {*c} - {None}) for c in choices]
-            self._replays[key] = min((r.replay() for r in replays), key=lambda r: bool(r.objection))
+            belated = state.belated | self._belated_patches(run.workflow, state.last, build)
+            states = dict.fromkeys([state, state._replace(belated=belated)])
+            self._replays[key] = [_Replayer(self.admitted, run, s, build).replay() for s in states]
         return self._replays[key]
 
-    def _belated_patches(self, build: Build, workflow: str) -> list[str]:
-        """Return the active patches whose new path was deployed before the patch."""
-        return [
+    def replay(self, run: Run, state: State, build: Build) -> Replay:
+        """Return a replay that has an objection, or is certain, only if all possible ones agree."""
+        replays = self.replays(run, state, build)
+        best = min(replays, key=lambda replay: bool(replay.objection))
+        return best._replace(is_certain=all(replay.is_certain for replay in replays))
+
+    def _belated_patches(self, workflow: str, last: Build | None, build: Build) -> set[str]:
+        """Return the patches that were added to the code of `last` with only their old paths."""
+        if last is None:
+            return set()
+        earlier = {name for b in (*last.earlier, last) for name in stages(b.program.body(workflow))}
+        return {
             name
-            for name, stage in stages(build.program.body(workflow)).items()
-            if stage == "active"
-            and any(
-                Build("", with_stage(patched.program, name, "removed")).meaning(workflow)
-                in [earlier.meaning(workflow) for earlier in patched.earlier]
-                for patched in (*self.admitted, build)
-                if patched.stage(workflow, name) == "active"
-            )
-        ]
+            for other in (*self.admitted, build)
+            if other.meaning(workflow, is_newest=True) == last.meaning(workflow, is_newest=True)
+            for name in stages(other.program.body(workflow)).keys() - earlier
+        }
 
     def may_continue(self, build: Build, run: Run) -> bool:
         return any(not self.replay(run, state, build).objection for state in run.states)
@@ -397,12 +409,12 @@ class _Moment(NamedTuple):
         objections = []
         for state, count in reached:
             for build in self.acting if state.rounds >= 0 else ():
-                replay = self.model.replay(run, state, build)
-                if replay.objection:
-                    objections.append(replay.objection)
-                    continue
-                following = self._advance(run, self._reach(state, build, replay), count)
-                reached += [item for item in following if item not in reached]
+                for replay in self.model.replays(run, state, build):
+                    if replay.objection:
+                        objections.append(replay.objection)
+                        continue
+                    following = self._advance(run, self._reach(state, build, replay), count)
+                    reached += [item for item in following if item not in reached]
         states = [s for s, count in reached if count == len(run.effects) and self._rests(run, s)]
         if not states:
             problem = "a run deviates from the model"
@@ -418,6 +430,7 @@ class _Moment(NamedTuple):
 
     def _reach(self, state: State, build: Build, replay: Replay) -> State:
         """Return the state in which the build's next operation is pending."""
+        state = state._replace(belated=replay.belated)
         if state.pending:
             return state._replace(history=(*state.history[:-1], *replay.events), last=build)
         state = state._replace(history=(*state.history, *replay.events), since=self.now, last=build)
@@ -431,7 +444,7 @@ class _Moment(NamedTuple):
             return state._replace(history=(*past, event._replace(outcome=outcome)), **fields)
 
         if event.kind == "end":
-            yield state._replace(rounds=state.rounds - 1, history=()), count
+            yield state._replace(rounds=state.rounds - 1, history=(), belated=frozenset()), count
             return
         yield state, count
         if event.kind == "start":

@@ -181,16 +181,24 @@ def test_reverted_patch_can_be_added_again(tmp_path: Path) -> None:
     ).dropped_by_run
 
 
-@pytest.mark.parametrize(("deployed", "belated"), [(B, {"p"}), ("count()", set())])
+@pytest.mark.parametrize(
+    ("deployed", "patched", "belated"),
+    [
+        (B, PATCH, {"p"}),
+        (f"{B}; {B}", f"{PATCH}; " + PATCH.replace('"p"', '"q"'), {"p", "q"}),
+        (A, PATCH, set()),
+        (A, f'if Workflow.patched("p") do println("new") end; {A}', set()),
+    ],
+)
 def test_patch_is_belated_if_its_new_path_was_deployed(
-    tmp_path: Path, deployed: str, belated: set[str]
+    tmp_path: Path, deployed: str, patched: str, belated: set[str]
 ) -> None:
     *earlier, edited = (
         Version.from_json(build(tmp_path, body)[-1].workflows[0].version)
-        for body in (A, deployed, PATCH, f"{PATCH}; count()")
+        for body in (deployed, patched, f"{patched}; count()")
     )
     admitted = {version.digest: version for version in earlier}
-    assert patch_history(admitted, edited, earlier[1].digest).belated == belated
+    assert patch_history(admitted, edited, earlier[0].digest).belated == belated
 
 
 def test_computed_name_retires_no_other_patch(tmp_path: Path) -> None:

@@ -344,25 +344,39 @@ def test_check_counts_the_runs_that_delay_each_stage(program: Program, deploy: D
     deploy_stage(deploy, "removed")
 
 
-@pytest.mark.parametrize("was_deployed", [True, False])
+@pytest.mark.parametrize("is_new_path", [True, False])
 def test_belated_patch_finishes_the_runs_of_both_paths(
-    program: Program, deploy: Deployer, was_deployed: bool
+    program: Program, deploy: Deployer, is_new_path: bool
 ) -> None:
     screen, ship, close = map(program.step, ["screen", "ship", "close"])
     rest = ship, receive, receive, close
     runs = [program.start(deploy("1", *rest), "old")]
-    runs.append(program.start(deploy("2", screen, *rest, is_forced=True), "new"))
-    new_path = Version("2", "2" if was_deployed else "other").fingerprint
-    repair = partial(deploy, "3", lambda: patched("p") and screen(), *rest, patches=["p"])
-    if not was_deployed:
+    runs.append(program.start(deploy("2", screen, *rest, is_forced=True, newest="2"), "new"))
+    paths = {"patches": ["p"], "oldest": "1", "newest": "2" if is_new_path else "other"}
+    repair = partial(deploy, "3", lambda: patched("p") and screen(), *rest, **paths)
+    if not is_new_path:
         with pytest.raises(BuildRefused):
-            repair(new_paths=[new_path])
+            repair()
         return
-    repair(new_paths=[new_path])
-    assert program.call(in_trio, obstacles, program) == [2]
-    for run in runs * 2:
-        run.signal()
+    repair()
+    for _ in range(2):
+        assert program.call(in_trio, obstacles, program) == [1]
+        for run in runs:
+            run.signal()
     assert program.effects == ["ship", "screen", "ship", "close", "close"]
+
+
+def test_belated_patch_keeps_the_path_of_a_failed_step(program: Program, deploy: Deployer) -> None:
+    def pay_patched() -> None:
+        pay(900 if patched("p") else 1500)
+
+    pay = program.step("pay", failures=1, retries=0)
+    run = program.start(deploy("2", partial(pay, 900), receive, newest="2"))
+    deploy("3", pay_patched, receive, patches=["p"], oldest="1", newest="2")
+    run.resume()
+    deploy("4", partial(deprecate_patch, "p"), partial(pay, 900), receive, deprecated=["p"])
+    run.signal()
+    assert (run.state, program.effects) == ("completed", ["pay 900", "pay 900"])
 
 
 # Schedules.

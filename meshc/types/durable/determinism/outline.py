@@ -103,14 +103,18 @@ def version_of(world: GlobalEnv, modules: Modules, workflow: FunctionRef) -> Ver
     """Return the version of a workflow of `modules.current`."""
     version = outline_of(world, modules, workflow, {}).version
     digest = code_digest(world, modules, [definitions_of(modules.current, workflow)], None)
-    old_paths, new_paths = (
-        [
-            outline_of(world, modules, workflow, {name: is_new}).version.fingerprint
-            for name in version.patches
-        ]
-        for is_new in (False, True)
+
+    def fingerprint(names: Sequence[str], is_new: bool) -> str:
+        assumed = dict.fromkeys(names, is_new)
+        path = outline_of(world, modules, workflow, assumed).version if assumed else version
+        return path.fingerprint
+
+    return version._replace(
+        digest=digest[:16],
+        old_paths=[fingerprint([name], False) for name in version.patches],
+        oldest=fingerprint(version.patches, False),
+        newest=fingerprint(version.patches, True),
     )
-    return version._replace(digest=digest[:16], old_paths=old_paths, new_paths=new_paths)
 
 
 def outline_of(
