@@ -161,6 +161,7 @@ class PatchHistory(NamedTuple):
             a patch that was not deprecated looks like its reversal.
         retired_by_build: The patches that the build has retired.
         belated: The patches whose new path the run's version had before the patch was added.
+        is_edited: Whether the build has a change that no patch covers, since the run's version.
     """
 
     in_build: frozenset[str] = frozenset()
@@ -168,6 +169,7 @@ class PatchHistory(NamedTuple):
     dropped_by_run: frozenset[str] = frozenset()
     retired_by_build: frozenset[str] = frozenset()
     belated: frozenset[str] = frozenset()
+    is_edited: bool = False
 
 
 def patch_history(admitted: dict[str, Version], build: Version, digest: str) -> PatchHistory:
@@ -190,9 +192,8 @@ def patch_history(admitted: dict[str, Version], build: Version, digest: str) -> 
         for name, fingerprint in zip(other.patches, other.old_paths, strict=False)
         if fingerprint == version.fingerprint
     }
-    return PatchHistory(
-        in_build, in_build & retired, (in_build & dropped) - reverted, retired_by_build, belated
-    )
+    by_run = in_build & retired, (in_build & dropped) - reverted
+    return PatchHistory(in_build, *by_run, retired_by_build, belated, not build.covers(version))
 
 
 def _former_patches(

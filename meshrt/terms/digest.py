@@ -122,6 +122,12 @@ def is_same_content(first: bytes, second: bytes) -> bool:
     return first[:HASH_SIZE] == second[:HASH_SIZE] and _agree(fields, other_fields)
 
 
+def has_replaced_fields(first: bytes, second: bytes) -> bool:
+    """Return whether each of two digests with `field_hashes` has a field that the other lacks."""
+    (_, ours), (_, theirs) = _split(first), _split(second)
+    return bool(ours.keys() - theirs.keys() and theirs.keys() - ours.keys())
+
+
 def _agree(first: dict[bytes, bytes], second: dict[bytes, bytes]) -> bool:
     return all(value == second.get(key, value) for key, value in first.items())
 

@@ -27,8 +27,8 @@ def patch_history_of(
 ) -> Generator[Any, Any, PatchHistory]:
     """Return the history with which this node replays a run. Raises `Stopped`."""
     build = workflow.version
-    has_patches = build.patches or build.deprecated
-    if not (has_patches or any(entry.operation.kind == PATCH for entry in entries)):
+    has_history = build.patches or build.deprecated or record.version not in ("", build.digest)
+    if not (has_history or any(entry.operation.kind == PATCH for entry in entries)):
         return PatchHistory()
     from meshrt.entities.interface.schemas import read_marks
 

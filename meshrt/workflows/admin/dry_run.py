@@ -97,6 +97,7 @@ class DryRun:
             self._note = _ROLLED_BACK
         history = lineage.patch_history(record.version)
         self._execution = Execution(workflow, id, record, entries, None, history)
+        self._is_edited = history.is_edited
         self._has_compensations = record.has_compensations
         self.old_paths: list[str] = []
         self.is_at_risk = False
@@ -115,7 +116,7 @@ class DryRun:
             self.problem = None
             patches = self._execution.patches
             self.old_paths = [name for name, is_new in patches.items() if not is_new]
-            if (old := self._old) is not None and not workflow.version.covers(old):
+            if (old := self._old) is not None and self._is_edited:
                 is_patched = any(not is_among(name, old.patches) for name in self.old_paths)
                 self.is_at_risk = self._has_compensations or is_patched
         except Mismatch as mismatch:

@@ -15,7 +15,7 @@ import msgpack
 
 from meshrt.schema import versions
 from meshrt.schema.versions import PatchHistory, is_among
-from meshrt.terms.digest import LEGACY_SIZE, is_same_content
+from meshrt.terms.digest import LEGACY_SIZE, has_replaced_fields, is_same_content
 from meshrt.terms.stored import UnreadableState, encode_term
 
 MAX_VALUE: Final = 1_024_000
@@ -282,11 +282,16 @@ class Replay:
                 old, new = (wait.digest.decode(errors="replace") for wait in (recorded, requested))
                 shortcut = versions.ACCEPT_DURATION.format(old)
                 raise self._mismatch(recorded, f"has the duration {new} instead of {old}", shortcut)
-        elif recorded.digest and not is_same_content(recorded.digest, requested.digest):
+        elif recorded.digest and not self._has_same_arguments(recorded.digest, requested.digest):
             if recorded.kind != STEP:
                 raise self._mismatch(recorded, "passes other arguments")
             if ANY_ARGUMENTS not in self.accepted:
                 raise self._mismatch(recorded, "passes other arguments", versions.ACCEPT_ARGUMENTS)
+
+    def _has_same_arguments(self, recorded: bytes, requested: bytes) -> bool:
+        # A field that was renamed or retyped may hide another value.
+        is_doubtful = self._patches.is_edited and has_replaced_fields(recorded, requested)
+        return is_same_content(recorded, requested) and not is_doubtful
 
     def _mismatch(self, recorded: Operation, difference: str, shortcut: str = "") -> Mismatch:
         text = f"operation {self._number + 1} of the journal is `{recorded}`"

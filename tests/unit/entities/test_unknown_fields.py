@@ -17,6 +17,7 @@ from meshrt.entities.rules.protocol import OK, REFUSED, Request
 from meshrt.entities.rules.turn import Behaviour, Handler, State, Turn
 from meshrt.multicore import serialization as multicore
 from meshrt.python.marshalling import to_mesh, to_python
+from meshrt.schema.versions import PatchHistory
 from meshrt.terms import codec as terms
 from meshrt.terms.codec import ATOM, MAX_ARRAY, PID, TermCodec, UnknownType, Unsendable
 from meshrt.terms.digest import content_digest, is_same_content
@@ -29,6 +30,7 @@ from meshrt.terms.stored import (
 )
 from meshrt.values import Atom, equal, hash_value, inspect, order, update
 from meshrt.workflows import execution
+from meshrt.workflows.rules.journal import Mismatch, Operation, Replay
 from tests.unit.entities.two_builds import INNER_FIELD, OLD, OUTER_FIELDS, RETYPED, Build
 from tests.unit.entities.two_builds import build as build
 
@@ -225,6 +227,18 @@ def test_new_field_hides_no_change_of_another_optional_field(
         for field, value in [("", first), ("tip :: Part = Part { cents: 5 }", second)]
     )
     assert is_same_content(old, new) == is_same_content(new, old) == is_same
+
+
+@pytest.mark.parametrize("field", ["amount :: Int = 900", "cents :: Float = 9.0"])
+def test_replaced_field_matches_only_in_an_unchanged_body(build: Build, field: str) -> None:
+    source = "struct Bill do FIELD end\nfn value() = Bill {}"
+    old, new = (
+        Operation("step", digest=execution._digest(encode_state(build(source.replace("FIELD", f)))))
+        for f in ("cents :: Int = 1500", field)
+    )
+    Replay([], old, PatchHistory()).take(new)
+    with pytest.raises(Mismatch, match="passes other arguments"):
+        Replay([], old, PatchHistory(is_edited=True)).take(new)
 
 
 @pytest.mark.parametrize(("name", "status"), [("tea", OK), ("milk", REFUSED)])
