@@ -12,6 +12,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.schema.versions import ADMITTED, DEPLOYED, admitted_versions
 from meshrt.store.tables import SqlStore
 from meshrt.system.settings import SCHEMA_CHECK
+from meshrt.system.wall_clock import wall_clock
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules.journal import CORRECT_PANIC
 
@@ -21,11 +22,12 @@ if TYPE_CHECKING:
 
 __mesh_preload__ = ("meshrt.schema.evidence", "meshrt.workflows.admin.build_check")
 
-# The kind of the mark whose `detail` is the `cron:` of a workflow in a record's last admission.
-_SCHEDULED: Final = "scheduled"
+# The kind of the mark for the last admission of a workflow. If that had no `cron:`, `detail` is its
+# time in milliseconds.
+_UNSCHEDULED: Final = "unscheduled"
 
-WITHOUT_SCHEDULE: Final[set[str]] = per_run(set())
-"""The workflows without a schedule in this build or the previous one. They miss no slot."""
+UNSCHEDULED_AT: Final[dict[str, int]] = per_run({})
+"""The start of this build or the previous one, for each workflow that it does not schedule."""
 
 
 def new_workflows(marks: Sequence[Evidence]) -> list[Workflow]:
@@ -57,22 +59,23 @@ class ReplayCheck:
         if any(workflow not in self._checked for workflow in workflows):
             self._checked = workflows
             yield from self._check(marks, only_warns)
-        previous = {(m.kind, m.name): m for m in marks if m.kind in (DEPLOYED, _SCHEDULED)}
-        WITHOUT_SCHEDULE.update(
-            [m.name for m in previous.values() if m.kind == _SCHEDULED and not m.detail],
-            [workflow.name for workflow in WORKFLOWS.values() if not workflow.cron],
-        )
+        now = str(wall_clock.now())
+        current = [
+            Evidence(kind, w.name, detail)
+            for w in new_workflows(())
+            for kind, detail in [(DEPLOYED, w.version.digest), (_UNSCHEDULED, now * (not w.cron))]
+        ]
+        previous = {(m.kind, m.name): m for m in marks if m.kind in (DEPLOYED, _UNSCHEDULED)}
+        for mark in *previous.values(), *current:
+            if mark.kind == _UNSCHEDULED and mark.detail.isdecimal():
+                UNSCHEDULED_AT[mark.name] = int(mark.detail)
         if self._is_provisional:
             return [*previous.values()]
         number = sum(mark.kind == ADMITTED for mark in marks)
         return [
             Evidence(ADMITTED, workflow.name, f"{number} {workflow.version.to_json()}")
             for workflow in workflows
-        ] + [
-            Evidence(kind, workflow.name, detail)
-            for workflow in new_workflows(())
-            for kind, detail in [(DEPLOYED, workflow.version.digest), (_SCHEDULED, workflow.cron)]
-        ]
+        ] + current
 
     def _check(self, marks: Sequence[Evidence], only_warns: bool) -> Task[None]:
         from meshrt.workflows.admin.build_check import BuildCheck

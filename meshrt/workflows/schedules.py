@@ -42,7 +42,7 @@ from meshrt.process.core.timers import Timer
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.terms.stored import encode_term
 from meshrt.workflows import client
-from meshrt.workflows.admission import WITHOUT_SCHEDULE
+from meshrt.workflows.admission import UNSCHEDULED_AT
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules import schedule
 from meshrt.workflows.rules.positional import Term
@@ -62,7 +62,8 @@ def _fire(_me: Process, state: Term, term: Term) -> tuple[Term, int]:
     now = current_driver().clock.wall()
     try:
         times = now - request.age, now
-        is_new = turn.key in WITHOUT_SCHEDULE
+        # A later run shows that a node with the schedule has outlasted the build without it.
+        is_new = stored is not None and stored.covered <= UNSCHEDULED_AT.get(str(turn.key), 0)
         decision = schedule.decide(stored, request.cron, request.zone, *times, is_new=is_new)
         upcoming = next_slot(request.cron, request.zone, now)
     except CronError as error:

@@ -382,6 +382,20 @@ def test_belated_patch_keeps_the_path_of_a_failed_step(program: Program, deploy:
 # Schedules.
 
 
+def test_schedule_that_outlasts_a_build_without_it_runs_a_missed_slot(
+    program: Program, deploy: Deployer
+) -> None:
+    report = program.step("report")
+    deploy("1", report)
+    program.advance(HOUR)
+    deploy("1", report, cron="0 * * * *")
+    program.leave()
+    program.advance(3 * HOUR)
+    program.restart()
+    program.wait(1000)
+    assert len(program.effects) == 1
+
+
 def test_restored_schedule_starts_no_run_for_the_past(program: Program, deploy: Deployer) -> None:
     hourly = "0 * * * *"
     report = program.step("report")
