@@ -53,7 +53,8 @@ class Version(NamedTuple):
         accepts_durations: Whether it calls `Workflow.accept_duration`.
         old_paths: For each of `patches`, the `fingerprint` of the body with only its old path.
         accepted: A hash of the changes that it accepts at each of `arguments`.
-        oldest, newest: The `fingerprint` of the body with only old paths, and with only new ones.
+        newest: The `fingerprint` of the body with only new paths.
+        effective: Those of `patches` whose old path differs from that.
     """
 
     digest: str = ""
@@ -65,8 +66,8 @@ class Version(NamedTuple):
     accepts_durations: bool = False
     old_paths: Sequence[str] = ()
     accepted: str = ""
-    oldest: str = ""
     newest: str = ""
+    effective: Sequence[str] = ()
 
     def to_json(self) -> str:
         """Return the text for generated code and for the store."""
@@ -77,8 +78,10 @@ class Version(NamedTuple):
         """Invert `to_json`, and ignore any fields of a later release. Raises `ValueError`."""
         match fields := json.loads(text):
             case [str(), str(), [*arguments], str(), [*patches], [*deprecated], bool(), list(), *_]:
-                if all(isinstance(item, str) for item in (*arguments, *patches, *deprecated)):
-                    return Version(*fields[: len(Version._fields)])
+                version = Version(*fields[: len(Version._fields)])
+                names = version.effective if isinstance(version.effective, list | tuple) else [0]
+                if all(type(item) is str for item in (*arguments, *patches, *deprecated, *names)):
+                    return version
         raise ValueError("the version is malformed")
 
     @property
@@ -97,13 +100,8 @@ class Version(NamedTuple):
         return self._replace(
             digest=_hash(self.digest, *impls),
             structure=_hash(self.structure, *impls),
-            oldest=_hash(self.oldest, *impls),
             newest=_hash(self.newest, *impls),
         )
-
-    def has_same_new_path(self, other: Version) -> bool:
-        """Return whether the two evidently differ in old paths, but not in the new ones."""
-        return self.newest == other.newest and self.oldest != other.oldest
 
     def has_same_operations(self, old: Version) -> bool:
         """Return whether at most the arguments of steps and the durations of waits have changed.
@@ -121,7 +119,8 @@ class Version(NamedTuple):
         if old.fingerprint in (self.fingerprint, *self.old_paths):
             return True
         is_accepted = self.accepted != old.accepted and self.may_accept(old, may_compensate=True)
-        return is_accepted or (self.has_same_new_path(old) and {*self.patches} != {*old.patches})
+        has_other_patches = {*self.effective} != {*old.effective}
+        return is_accepted or (has_other_patches and self.newest == old.newest)
 
     def may_accept(self, old: Version, *, may_compensate: bool) -> bool:
         """Return whether a tool may propose to accept the changes without a patch.
@@ -184,7 +183,7 @@ def patch_history(admitted: dict[str, Version], build: Version, digest: str) -> 
     predecessors = [*versions.values()][: [*versions].index(build.digest) + 1]
     added = in_build.difference(dropped, version.patches)
     belated = added.intersection(
-        name for other in predecessors if other.has_same_new_path(version) for name in other.patches
+        name for other in predecessors if other.newest == version.newest for name in other.effective
     )
     reverted = {
         name

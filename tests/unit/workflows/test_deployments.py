@@ -352,7 +352,7 @@ def test_belated_patch_finishes_the_runs_of_both_paths(
     rest = ship, receive, receive, close
     runs = [program.start(deploy("1", *rest), "old")]
     runs.append(program.start(deploy("2", screen, *rest, is_forced=True, newest="2"), "new"))
-    paths = {"patches": ["p"], "oldest": "1", "newest": "2" if is_new_path else "other"}
+    paths = {"patches": ["p"], "effective": ["p"], "newest": "2" if is_new_path else "other"}
     repair = partial(deploy, "3", lambda: patched("p") and screen(), *rest, **paths)
     if not is_new_path:
         with pytest.raises(BuildRefused):
@@ -372,7 +372,7 @@ def test_belated_patch_keeps_the_path_of_a_failed_step(program: Program, deploy:
 
     pay = program.step("pay", failures=1, retries=0)
     run = program.start(deploy("2", partial(pay, 900), receive, newest="2"))
-    deploy("3", pay_patched, receive, patches=["p"], oldest="1", newest="2")
+    deploy("3", pay_patched, receive, patches=["p"], effective=["p"], newest="2")
     run.resume()
     deploy("4", partial(deprecate_patch, "p"), partial(pay, 900), receive, deprecated=["p"])
     run.signal()

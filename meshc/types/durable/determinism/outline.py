@@ -104,16 +104,17 @@ def version_of(world: GlobalEnv, modules: Modules, workflow: FunctionRef) -> Ver
     version = outline_of(world, modules, workflow, {}).version
     digest = code_digest(world, modules, [definitions_of(modules.current, workflow)], None)
 
-    def fingerprint(names: Sequence[str], is_new: bool) -> str:
-        assumed = dict.fromkeys(names, is_new)
+    def fingerprint(assumed: Mapping[str, bool]) -> str:
         path = outline_of(world, modules, workflow, assumed).version if assumed else version
         return path.fingerprint
 
+    all_new = dict.fromkeys(version.patches, True)
+    newest = fingerprint(all_new)
     return version._replace(
         digest=digest[:16],
-        old_paths=[fingerprint([name], False) for name in version.patches],
-        oldest=fingerprint(version.patches, False),
-        newest=fingerprint(version.patches, True),
+        old_paths=[fingerprint({name: False}) for name in all_new],
+        newest=newest,
+        effective=[name for name in all_new if fingerprint(all_new | {name: False}) != newest],
     )
 
 
