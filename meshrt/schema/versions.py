@@ -103,6 +103,11 @@ class Version(NamedTuple):
             newest=_hash(self.newest, *impls),
         )
 
+    def adds_old_paths_to(self, old: Version) -> bool:
+        """Return whether this is evidently `old` with further patches around its code."""
+        keeps_patches = {*old.patches} <= {*self.patches} and {*old.effective} <= {*self.effective}
+        return keeps_patches and self.newest == old.newest
+
     def has_same_operations(self, old: Version) -> bool:
         """Return whether at most the arguments of steps and the durations of waits have changed.
 
@@ -183,7 +188,10 @@ def patch_history(admitted: dict[str, Version], build: Version, digest: str) -> 
     predecessors = [*versions.values()][: [*versions].index(build.digest) + 1]
     added = in_build.difference(dropped, version.patches)
     belated = added.intersection(
-        name for other in predecessors if other.newest == version.newest for name in other.effective
+        name
+        for other in predecessors
+        if other.adds_old_paths_to(version)
+        for name in other.effective
     )
     reverted = {
         name

@@ -354,7 +354,10 @@ class Model:
         """Return the patches that were added to the code of `last` with only their old paths."""
         if last is None:
             return set()
-        earlier = {name for b in (*last.earlier, last) for name in stages(b.program.body(workflow))}
+        # The runtime cannot distinguish builds with the same code.
+        twins = (b for b in self.admitted if b.meaning(workflow) == last.meaning(workflow))
+        first = next(twins, last)
+        earlier = {n for b in (*first.earlier, first) for n in stages(b.program.body(workflow))}
         return {
             name
             for other in (*self.admitted, build)

@@ -187,6 +187,7 @@ def test_reverted_patch_can_be_added_again(tmp_path: Path) -> None:
         (B, PATCH, {"p"}),
         (f"{B}; {B}", f"{PATCH}; " + PATCH.replace('"p"', '"q"'), {"p", "q"}),
         (A, PATCH, set()),
+        (PATCH, PATCH.replace('"p"', '"q"'), set()),
         (PATCH, f'if Workflow.patched("q") do {B} else {DEPRECATED} end', set()),
         (A, f'if Workflow.patched("p") do println("new") end; {A}', set()),
     ],
