@@ -28,6 +28,7 @@ IN_WORKFLOW = [
 IN_STEP = ["Workflow.idempotency_key", "Workflow.idempotency_key/1", "Workflow.retry"]
 WITH_WORKFLOWS = [
     *(f"Workflow.{name}" for name in ("await", "cancel", "handle", "signal", "start", "status")),
+    "Workflow.try_signal",
     "Test.stub",
 ]
 
