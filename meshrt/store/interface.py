@@ -42,6 +42,9 @@ NEVER: Final = 2**63 - 1
 ID_LIFETIME: Final = 24 * 3600 * 1000
 """The milliseconds for which the reply to a request with an `id:` is kept."""
 
+DEFAULT_PRIORITY: Final = 5
+"""The priority of a run that was started without one. Lower numbers go first."""
+
 READ_BYTES: Final = 2 << 20
 """The bytes of one kind of rows after which a read leaves out further rows of that kind."""
 
@@ -258,6 +261,9 @@ class RunRow(NamedTuple):
         member: The id of the member that executes the run, or 0.
         parent: The run that started this one, or "".
         cohort: A string that the runs with the same version and position share, or "".
+        queue: The limiter or the role for which the run waits, or "".
+        priority: The number that orders the runs of one queue before `since` does.
+        failed: 1 if the run has completed with an error, and otherwise 0.
     """
 
     type: str
@@ -268,6 +274,9 @@ class RunRow(NamedTuple):
     member: int
     parent: str
     cohort: str = ""
+    queue: str = ""
+    priority: int = DEFAULT_PRIORITY
+    failed: int = 0
 
 
 class Column(NamedTuple):

@@ -128,6 +128,9 @@ _FROM_VERSION_4: Final = """\
 ALTER TABLE _mesh_store_members ADD mesh_version text CHECK (mesh_version IS NOT NULL);
 ALTER TABLE _mesh_store_requests ADD holder text NOT NULL DEFAULT '';
 ALTER TABLE _mesh_store_runs ADD cohort text NOT NULL DEFAULT '';
+ALTER TABLE _mesh_store_runs ADD queue text NOT NULL DEFAULT '';
+ALTER TABLE _mesh_store_runs ADD priority bigint NOT NULL DEFAULT 5;
+ALTER TABLE _mesh_store_runs ADD failed bigint NOT NULL DEFAULT 0;
 ALTER TABLE _mesh_store_views ADD layout text NOT NULL DEFAULT '';
 ALTER TABLE _mesh_store_views ADD table_id bigint NOT NULL DEFAULT 0;
 UPDATE _mesh_store_views SET table_id = id;

@@ -130,7 +130,8 @@ WRITE_RUNS: Final = f"""
 INSERT INTO _mesh_store_runs ({RUN_COLUMNS}) {{rows}}
 ON CONFLICT (type, key) DO UPDATE SET
     shard = excluded.shard, state = excluded.state, since = excluded.since,
-    member = excluded.member, parent = excluded.parent, cohort = excluded.cohort"""
+    member = excluded.member, parent = excluded.parent, cohort = excluded.cohort,
+    queue = excluded.queue, priority = excluded.priority, failed = excluded.failed"""
 READ_JOURNAL: Final = """
 SELECT {columns}, length(data) AS size FROM _mesh_store_journal
 WHERE type = $1 AND key = $2 AND stream = $3 AND position >= {start} ORDER BY position LIMIT $5"""

@@ -7,7 +7,7 @@ with `defer_effect`. It rejects a request by raising `Refusal` or `Incompatible`
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Final, Protocol
+from typing import Any, Final, Protocol
 
 from meshrt.entities.rules import turn
 from meshrt.entities.rules.quarantine import GROUP_SIZE, MAX_CRASHES, group_share
@@ -60,8 +60,8 @@ class Turn(Protocol):
     def trim(self, stream: str, before: int) -> None:
         """Delete the rows of a stream below the position `before`."""
 
-    def index(self, state: str, since: int, member: int, parent: str, cohort: str = "") -> None:
-        """Insert or replace the entity's `RunRow`."""
+    def index(self, state: str, since: int, member: int, parent: str, *details: Any) -> None:
+        """Insert or replace the entity's `RunRow`. `details` are its optional fields."""
 
     def release_request(self, type: str, key: bytes, id: bytes) -> None:
         """Let the stored reply to a call with `is_retained` expire."""

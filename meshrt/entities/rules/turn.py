@@ -605,12 +605,12 @@ class Turn:
         check_indexed_text(stream, "stream name")
         self._change_rows(len(stream)).trim(stream, before)
 
-    def index(self, state: str, since: int, member: int, parent: str, cohort: str = "") -> None:
+    def index(self, state: str, since: int, member: int, parent: str, *details: Any) -> None:
         """Insert or replace the entity's `RunRow`. Panics like `append`."""
         check_indexed_text(state, "state of the run")
         check_indexed_text(parent, "parent of the run")
         address = self.request.type, self.request.key
-        row = RunRow(*address, shard_of(*address), state, since, member, parent, cohort)
+        row = RunRow(*address, shard_of(*address), state, since, member, parent, *details)
         self._change_rows(len(state) + len(parent)).run = row
 
     def release_request(self, type: str, key: bytes, id: bytes) -> None:

@@ -22,7 +22,10 @@ FORMAT: Final = "mesh-store-export"
 VERSION: Final = 2
 
 # The last members of each table's rows that version 1 lacks, with the values that they get.
-_SINCE_VERSION_2: Final = {"requests": (("holder", ""),), "runs": (("cohort", ""),)}
+_SINCE_VERSION_2: Final = {
+    "requests": (("holder", ""),),
+    "runs": (("cohort", ""), ("queue", ""), ("priority", 5), ("failed", 0)),
+}
 
 MAX_LINE: Final = 64 << 20
 """The bytes that a line may have, with its line feed."""

@@ -205,7 +205,7 @@ _REQUEST: Final = (str, bytes, bytes, bytes, bytes, int, int, str)
 _MESSAGE: Final = (str, bytes, str, int, bytes, str, str, bytes, int, int, int, int, str)
 _JOURNAL: Final = (str, bytes, str, int, bytes, int)
 _TRIM: Final = (str, bytes, str, int)
-_RUN: Final = (str, bytes, str, str, int, int, str, str)
+_RUN: Final = (str, bytes, str, str, int, int, str, str, str, int, int)
 _RETRY: Final = (int, int, int, str, int)
 _PAIR: Final = (int, int)
 

@@ -65,9 +65,7 @@ class RunVerifier(Verifier):
             raise UnreadableState("the run has an unknown status")
         if (row := entity.run) is None:
             yield Finding(RUNS.name, address, "", "the row is missing, so no node finds the run")
-        elif (
-            indexed := (row.state, row.since, row.member, row.parent, row.cohort)
-        ) != record.indexed:
+        elif (indexed := row[3:]) != record.indexed:
             reason = f"it has {indexed}, but the record of the run has {record.indexed}"
             yield Finding(RUNS.name, address, "", reason)
         if record.needs_timer and self.lacks_timer(address):

@@ -185,6 +185,8 @@ def start(
     uid = context.new_uid()
     now = context.now
     record = Record(uid, *types, digest, parent, trace, now, since=now, starter=request.starter)
+    if request.priority is not None:
+        record.priority = request.priority
     _begin_journal(context, record, request.arguments)
     Lifecycle(record, context).activate()
     return record

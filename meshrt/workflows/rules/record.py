@@ -10,7 +10,7 @@ from functools import lru_cache
 from typing import Final, Literal, NamedTuple
 
 from meshrt.schema.source_names import type_title
-from meshrt.store.interface import INTERNAL_PREFIX
+from meshrt.store.interface import DEFAULT_PRIORITY, INTERNAL_PREFIX
 from meshrt.store.shards import WORKFLOW_PREFIX
 from meshrt.terms.stored import UnreadableState
 from meshrt.workflows.rules.journal import AWAIT, STEP, WAITS, Operation, encode_duration
@@ -63,6 +63,9 @@ FORCED: Final = 3
 
 STRANDED: Final = "stranded"
 """The cohort of the runs that no running build can replay."""
+
+MAX_PRIORITY: Final = 1_000_000
+"""The greatest priority, which goes last. The least is 0."""
 
 NEVER: Final = 2**62
 """The `due` of a wait without a timeout. Stored times have 64 bits."""
@@ -156,6 +159,8 @@ class Record(Positional, required=36):
         permit_hosts: The members that may use the permit. See `limits`.
         late_signal: The arrival of the first signal that has missed the pending `receive`, or 0.
         belated: The patches of `version` whose new path the run took before they were added.
+        priority, queue: As in `RunRow`.
+        is_failed: Whether the body of a completed run has returned `Err`.
     """
 
     uid: str
@@ -210,6 +215,9 @@ class Record(Positional, required=36):
     permit_hosts: tuple[int, ...] = ()
     late_signal: int = 0
     belated: tuple[str, ...] = ()
+    priority: int = DEFAULT_PRIORITY
+    queue: str = ""
+    is_failed: bool = False
 
     @staticmethod
     def from_stored(state: object) -> Record:
@@ -224,13 +232,14 @@ class Record(Positional, required=36):
         return self.parent is not None and self.parent.uid == uid
 
     @property
-    def indexed(self) -> tuple[str, int, int, str, str]:
-        """The `state`, `since`, `member`, `parent` and `cohort` of the run's `RunRow`."""
+    def indexed(self) -> tuple[str, int, int, str, str, str, int, int]:
+        """The fields of the run's `RunRow`, from `state` on."""
         parent = self.parent.uid if self.parent and self.state not in FINISHED else ""
         # The row is not written for each step, so a run that executes has no cohort.
         is_at_rest = self.version and self.state not in (RUNNING, *SETTLED)
         cohort = f"{self.version} {self.path:x}" if is_at_rest else STRANDED * self.is_stranded
-        return self.state, self.since, self.member, parent, cohort
+        details = cohort, self.queue, self.priority, int(self.is_failed)
+        return self.state, self.since, self.member, parent, *details
 
     @property
     def is_stranded(self) -> bool:

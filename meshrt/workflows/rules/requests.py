@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import Generic, TypeVar, cast
+from typing import Generic, NamedTuple, TypeVar, cast
 
 from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows.rules.positional import Positional
@@ -33,14 +33,29 @@ class RecordRequest(Request[Record | None]):
 # Requests of programs and operators.
 
 
+class Tag(NamedTuple):
+    """A label by which a run can be found."""
+
+    name: str
+    value: str
+
+
 class StartRun(Request[None], tag="start", required=4):
-    """Create the run, with the printed types of its workflow and serialized arguments."""
+    """Create the run, with the printed types of its workflow and serialized arguments.
+
+    Attributes:
+        priority: The run's priority, or None for the default.
+        delay: The milliseconds before its body begins.
+    """
 
     parameters: str
     result_type: str
     arguments: bytes
     parent: Parent | None = None
     starter: Parent | None = None
+    priority: int | None = None
+    delay: int = 0
+    tags: tuple[Tag, ...] = ()
 
 
 class SignalRun(Request[str | None], tag="signal"):
