@@ -111,20 +111,29 @@ class Claim(NamedTuple):
     released: bool
 
 
+class Version(NamedTuple):
+    """The counters of the changes to the claims and to the controls."""
+
+    claims: int
+    controls: int = 0
+
+
 class MembershipSnapshot(NamedTuple):
-    """The members and the claims. The members are at least as recent as the claims.
+    """The members, the claims and the controls. The members are at least as recent as the claims.
 
     Attributes:
         members: All members, in the order of their ids.
-        version: An opaque value that changes whenever a claim does. It is never None.
-        claims: All claims, or None if `version` is the one that the caller already has.
+        version: The value to pass to the next view.
+        claims: All claims, or None if the caller's version already covers them.
         time: The time on the store's clock.
+        controls: All of `queries.controls`, or None if the caller's version already covers them.
     """
 
     members: Sequence[Member]
-    version: object
+    version: Version
     claims: Sequence[Claim] | None
     time: int = 0
+    controls: Mapping[str, int] | None = None
 
 
 class StateRow(NamedTuple):
@@ -499,12 +508,12 @@ class Store(Protocol):
         """
 
     async def view(
-        self, version: object, member: int = 0, is_durable: bool = False
+        self, version: Version | None, member: int = 0, is_durable: bool = False
     ) -> MembershipSnapshot:
-        """Return the members, and the claims unless `version` is current. None is never current.
+        """Return the members, and the claims and controls that `version` does not cover.
 
-        If `member` is the id of a present or former member, a view with claims shows only durable
-        writes. With `is_durable`, so does a view without claims.
+        If `member` is the id of a present or former member, a view with claims or controls shows
+        only durable writes. With `is_durable`, so does any other view.
         """
 
     async def evict(self, member: int, seq: int) -> None:

@@ -38,6 +38,7 @@ from meshrt.store.interface import (
     StoreError,
     StoreFailure,
     StoreUnavailable,
+    Version,
 )
 from meshrt.store.schema import SCHEMA_VERSION
 from meshrt.store.statements import Row, Statement
@@ -214,8 +215,8 @@ FROM (
 
 # Without the limit, PostgreSQL assumes a thousand rows and compiles the query with its JIT.
 MEMBERS: Final = """
-SELECT claims_version, now, id, node, types, leaving, seq, age, unreachable, pins
-FROM (SELECT claims_version, {now} AS now FROM _mesh_store LIMIT 1) AS store
+SELECT claims_version, controls_version, now, id, node, types, leaving, seq, age, unreachable, pins
+FROM (SELECT claims_version, controls_version, {now} AS now FROM _mesh_store LIMIT 1) AS store
 LEFT JOIN _mesh_store_members ON true ORDER BY id"""
 
 
@@ -244,6 +245,11 @@ class _ClaimRow(NamedTuple):
     owner: int | None
     epoch: int
     released: int
+
+
+class _ControlRow(NamedTuple):
+    name: str
+    value: int
 
 
 class _QueueRow(NamedTuple):
@@ -544,23 +550,31 @@ class SqlStore(Store, ABC):
     # Members.
 
     async def view(
-        self, version: object, member: int = 0, is_durable: bool = False
+        self, version: Version | None, member: int = 0, is_durable: bool = False
     ) -> MembershipSnapshot:
         sql = MEMBERS.format(now=self.NOW)
         rows = await self.select_durably(member if is_durable else 0, sql)
         if not rows or rows[0][0] is None:
             raise self.corrupt("the table _mesh_store must have one row")
         # The claims may be newer than `current`, which only makes the caller read them again.
-        current = rows[0][0]
-        claims = None
-        if current != version:
+        (current,) = self.records(Version, [rows[0][:2]])
+        claims = controls = None
+        if version is None or current.controls != version.controls:
+            controls = await self.read_controls()
+        if version is None or current.claims != version.claims:
             rows = await self.select("SELECT * FROM _mesh_store_claims ORDER BY name")
             claims = [Claim(*row[:3], bool(row.released)) for row in self.records(_ClaimRow, rows)]
+        if current != version:
             rows = await self.select_durably(member, sql)
-        members = self.records(_MemberRow, [row[2:] for row in rows if row[2] is not None])
+        members = self.records(_MemberRow, [row[3:] for row in rows if row[3] is not None])
         return MembershipSnapshot(
-            [self._member(row) for row in members], current, claims, rows[0][1]
+            [self._member(row) for row in members], current, claims, rows[0][2], controls
         )
+
+    async def read_controls(self) -> dict[str, int]:
+        """Return the rows of `queries.controls`, in the order of their names."""
+        rows = await self.select("SELECT name, value FROM _mesh_store_controls")
+        return dict(sorted(self.records(_ControlRow, rows)))
 
     def _member(self, row: _MemberRow) -> Member:
         types = _decode_list(row.types, str)

@@ -158,7 +158,8 @@ def _reset(transaction: Transaction, package: str) -> list[Row]:
     # A node that waits to join must not rely on anything that it has read.
     transaction.query(
         """UPDATE _mesh_store SET package = coalesce(nullif($1, ''), package),
-        claims_version = claims_version + 1, schemas_version = schemas_version + 1""",
+        claims_version = claims_version + 1, schemas_version = schemas_version + 1,
+        controls_version = controls_version + 1""",
         package,
     )
     return leases

@@ -32,6 +32,7 @@ from meshrt.store.interface import (
     encode_key,
 )
 from meshrt.store.opening import command_store
+from meshrt.store.queries import controls
 from meshrt.store.sqlite import database as sqlite_database
 from meshrt.store.tables import SqlStore
 from meshrt.store.transfer import snapshot_of
@@ -72,6 +73,7 @@ async def fill(store: SqlStore) -> None:
         release=["lease:free"],
     )
     await store.write("INSERT INTO _mesh_store_schemas SELECT 'd', '[]', 1, '[]', 5 WHERE {guard}")
+    await controls.write(store, "pause é", 2**62)
     await store.evict(1, node.member.seq)
 
 

@@ -303,6 +303,7 @@ class Deletion:
         tombstones, skipped = await self._tombstones(keys)
         keys = [key for key in keys if key not in skipped]
         age = round(self._membership.age * 1000)
+        assert self._membership.version is not None
         if await entity_removal.delete_entities(
             self._store, self._type, keys, tombstones, age, self._membership.version
         ):

@@ -137,6 +137,7 @@ class Verifier:
             self._guarded("", self._check_structure)
             self._check_schemas()
             self._check_claims()
+            self._check_rows(contents.CONTROLS, lambda _row: "")
             self._check_entities()
             self._check_messages()
             self._check_requests()

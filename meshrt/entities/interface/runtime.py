@@ -55,14 +55,19 @@ class Membership(Protocol):
     Attributes:
         me: This member's row. Its id is 0 until it has joined, and changes after an eviction.
         members: All rows, by id.
-        version: A value that changes whenever a shard changes its owner.
         pins: A number for each entity whose previous owner may still commit a turn.
+        controls: The rows of `store.queries.controls`, which a member has before it hosts anything.
+            Each change replaces the mapping.
     """
 
     me: Member
     members: dict[int, Member]
-    version: object
     pins: frozenset[int]
+    controls: Mapping[str, int]
+
+    @property
+    def version(self) -> object:
+        """A value that changes whenever a shard changes its owner."""
 
     def others(self) -> Sequence[Member]:
         """Return the rows of the other members."""

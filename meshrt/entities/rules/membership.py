@@ -18,7 +18,7 @@ from typing import Final
 
 from meshrt.entities.rules.client_floors import ClientFloors
 from meshrt.entities.rules.settings import Settings
-from meshrt.store.interface import Claim, Member, MembershipSnapshot
+from meshrt.store.interface import Claim, Member, MembershipSnapshot, Version
 
 # The seconds after its announcement of a pause in which a connected member is not evicted.
 _LONGEST_PAUSE: Final = 60.0
@@ -31,6 +31,7 @@ class Membership:
         me: This member's row, with the number of its last commit. The id is 0 until it has joined.
         members: The rows of the last snapshot, by id.
         claims: The claims of the last snapshot, by name.
+        controls: The operator's controls. Each change replaces the mapping.
         connections: For each connected node, the time at which the connection was opened.
         client_floors: The floors that clients have acknowledged.
         isolated: The ids of the members outside of the largest connected group.
@@ -46,6 +47,7 @@ class Membership:
         self.me = Member(0, "", ())
         self.connections: Mapping[str, float] = {}
         self.client_floors = ClientFloors()
+        self.controls: Mapping[str, int] = {}
         self.reset()
 
     def reset(self) -> None:
@@ -53,7 +55,7 @@ class Membership:
         self.me = self.me._replace(id=0, types=(), seq=0, age=0, unreachable=(), pins=())
         self.members: dict[int, Member] = {}
         self.claims: dict[str, Claim] = {}
-        self.version: object = None
+        self.version: Version | None = None
         self.isolated: frozenset[int] = frozenset()
         self.pins: frozenset[int] = frozenset()
         self.has_seen_life = False
@@ -98,6 +100,8 @@ class Membership:
         self.members = {member.id: member for member in snapshot.members}
         if snapshot.claims is not None:
             self.claims = {claim.name: claim for claim in snapshot.claims}
+        if snapshot.controls is not None and snapshot.controls != self.controls:
+            self.controls = snapshot.controls
         others = self.others()
         self.pins = frozenset(pin for member in others for pin in member.pins)
         self._update_reachability(others, now)

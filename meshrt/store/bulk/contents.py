@@ -114,14 +114,21 @@ JOURNAL: Final = table(
     "journal", 4,
     type=_TEXT, key=_KEY, stream=_TEXT, position=_INTEGER, data=_BYTES, checksum=_INTEGER,
 )
+CONTROLS: Final = table("controls", 1, name=_TEXT, value=_INTEGER)
 # fmt: on
 
-TABLES: Final = (SCHEMAS, CLAIMS, STATES, MESSAGES, REQUESTS, RUNS, JOURNAL)
+TABLES: Final = (SCHEMAS, CLAIMS, STATES, MESSAGES, REQUESTS, RUNS, JOURNAL, CONTROLS)
 """The exported tables, in the order of an export. Any change needs a new version of its format."""
 
 DERIVED: Final = {
     # An export has only the package name. The store that receives it has its own identity.
-    "_mesh_store": ("schema_version", "identifier", "claims_version", "schemas_version"),
+    "_mesh_store": (
+        "schema_version",
+        "identifier",
+        "claims_version",
+        "schemas_version",
+        "controls_version",
+    ),
     # No program of the old store is a member of the new one. A claim that had an owner is not
     # `released`, so the next holder of a lease waits as it does after an eviction.
     "_mesh_store_members": None,

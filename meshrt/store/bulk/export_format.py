@@ -27,6 +27,9 @@ _SINCE_VERSION_2: Final = {
     "runs": (("cohort", ""), ("queue", ""), ("priority", 5), ("failed", 0)),
 }
 
+# The tables of version 1. Later ones follow them.
+_TABLES_OF_VERSION_1: Final = TABLES[:7]
+
 MAX_LINE: Final = 64 << 20
 """The bytes that a line may have, with its line feed."""
 
@@ -284,10 +287,11 @@ class Reader:
     def __init__(self, read_line: Callable[[int], bytes]) -> None:
         self._read_line = read_line
         self._number = 1
-        self.counts = {table.name: 0 for table in TABLES}
         line = read_line(_MAX_STRUCTURE)
         self._digest = sha256(line)
         self.header = self._header(line)
+        self._tables = _TABLES_OF_VERSION_1 if self._version == 1 else TABLES
+        self.counts = {table.name: 0 for table in self._tables}
 
     def _header(self, line: bytes) -> Header:
         if not line:
@@ -321,7 +325,7 @@ class Reader:
 
     def rows(self) -> Iterator[Line]:
         """Yield the rows. They are valid only if the iteration finishes without an error."""
-        remaining = list(TABLES)
+        remaining = list(self._tables)
         table = TABLES[0]
         names = tuple[str, ...]()
         readers = []

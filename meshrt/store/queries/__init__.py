@@ -1,6 +1,7 @@
 """The statements beyond the `Store` interface, by subject. They run on every database.
 
 header          the package name, the clock and the claimed names
+controls        the named integers that an operator sets for all members
 state_table     counts and lists of states
 message_table   selection, insertion, retry and removal of stored messages
 entity_removal  the deletion of entities that have no owner

@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Final
 
 from meshrt.store import view_tables
-from meshrt.store.interface import StateRow
+from meshrt.store.interface import StateRow, Version
 from meshrt.store.queries import view_catalogue
 from meshrt.store.statements import Parameters, Statement
 from meshrt.store.tables import CLEARED_TABLES, LIFE, SqlStore
@@ -29,7 +29,7 @@ async def delete_entities(
     keys: Sequence[bytes],
     tombstones: Mapping[bytes, StateRow],
     age: int,
-    version: object,
+    version: Version,
 ) -> bool:
     """Delete the states, named timers, journals, run rows and view rows of some entities at once.
 
@@ -50,7 +50,7 @@ async def delete_entities(
         statements.append(_removal("states", type, rest))
     if tombstones:
         statements.append(_replacement(type, tombstones.values(), age))
-    return await store.write_if((_UNCHANGED_CLAIMS, [version]), *statements)
+    return await store.write_if((_UNCHANGED_CLAIMS, [version.claims]), *statements)
 
 
 async def delete_requests(store: SqlStore, type: str, keys: Sequence[bytes], limit: int) -> bool:

@@ -5,7 +5,8 @@ from __future__ import annotations
 from meshrt.entities.admission import BuildRefused, Candidate, Round
 from meshrt.entities.rules.protocol import OK, UNAVAILABLE
 from meshrt.store.interface import StoreUnavailable
-from tests.unit.entities.entity_cluster import Cluster, behaviour
+from meshrt.store.queries import controls
+from tests.unit.entities.entity_cluster import Cluster, behaviour, complete
 
 BOX = ("Box", "a")
 TYPE = behaviour("Box", 0, add=lambda _turn, state: (state + 1, state + 1))
@@ -42,6 +43,22 @@ def test_candidate_stays_a_member_without_claims_or_calls_until_it_is_refused() 
     assert candidate.writer.refusal == "no"
     assert cluster.members() == [healthy.host.membership.me.id] and cluster.stored(BOX) is None
     assert cluster.select("SELECT count(*), max(epoch) FROM _mesh_store_claims") == [(256, 1)]
+    cluster.close()
+
+
+def test_member_has_the_controls_before_its_admission_and_follows_them() -> None:
+    cluster = Cluster(TYPE)
+    complete(controls.write(cluster.store, "pause", 1))
+    gate = Gate()
+    membership = cluster.start("a", steps=[gate]).host.membership
+    cluster.until(lambda: gate.candidates)
+    first = membership.controls
+    gate.is_open = True
+    cluster.run(1)
+    assert membership.controls is first
+    complete(controls.write(cluster.store, "pause", None))
+    cluster.until(lambda: not membership.controls, 1)
+    assert first == {"pause": 1}
     cluster.close()
 
 

@@ -235,7 +235,7 @@ def test_thread_that_outlives_the_drain_keeps_the_lease_from_the_next_runtime(
         claim = driver.host.membership.claims["lease:export"]
         # Remove the wait of the successor, so that only the thread can delay it.
         yield from me.trio(driver._store.select, "DELETE FROM _mesh_store_claims")
-        driver.host.membership.version = -1
+        driver.host.membership.version = None
         yield from views(me, 1)
         return claim.owner, claim.released, (yield from overlaps(me, call))
 

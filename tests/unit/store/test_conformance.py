@@ -35,7 +35,7 @@ from meshrt.store.interface import (
 )
 from meshrt.store.opening import memory_store
 from meshrt.store.postgres.store import PostgresStore
-from meshrt.store.queries import view_catalogue, view_hosts
+from meshrt.store.queries import controls, view_catalogue, view_hosts
 from meshrt.store.sqlite.store import SqliteProcessStore, SqliteStore
 from meshrt.store.tables import SqlStore
 from tests.support.postgres import databases
@@ -267,6 +267,29 @@ async def test_durable_reads_change_nothing(nodes: Nodes) -> None:
     assert (await node.store.view(plain.version, 1, True))[:3] == (*plain[:2], None)
     assert await node.store.keys("Cart", None, 9, 1) == [b"k"]
     assert await node.commit()
+
+
+@conformance
+async def test_view_has_the_controls_only_after_a_change(nodes: Nodes) -> None:
+    operator = nodes.connect()
+    await controls.write(operator, "pause é", 1)
+    node = await nodes.join(1)
+    view = await node.store.view(None, 1)
+    assert view.controls == {"pause é": 1}
+    await node.commit(claim={SHARD: 1})
+    view = await node.store.view(view.version, 1)
+    assert view.controls is None
+    for name, value, expected in [
+        ("limit", -(2**63), {"limit": -(2**63), "pause é": 1}),
+        ("limit", 0, {"limit": 0, "pause é": 1}),
+        ("pause é", None, {"limit": 0}),
+        ("missing", None, {"limit": 0}),
+        ("limit", None, {}),
+    ]:
+        await controls.write(operator, name, value)
+        view = await node.store.view(view.version, 1)
+        assert view.controls == expected == await controls.read(operator)
+        assert not view.claims
 
 
 @conformance

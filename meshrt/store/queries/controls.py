@@ -1,0 +1,32 @@
+"""Operator controls: named integers that every member receives with its membership snapshot.
+
+The store does not interpret the names. A control can be written while no member runs. Each write
+advances `_mesh_store.controls_version`, which tells the members to read the table again.
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from meshrt.store.tables import SqlStore
+
+_CHANGE: Final = """
+UPDATE _mesh_store SET controls_version = controls_version + 1 WHERE {guard} RETURNING 1"""
+_SET: Final = """
+INSERT INTO _mesh_store_controls SELECT $1, $2 WHERE {guard}
+ON CONFLICT (name) DO UPDATE SET value = excluded.value"""
+_REMOVE: Final = "DELETE FROM _mesh_store_controls WHERE name = $1 AND {guard}"
+
+
+async def read(store: SqlStore) -> dict[str, int]:
+    """Return the value of each control, in the order of the names."""
+    return await store.read_controls()
+
+
+async def write(store: SqlStore, name: str, value: int | None) -> None:
+    """Set a control to a 64-bit integer, or remove it if `value` is None.
+
+    `name` must be valid Unicode without NUL. Running members see the change within a heartbeat.
+    """
+    change = (_REMOVE, (name,)) if value is None else (_SET, (name, value))
+    await store.write_if((_CHANGE, ()), change)
