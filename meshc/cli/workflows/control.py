@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import argparse
 from collections import Counter
-from collections.abc import Callable
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 import trio
 
@@ -21,10 +20,8 @@ from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.workflows.admin import requests, runs
 from meshrt.workflows.admin.runs import StoredRun
-from meshrt.workflows.rules.record import BLOCKED, CANCELLED, COMPLETED, FINISHED, TYPE_PREFIX
+from meshrt.workflows.rules.record import BLOCKED, CANCELLED, COMPLETED, TYPE_PREFIX
 from meshrt.workflows.rules.requests import CancelRun, Request, ResumeRun
-
-_FORCE: Final = "`meshc workflows cancel --force` skips the compensations"
 
 
 class _Change(NamedTuple):
@@ -32,44 +29,27 @@ class _Change(NamedTuple):
 
     Attributes:
         statuses: The statuses that a filter selects by default.
-        objection: A function that returns the reason why a run would ignore the request, or "".
         question: The question before a bulk change, with `{}` for the runs.
         if_blocked: The advice for a run that blocks again.
     """
 
     request: CancelRun | ResumeRun
     statuses: tuple[str, ...]
-    objection: Callable[[StoredRun], str]
     question: str
     if_blocked: str = ""
 
 
 async def cancel(store: SqlStore, options: argparse.Namespace) -> Report:
     """Cancel runs."""
-
-    def objection(run: StoredRun) -> str:
-        if run.state in FINISHED:
-            return f"is already {run.status}"
-        record = run.record
-        if options.force or record is None or record.awaited_child or not record.is_compensating:
-            return ""
-        if run.state == BLOCKED:
-            return f"is blocked in a compensation. Fix the cause and resume it, or else {_FORCE}"
-        return f"is already running its compensations. {_FORCE}"
-
     question = "Cancel {} without compensations?" if options.force else "Cancel {}?"
-    advice = f"If that cannot be fixed, {_FORCE}"
-    change = _Change(CancelRun(options.force), runs.UNFINISHED, objection, question, advice)
+    advice = f"If that cannot be fixed, {requests.FORCE}"
+    change = _Change(CancelRun(options.force), runs.UNFINISHED, question, advice)
     return await _apply(store, change, options)
 
 
 async def resume(store: SqlStore, options: argparse.Namespace) -> Report:
     """Continue blocked runs."""
-
-    def objection(run: StoredRun) -> str:
-        return "" if run.state == BLOCKED else f"is not blocked, but {run.status}"
-
-    return await _apply(store, _Change(ResumeRun(), (BLOCKED,), objection, "Resume {}?"), options)
+    return await _apply(store, _Change(ResumeRun(), (BLOCKED,), "Resume {}?"), options)
 
 
 async def _apply(store: SqlStore, change: _Change, options: argparse.Namespace) -> Report:
@@ -80,7 +60,7 @@ async def _change_run(store: SqlStore, change: _Change, options: argparse.Namesp
     address, run = await named_run(store, options)
     if run is None and isinstance(change.request, ResumeRun):
         raise Rejected(f"the run `{options.id}` is not blocked, because it has not started yet")
-    if run is not None and (objection := _objection(change, run)):
+    if run is not None and (objection := requests.objection(change.request, run)):
         raise Rejected(f"the run `{run.id}` {objection}")
     report: Report = {"workflow": address[0].removeprefix(TYPE_PREFIX), "id": options.id}
     if options.dry_run:
@@ -142,10 +122,6 @@ async def _why_stored(store: SqlStore, addresses: list[Address]) -> str:
     return f"No program has answered in time. {subject} effect later, so do not repeat the command."
 
 
-def _objection(change: _Change, run: StoredRun) -> str:
-    return change.objection(run) if run.record else f"is damaged: {run.error}"
-
-
 def _blocked_again(change: _Change, run: StoredRun) -> str:
     return f"is blocked again: {hide_passwords(run.error)}. {change.if_blocked}".removesuffix(". ")
 
@@ -180,7 +156,8 @@ async def _in_order(
     # A run may have changed while the user read, and its id may have been reused.
     async for page in runs.scan(store, criteria):
         for run in page:
-            if run.record and run.record.uid in selected and not change.objection(run):
+            is_selected = run.record and run.record.uid in selected
+            if is_selected and not requests.objection(change.request, run):
                 order.add(run)
     return order.sorted() if isinstance(change.request, ResumeRun) else order.sorted()[::-1]
 
@@ -194,7 +171,7 @@ async def _select(
     objections: Counter[str] = Counter()
     async for page in runs.scan(store, criteria):
         for run in page:
-            if objection := _objection(change, run):
+            if objection := requests.objection(change.request, run):
                 objections[objection] += 1
             elif run.record is not None:
                 selected.add(run.record.uid)

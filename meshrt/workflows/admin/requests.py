@@ -22,9 +22,11 @@ from meshrt.store.tables import SqlStore
 from meshrt.workflows import client
 from meshrt.workflows.admin.runs import StoredRun, address_of, find_runs, id_of
 from meshrt.workflows.rules.journal import AWAIT
-from meshrt.workflows.rules.record import LANES, OFFERED, RUNNING
+from meshrt.workflows.rules.record import BLOCKED, FINISHED, LANES, OFFERED, RUNNING
 from meshrt.workflows.rules.record import Address as RunAddress
-from meshrt.workflows.rules.requests import Request
+from meshrt.workflows.rules.requests import CancelRun, Request, ResumeRun
+
+FORCE: Final = "`meshc workflows cancel --force` skips the compensations"
 
 # The states that a run leaves without any outside event or timer.
 _ACTIVE: Final = (RUNNING, *LANES, OFFERED)
@@ -77,6 +79,21 @@ class ChildrenFirst:
                 unvisited.remove(run)
                 stack += [(run, True), *((other, False) for other in self._earlier[run])]
         return order
+
+
+def objection(request: CancelRun | ResumeRun, run: StoredRun) -> str:
+    """Return the reason why a run would ignore a request, such as "is already completed", or ""."""
+    if (record := run.record) is None:
+        return f"is damaged: {run.error}"
+    if isinstance(request, ResumeRun):
+        return "" if run.state == BLOCKED else f"is not blocked, but {run.status}"
+    if run.state in FINISHED:
+        return f"is already {run.status}"
+    if request.is_forced or record.awaited_child or not record.is_compensating:
+        return ""
+    if run.state == BLOCKED:
+        return f"is blocked in a compensation. Fix the cause and resume it, or else {FORCE}"
+    return f"is already running its compensations. {FORCE}"
 
 
 async def hosted_types(store: SqlStore) -> set[str]:
