@@ -20,6 +20,7 @@ from meshrt import log
 from meshrt.crash.report import report
 from meshrt.entities.admission import Admission, Step
 from meshrt.entities.backlog import Census, MessageTally, Tally
+from meshrt.entities.query_batches import BatchFunction, Item, QueryBatch, Shared
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.caller import MAX_LOST_OWNERS, Call
 from meshrt.entities.rules.host import Host
@@ -47,7 +48,7 @@ from meshrt.process.core.spawning import spawn
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.process.core.timers import Timer
 from meshrt.process.scheduling.gc_pacer import pacer
-from meshrt.store.interface import Address, Store, StoreError, StoreUnavailable
+from meshrt.store.interface import Address, StoreUnavailable
 from meshrt.store.tables import SqlStore
 from meshrt.system.wall_clock import wall_clock
 
@@ -150,7 +151,7 @@ class Driver:
         self._scope = trio.CancelScope()
         self._sleep: trio.CancelScope | None = None
         self._wake_at = inf
-        self._open_queries: dict[object, Process] = {}
+        self._batches: dict[BatchFunction[Any, Any], QueryBatch] = {}
         self._stepped = trio.lowlevel.ParkingLot()
         pacer.announce = self._announce_pause
         self.synchronize()
@@ -343,34 +344,37 @@ class Driver:
     ) -> Generator[Any, Any, _T]:
         """Run `await function(store)` between the writer's other operations, and return its result.
 
+        The callers that wait with the same function share one result. See `query_batch`.
+        """
+        return self.query_batch(me, Shared(function), None, timeout)
+
+    def query_batch(
+        self, me: Process, function: BatchFunction[Item, _T], item: Item, timeout: float
+    ) -> Generator[Any, Any, _T]:
+        """Return the result for `item` of one `await function(store, items)` for all its callers.
+
         Callers resume in the order of their queries. The function must only read, because it is
-        called again after a `StoreError`. Its other exceptions are raised in the caller. Raises
+        called again after a `StoreError`. Its other exceptions are raised in the callers. Raises
         `StoreUnavailable` after `timeout` seconds, and when the driver stops.
         """
-
-        async def attempt(_store: Store) -> bool:
-            result = await outcome.acapture(function, self._store)
-            if isinstance(result, outcome.Error) and not _is_for_caller(result.error):
-                result.unwrap()
-            me.resume(token, result)
-            return True
-
-        # If `attempt` referred to itself, it would keep `function` until the next collection.
-        token = object()
         result: outcome.Outcome[_T] | None = None
         if not self.is_stopped:
+            if (batch := self._batches.get(function)) is None:
+                batch = self._batches[function] = QueryBatch(function, self._store)
+            me.awaiting = token = object()
             due = time.monotonic() + timeout
             timer = scheduler.timers.start(due, lambda _: me.resume(token, None), awaited=True)
-            self.writer.queries[attempt] = None
-            self._open_queries[token] = me
-            me.awaiting = token
+            batch.waiting[token] = me, item
+            self.writer.queries[batch] = None
             try:
                 self.wake()
                 result = yield
             finally:
                 scheduler.timers.cancel(timer)
-                self.writer.queries.pop(attempt, None)
-                del self._open_queries[token]
+                batch.waiting.pop(token, None)
+                if not batch.waiting and self._batches.get(function) is batch:
+                    del self._batches[function]
+                    self.writer.queries.pop(batch, None)
         if result is not None:
             try:
                 return result.unwrap()
@@ -611,16 +615,12 @@ class Driver:
         self._flush()
         self.writer.discard(_STOPPED)
         self.host.fail_calls(protocol.UNAVAILABLE, _STOPPED)
-        for token, process in self._open_queries.items():
-            process.resume(token, None)
+        for batch in self._batches.values():
+            for token, (process, _) in batch.waiting.items():
+                process.resume(token, None)
         self._expire_at(inf)
         self._drive()
         self.notify()
-
-
-def _is_for_caller(failure: BaseException) -> bool:
-    """Return whether the exception of a query is neither the store's nor a cancellation."""
-    return isinstance(failure, Exception) and not isinstance(failure, StoreError)
 
 
 def _run_inline(turn: Turn) -> None:

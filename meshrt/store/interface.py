@@ -259,6 +259,16 @@ class JournalRow(NamedTuple):
     checksum: int = 0
 
 
+class JournalRange(NamedTuple):
+    """The first `limit` rows of a stream from the position `start` on."""
+
+    type: str
+    key: bytes
+    stream: str
+    start: int
+    limit: int
+
+
 class RunRow(NamedTuple):
     """The searchable summary of a workflow's run. `type` and `key` identify the row and its entity.
 
@@ -544,13 +554,12 @@ class Store(Protocol):
     ) -> Loaded:
         """Return the rows that exist and have not expired. A request is a type, a key and an id."""
 
-    async def read_journal(
-        self, type: str, key: bytes, stream: str, start: int, limit: int
-    ) -> Sequence[JournalRow]:
-        """Return the first `limit` rows of a stream from the position `start` on, in order.
+    async def read_journals(self, ranges: Sequence[JournalRange]) -> Sequence[Sequence[JournalRow]]:
+        """Return the rows of each of the first ranges, in order, with one statement.
 
-        The result stops after the row that reaches `READ_BYTES`, so only an empty result proves
-        that there are no further rows. The caller verifies the checksums.
+        A read stops after `READ_BYTES`, or when the limits add up to some thousand rows. It then
+        leaves out the further ranges, and may shorten the last one. Only an empty list thus proves
+        that a range has no rows. The caller verifies the checksums.
         """
 
     async def due_queues(self, now: int) -> Sequence[Queue]:

@@ -22,6 +22,7 @@ from meshrt.store.interface import (
     Cursor,
     Fetched,
     Index,
+    JournalRange,
     JournalRow,
     Loaded,
     Member,
@@ -66,6 +67,9 @@ _MIGRATION_SILENCE: Final = 1.0
 
 PURGE_LIMIT: Final = 10_000
 """The maximum number of rows that one purge deletes from a table, which keeps a commit short."""
+
+JOURNAL_ROWS: Final = 10_000
+"""The maximum number of rows in one read of journals."""
 
 # The number of messages that one statement reads at most.
 _CASTS_PER_SCAN: Final = 256
@@ -133,9 +137,6 @@ ON CONFLICT (type, key) DO UPDATE SET
     shard = excluded.shard, state = excluded.state, since = excluded.since,
     member = excluded.member, parent = excluded.parent, cohort = excluded.cohort,
     queue = excluded.queue, priority = excluded.priority, failed = excluded.failed"""
-READ_JOURNAL: Final = """
-SELECT {columns}, length(data) AS size FROM _mesh_store_journal
-WHERE type = $1 AND key = $2 AND stream = $3 AND position >= {start} ORDER BY position LIMIT $5"""
 WRITE_MESSAGES: Final = f"INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS}) {{rows}}"
 CLAIM: Final = """
 INSERT INTO _mesh_store_claims AS claim {rows}
@@ -365,6 +366,13 @@ class SqlStore(Store, ABC):
         """Return the rows for `load` in the order of their keys, up to `READ_BYTES` of each kind.
 
         Each row has its size as an additional last column.
+        """
+
+    @abstractmethod
+    async def _find_journals(self, ranges: Sequence[JournalRange]) -> list[Row]:
+        """Return the rows for `read_journals` as `_find` does.
+
+        Each has the index of its range before its size.
         """
 
     @abstractmethod
@@ -633,6 +641,29 @@ class SqlStore(Store, ABC):
             ORDER BY key LIMIT $3"""
         rows = await self.select_durably(member, sql, type, after or b"", limit)
         return [row.key for row in self.records(_Key, rows)]
+
+    # Journals.
+
+    async def read_journals(self, ranges: Sequence[JournalRange]) -> Sequence[Sequence[JournalRow]]:
+        wanted: list[JournalRange] = []
+        room = JOURNAL_ROWS
+        for each in ranges:
+            wanted.append(each if each.limit <= room else each._replace(limit=room))
+            if (room := room - each.limit) <= 0:
+                break
+        rows = await self._find_journals(wanted) if wanted else []
+        count = rows[-1][-2] + 1 if _is_cut_off(rows) else len(wanted)
+        pages: list[list[JournalRow]] = [[] for _ in range(count)]
+        records = self.records(JournalRow, [row[:-2] for row in rows])
+        for row, record in zip(rows, records, strict=True):
+            pages[row[-2]].append(record)
+        return pages
+
+    async def read_journal(
+        self, type: str, key: bytes, stream: str, start: int, limit: int
+    ) -> Sequence[JournalRow]:
+        """Apply `read_journals` to one range. A process uses `meshrt.workflows.journals`."""
+        return (await self.read_journals([JournalRange(type, key, stream, start, limit)]))[0]
 
     # Messages.
 

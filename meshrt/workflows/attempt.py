@@ -35,15 +35,14 @@ from meshrt.process.core.reason import KILLED, Reason
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.schema.source_names import handler_title
-from meshrt.store.interface import BODY_ID_PREFIX, decode_key, encode_key
+from meshrt.store.interface import BODY_ID_PREFIX, JournalRange, decode_key, encode_key
 from meshrt.store.queries import run_index
-from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import redact
 from meshrt.terms.stored import UnreadableState, decode_term, encode_term, serialize
 from meshrt.values import NONE, Err, Ok, Some
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run
-from meshrt.workflows import client, hosts, logs, outcomes, queries
+from meshrt.workflows import client, hosts, journals, logs, outcomes
 from meshrt.workflows.client import Stopped
 from meshrt.workflows.instrument import INSTRUMENTS, Launch
 from meshrt.workflows.live_steps import LiveStep, compensation_postponement, postponement
@@ -613,18 +612,13 @@ class Attempt:
         value: Any = NONE
         if verdict == PROCEED:
             name = signal_name(operation.name, operation.types)
-            type_ = self._address.type
-            key = encode_key(self._address.id)
-            stream = self.record.signal_stream(name)
-
-            async def read(store: SqlStore) -> Any:
-                return await store.read_journal(type_, key, stream, 0, 1)
-
-            rows = yield from client.query(me, self._driver, read)
+            address = self._address.type, encode_key(self._address.id)
+            first = JournalRange(*address, self.record.signal_stream(name), 0, 1)
+            rows = yield from journals.read(me, self._driver, first)
             try:
                 if not rows:
                     raise UnreadableState("it is missing")
-                value = Some(decode_term(queries.data_of(rows[0])))
+                value = Some(decode_term(journals.data_of(rows[0])))
             except UnreadableState as error:
                 raise journal.Mismatch(f"the signal `{name}` cannot be read: {error}") from None
             self._signal = commands.ReceivedSignal(name, rows[0].position)

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Callable, Generator
 from contextlib import suppress
-from functools import partial
 from time import monotonic
 from typing import Any, Final
 
@@ -21,7 +20,7 @@ from meshrt.process.core.spawning import spawn
 from meshrt.store.interface import encode_key
 from meshrt.terms.stored import UnreadableState
 from meshrt.values.preemption_marks import preemptible_passthrough
-from meshrt.workflows import client, logs, queries
+from meshrt.workflows import journals, logs
 from meshrt.workflows.attempt import SHUTDOWN_TIMEOUT, Assignment, Attempt
 from meshrt.workflows.client import Stopped
 from meshrt.workflows.execution import Execution, located
@@ -152,15 +151,15 @@ class Executor:
         self, me: Process, attempt: Attempt, entries: list[Entry]
     ) -> Generator[Any, Any, str]:
         """Fill `entries`, and return the reason why that is impossible, or ""."""
-        type_ = self._address.type
-        key = encode_key(self._address.id)
-        extend = partial(queries.extend_journal, type=type_, key=key, record=attempt.record)
+        address = self._address.type, encode_key(self._address.id)
+        reader = journals.JournalReader(address, attempt.record)
         try:
             if attempt.record.input:
                 entries.append(Entry.decode(attempt.record.input))
                 return ""
-            while not (yield from client.query(me, self._driver, partial(extend, entries=entries))):
-                pass
+            while reader.rest.limit:
+                reader.add((yield from journals.read(me, self._driver, reader.rest)))
+            entries += reader.entries
         except UnreadableState as error:
             return str(error)
         return ""

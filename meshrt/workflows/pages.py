@@ -8,10 +8,9 @@ from typing import Any
 from meshrt.entities.interface.runtime import current_driver
 from meshrt.entities.interface.turns import Refusal, current_turn
 from meshrt.process.core.process import Process
-from meshrt.store.interface import StoreError
-from meshrt.store.tables import SqlStore
+from meshrt.store.interface import JournalRange, StoreError
 from meshrt.terms.stored import UnreadableState, decode_term
-from meshrt.workflows import client, queries
+from meshrt.workflows import journals
 from meshrt.workflows.rules.positional import P, decode_parts
 
 
@@ -19,15 +18,11 @@ def read_page(
     me: Process, cls: type[P], stream: str, position: int, subject: str
 ) -> Generator[Any, Any, tuple[P, ...]]:
     """Return a committed page of the running turn's entity. Raises `Refusal`, with `subject`."""
-    address = current_turn("Workflow").address
-
-    async def read(store: SqlStore) -> Any:
-        return await store.read_journal(*address, stream, position, 1)
-
+    page = JournalRange(*current_turn("Workflow").address, stream, position, 1)
     try:
-        rows = yield from current_driver().query(me, read, client.TIMEOUT)
+        rows = yield from journals.try_read(me, current_driver(), page)
         if not rows or rows[0].position != position:
             raise UnreadableState("it is missing")
-        return decode_parts(cls, decode_term(queries.data_of(rows[0])))
+        return decode_parts(cls, decode_term(journals.data_of(rows[0])))
     except (StoreError, UnreadableState) as error:
         raise Refusal(f"a page of {subject} cannot be read: {error}") from None

@@ -25,6 +25,7 @@ from meshrt.entities.schemas.step import BEFORE_MIGRATION, BEFORE_SEARCH
 from meshrt.entities.schemas.tasks import Task
 
 if TYPE_CHECKING:
+    from meshrt.entities.query_batches import BatchFunction, Item
     from meshrt.entities.rules.settings import Settings
     from meshrt.entities.writer import Clock
     from meshrt.node.wire.messages import ClientRequest
@@ -146,7 +147,16 @@ class Driver(Protocol):
     ) -> Generator[Any, Any, _T]:
         """Return `await function(store)`, which must only read, because it may be repeated.
 
-        Raises `StoreUnavailable` after `timeout` seconds, and when the driver stops.
+        The callers that wait with the same function share one result. Raises `StoreUnavailable`
+        after `timeout` seconds, and when the driver stops.
+        """
+
+    def query_batch(
+        self, me: Process, function: BatchFunction[Item, _T], item: Item, timeout: float
+    ) -> Generator[Any, Any, _T]:
+        """Return the result for `item` of one `await function(store, items)` for all its callers.
+
+        After a `StoreFailure`, the batch is halved. Otherwise this behaves like `query`.
         """
 
     async def until(self, condition: Callable[[], object]) -> bool:

@@ -37,7 +37,7 @@ from meshrt.store.interface import (
     Address,
     Commit,
     Index,
-    JournalRow,
+    JournalRange,
     Member,
     Receipt,
     Retry,
@@ -163,14 +163,19 @@ _FIND_MESSAGES: Final = _LIMITED.format(
 # The position below which a stream has only deleted rows. See `_journal_changes`.
 _STREAM_START: Final = """coalesce((
     SELECT start FROM _mesh_store_trims WHERE type = {} AND key = {} AND stream = {}), 0)"""
-_READ_JOURNAL: Final = _LIMITED.format(
-    columns=tables.JOURNAL_COLUMNS,
-    rows=tables.READ_JOURNAL.format(
-        columns=tables.JOURNAL_COLUMNS,
-        start=f"greatest($4, {_STREAM_START.format('$1', '$2', '$3')})",
-    ),
-    window="ORDER BY position",
-    order="position",
+_WANTED_START: Final = _STREAM_START.format("wanted.type", "wanted.key", "wanted.stream")
+_FIND_JOURNALS: Final = _LIMITED.format(
+    columns=f"{tables.JOURNAL_COLUMNS}, n - 1",
+    rows=f"""
+    SELECT found.*, n, length(data) AS size
+    FROM unnest($1, $2, $3, $4, $5) WITH ORDINALITY AS wanted (type, key, stream, first, most, n),
+    LATERAL (
+        SELECT * FROM _mesh_store_journal
+        WHERE type = wanted.type AND key = wanted.key AND stream = wanted.stream
+        AND position >= greatest(first, {_WANTED_START}) ORDER BY position LIMIT most
+    ) AS found""",
+    window="ORDER BY n, position",
+    order="n, position",
 )
 
 # The condition for the rows of an entity that match `{match}`, for each row of `{wanted}`.
@@ -183,7 +188,7 @@ _ROWS_OF: Final = """ctid = ANY(ARRAY(
 # As in `tables.CASTS_OF`, this form keeps the planner on the index that starts with the key.
 _CLEARED: Final = "key BETWEEN wanted.key AND wanted.key ORDER BY key"
 _TRIMMED: Final = f"""key = wanted.key AND stream = wanted.stream AND position < wanted.before
-AND position >= {_STREAM_START.format("wanted.type", "wanted.key", "wanted.stream")}"""
+AND position >= {_WANTED_START}"""
 _RECORD_TRIMS: Final = """
 INSERT INTO _mesh_store_trims
 SELECT type, key, stream, max(position) + 1 FROM trimmed GROUP BY type, key, stream
@@ -204,6 +209,7 @@ _STATE: Final = (str, bytes, str, str, bytes, bytes, int)
 _REQUEST: Final = (str, bytes, bytes, bytes, bytes, int, int, str)
 _MESSAGE: Final = (str, bytes, str, int, bytes, str, str, bytes, int, int, int, int, str)
 _JOURNAL: Final = (str, bytes, str, int, bytes, int)
+_RANGE: Final = (str, bytes, str, int, int)
 _TRIM: Final = (str, bytes, str, int)
 _RUN: Final = (str, bytes, str, str, int, int, str, str, str, int, int)
 _RETRY: Final = (int, int, int, str, int)
@@ -401,11 +407,8 @@ class PostgresStore(SqlStore):
             await self.select(_FIND_REQUESTS, *_arrays(_NAMED, requests)) if requests else [],
         )
 
-    async def read_journal(
-        self, type: str, key: bytes, stream: str, start: int, limit: int
-    ) -> Sequence[JournalRow]:
-        rows = await self.select(_READ_JOURNAL, type, key, stream, start, limit)
-        return self.records(JournalRow, [row[:-1] for row in rows])
+    async def _find_journals(self, ranges: Sequence[JournalRange]) -> list[Row]:
+        return await self.select(_FIND_JOURNALS, *_arrays(_RANGE, ranges))
 
     async def _find_messages(
         self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int

@@ -5,17 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from meshrt.store.interface import Address, JournalRow
+from meshrt.store.interface import Address
 from meshrt.store.statements import Parameters, literals
-from meshrt.store.tables import JOURNAL_COLUMNS, SqlStore
+from meshrt.store.tables import SqlStore
 
 # The first schema that has runs. A command also reads the earlier ones.
 _FIRST_SCHEMA: Final = 3
 _FIRST_SCHEMA_WITH_COHORTS: Final = 5
-
-# The limits of `small_journal_rows`.
-_MAX_ROWS: Final = 5000
-_MAX_ROW_BYTES: Final = 2048
 
 _SELECT: Final = "SELECT since, type, key, state FROM _mesh_store_runs AS run"
 
@@ -119,16 +115,6 @@ async def samples(
             FROM _mesh_store_runs WHERE {_condition(store, criteria, parameters)}
         ) AS run WHERE number = 1 OR state = $1 ORDER BY number LIMIT {limit}"""
     return [run.key for run in await _select(store, sql, *parameters)]
-
-
-async def small_journal_rows(store: SqlStore, type: str, keys: Sequence[bytes]) -> list[JournalRow]:
-    """Return some thousand small rows in the streams of one to a few hundred runs, in order."""
-    parameters = Parameters([type])
-    sql = f"""
-        SELECT {JOURNAL_COLUMNS} FROM _mesh_store_journal
-        WHERE type = $1 AND key IN ({parameters.add(*keys)}) AND length(data) <= {_MAX_ROW_BYTES}
-        ORDER BY key, stream, position LIMIT {_MAX_ROWS}"""
-    return await store.select_records(JournalRow, sql, *parameters)
 
 
 async def find(store: SqlStore, addresses: Sequence[Address]) -> list[ListedRun]:

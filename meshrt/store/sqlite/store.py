@@ -27,6 +27,7 @@ from meshrt.store.interface import (
     Address,
     Commit,
     Index,
+    JournalRange,
     JournalRow,
     Member,
     Message,
@@ -330,14 +331,15 @@ class SqliteStore(SqlStore):
             _decode_rows(RequestRow, rows[-1] if requests else ()),
         )
 
-    async def read_journal(
-        self, type: str, key: bytes, stream: str, start: int, limit: int
-    ) -> Sequence[JournalRow]:
+    async def _find_journals(self, ranges: Sequence[JournalRange]) -> list[Row]:
         await self._verify()
-        sql = tables.READ_JOURNAL.format(columns=_cast_columns(JournalRow), start="$4")
-        step = sql, [(type, key, stream, start, limit)]
+        sql = f"""
+            SELECT {_cast_columns(JournalRow)}, $6, length(data) FROM _mesh_store_journal
+            WHERE type = $1 AND key = $2 AND stream = $3 AND position >= $4
+            ORDER BY position LIMIT $5"""
+        step = sql, [(*each, index) for index, each in enumerate(ranges)]
         (rows,) = await self._run(False, step, max_bytes=READ_BYTES)
-        return self.records(JournalRow, [row[:-1] for row in _decode_rows(JournalRow, rows)])
+        return _decode_rows(JournalRow, rows)
 
     async def _find_messages(
         self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int

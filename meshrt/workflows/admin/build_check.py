@@ -6,10 +6,12 @@ blocked run does not count, and neither does a damaged one, which no build can c
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Awaitable, Callable, Generator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
+from itertools import islice
 from time import monotonic
 from typing import Any, Final, NamedTuple, TypeVar
 
@@ -28,9 +30,10 @@ from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.terms.stored import UnreadableState
 from meshrt.values.preemption_marks import preemptible_passthrough
-from meshrt.workflows import logs, queries
+from meshrt.workflows import logs
 from meshrt.workflows.admin import runs
 from meshrt.workflows.admin.dry_run import DryRun, Lineage, Problem, risk_warnings
+from meshrt.workflows.journals import JournalReader
 from meshrt.workflows.registry import Workflow
 from meshrt.workflows.rules.record import (
     FORCED,
@@ -180,31 +183,34 @@ class BuildCheck:
         stored = yield from self._read(runs.find_runs, [(type, key) for key in keys])
         # After a rollback, a refactoring is no worse than the version that it replaces.
         equivalent = self._lineages[type].equivalent
-        records = {
-            run.key: record
+        readers = deque(
+            JournalReader(run.address, record)
             for run in stored or ()
             if (record := run.record) and record.state in _STATES
             if record.cancellation != FORCED and record.version != workflow.version.digest
             if not equivalent or record.version in equivalent
-        }
-        journals = (yield from self._read(queries.start_journals, type, records)) or {}
-        batch: list[DryRun] = []
-        for key, record in records.items():
-            entries = journals.pop(key, [])
-            is_small = len(entries) == record.position - record.base
-            is_read: bool | None = is_small
-            while is_read is False:
-                is_read = yield from self._read(queries.extend_journal, type, key, record, entries)
-                yield 0.0
-            if is_read:
-                batch.append(
-                    DryRun(workflow, runs.id_of(key), record, entries, self._lineages[type])
-                )
-            if not is_small:
-                # Only one large journal is in memory at a time.
-                yield from self._replay(type, batch)
-                batch = []
-        yield from self._replay(type, batch)
+        )
+        size = len(readers)
+        while readers:
+            ranges = [reader.rest for reader in islice(readers, size)]
+            pages = yield from self._read(SqlStore.read_journals, ranges)
+            if pages is None and size > 1:
+                size //= 2
+                continue
+            # Only the last page can be incomplete, so one large journal is in memory at a time.
+            batch: list[DryRun] = []
+            for page, wanted in zip(pages or [()], ranges, strict=False):
+                reader = readers.popleft()
+                with suppress(UnreadableState):
+                    reader.add(page)
+                    if reader.rest.limit:
+                        readers.appendleft(reader)
+                        break
+                    id_ = runs.id_of(wanted.key)
+                    lineage = self._lineages[type]
+                    batch.append(DryRun(workflow, id_, reader.record, reader.entries, lineage))
+            yield from self._replay(type, batch)
+            yield 0.0
         yield self._pause
 
     def _replay(self, type: str, batch: Sequence[DryRun]) -> Task[None]:

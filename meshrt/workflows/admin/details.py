@@ -11,7 +11,7 @@ from meshrt.store.queries.message_table import Pending
 from meshrt.store.shards import shard_of
 from meshrt.store.tables import SqlStore
 from meshrt.terms.stored import UnreadableState, decode_term
-from meshrt.workflows import queries
+from meshrt.workflows import journals
 from meshrt.workflows.admin.runs import StoredRun, find_run
 from meshrt.workflows.rules.journal import FAILED, Entry
 from meshrt.workflows.rules.positional import Term
@@ -133,7 +133,7 @@ async def _entries(
     for row in await _rows(store, address, record.uid, record.base + numbers.start, len(numbers)):
         if (number := row.position - record.base) in numbers:
             with suppress(UnreadableState):
-                entries[number] = Entry.decode(queries.data_of(row))
+                entries[number] = Entry.decode(journals.data_of(row))
     return entries
 
 
@@ -142,8 +142,7 @@ async def _rows(
 ) -> list[JournalRow]:
     rows: list[JournalRow] = []
     while len(rows) < limit:
-        size = min(limit - len(rows), queries.JOURNAL_PAGE_SIZE)
-        if not (page := await store.read_journal(*address, stream, start, size)):
+        if not (page := await store.read_journal(*address, stream, start, limit - len(rows))):
             break
         rows += page
         start = page[-1].position + 1
@@ -152,7 +151,7 @@ async def _rows(
 
 def _data(row: JournalRow) -> bytes | None:
     try:
-        return queries.data_of(row)
+        return journals.data_of(row)
     except UnreadableState:
         return None
 

@@ -18,10 +18,10 @@ from meshrt.store.pace import BATCH
 from meshrt.store.queries.message_table import MessageFilter, Pending
 from meshrt.store.tables import SqlStore
 from meshrt.terms.stored import UnreadableState, decode_term
-from meshrt.workflows import queries
 from meshrt.workflows.admin import details, runs
 from meshrt.workflows.admin.dry_run import DryRun, Lineage, Problem
 from meshrt.workflows.admin.runs import StoredRun
+from meshrt.workflows.journals import JournalReader
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules.journal import PATCH, Entry, Operation
 from meshrt.workflows.rules.lifecycle import input_entry
@@ -128,13 +128,13 @@ class Checker:
             return [Problem(run.error)]
         if record.cancellation == FORCED:
             return []
-        entries: list[Entry] = []
+        reader = JournalReader(run.address, record)
         try:
-            while not await queries.extend_journal(self._store, *run.address, record, entries):
-                pass
+            while reader.rest.limit:
+                reader.add(await self._store.read_journal(*reader.rest))
         except UnreadableState as error:
             return [Problem(f"the journal cannot be read: {error}")]
-        problems = self._replay(workflow, run.id, record, entries)
+        problems = self._replay(workflow, run.id, record, reader.entries)
         count = sum(count for _, count in record.signals)
         for unread in await details.unread_signals(self._store, run.address, record, count):
             problems += self._check_signal(unread)

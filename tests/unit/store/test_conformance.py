@@ -19,6 +19,7 @@ from meshrt.store.interface import (
     Column,
     Commit,
     Fetched,
+    JournalRange,
     Loaded,
     Member,
     Message,
@@ -37,7 +38,7 @@ from meshrt.store.opening import memory_store
 from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.queries import controls, view_catalogue, view_hosts
 from meshrt.store.sqlite.store import SqliteProcessStore, SqliteStore
-from meshrt.store.tables import SqlStore
+from meshrt.store.tables import JOURNAL_ROWS, SqlStore
 from tests.support.postgres import databases
 from tests.support.postgres.pooler import pgbouncer
 from tests.unit.store.rows import (
@@ -740,6 +741,24 @@ async def test_journal_is_read_in_order_within_its_limits(nodes: Nodes) -> None:
     large = [entry(n, bytes(size), stream="large") for n, size in enumerate(sizes)]
     assert await node.commit(journal=large)
     assert (await read("large", 0, 100), await read("large", 1, 100)) == (large[:1], large[1:3])
+
+
+@conformance
+async def test_read_of_many_journals_answers_the_first_ranges(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    small = [entry(0), entry(1)]
+    other = [entry(5, key=b"z")._replace(type="Other")]
+    large = [entry(n, bytes(READ_BYTES // 2), stream="large") for n in range(3)]
+    assert await node.commit(journal=[*small, *other, *large])
+    steps = JournalRange("Cart", b"k", "steps", 0, 9)
+    missing = steps._replace(key=b"missing")
+    read = node.store.read_journals
+    ranges = [JournalRange("Other", b"z", "steps", 0, 1), missing, steps, steps._replace(start=1)]
+    assert await read([*ranges, missing]) == [other, [], small, small[1:], []]
+    ranges = [missing, steps._replace(stream="large"), missing, steps]
+    assert await read(ranges) == [[], large[:2]]
+    assert await read([steps._replace(limit=JOURNAL_ROWS - 1), steps, steps]) == [small, small[:1]]
+    assert await read([]) == []
 
 
 @conformance

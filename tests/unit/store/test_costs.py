@@ -13,6 +13,7 @@ import trio
 from meshrt.store.interface import (
     NEVER,
     Column,
+    JournalRange,
     Member,
     Queue,
     Retry,
@@ -216,11 +217,12 @@ async def add_runs(store: SqlStore, first: int, last: int) -> None:
     numbers = """
         WITH RECURSIVE numbers (n) AS (SELECT $1 UNION ALL SELECT n + 1 FROM numbers WHERE n < $2)
         SELECT {} FROM numbers WHERE length($3) > 0 AND {{guard}}"""
+    run_columns = "type, key, shard, state, since, member, parent"
     for table, values in [
         ("journal", "'Cart', $3, 'steps', n, $3, 0"),
         ("journal", f"'Cart', {as_bytes}, 'steps', 0, $3, 0"),
         ("trims", f"'Cart', {as_bytes}, 'steps', 0"),
-        ("runs", f"'Cart', {as_bytes}, '', 'running', n, 0, 'parent', ''"),
+        (f"runs ({run_columns})", f"'Cart', {as_bytes}, '', 'running', n, 0, 'parent'"),
         ("requests", f"'Cart', $3, {as_bytes}, $3, $3, {NEVER}, 0, ''"),
         ("journal", f"'Run', $3, '{UID}', n, $3, 0"),
         ("journal", f"'Run', $3, substr(n || '{UID}', 1, 32), 0, $3, 0"),
@@ -239,6 +241,9 @@ async def journal_costs(node: Node, first: int, last: int) -> dict[str, list[int
         "append": partial(node.commit, journal=[entry(last + 1)], runs=[run_row()]),
         "read first": partial(store.read_journal, "Cart", b"k", "steps", first, 2),
         "read last": partial(store.read_journal, "Cart", b"k", "steps", last, 1000),
+        "read many": partial(
+            store.read_journals, [JournalRange("Cart", b"%d" % n, "steps", 0, 9) for n in range(50)]
+        ),
         "trim": partial(node.commit, trims=[("Cart", b"k", "steps", first + 2)]),
         "find held": partial(store.load, [], [("Cart", b"k", b"held")]),
         "renew held": partial(node.commit, purge=0),

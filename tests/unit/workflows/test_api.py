@@ -14,7 +14,8 @@ from meshrt.process.core.suspending import Suspending
 from meshrt.store.interface import encode_key
 from meshrt.values import Ok, Panic, Some
 from meshrt.values.structs.workflows import Run, Signal
-from meshrt.workflows import api, queries
+from meshrt.workflows import api
+from meshrt.workflows.journals import JournalReader
 from tests.unit.workflows.program import (
     CANCELLED,
     GO,
@@ -88,14 +89,13 @@ def test_overlong_names_are_rejected_before_any_request(program: Program) -> Non
 def test_journal_is_read_only_up_to_the_position_of_its_record(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(queries, "JOURNAL_PAGE_SIZE", 2)
+    monkeypatch.setattr("meshrt.store.tables.JOURNAL_ROWS", 2)
     run = program.run(now, now, receive)
-    record = run.record
+    reader = JournalReader((run.address.type, encode_key("a")), run.record)
     run.signal()
-    entries: list[Any] = []
-    arguments = program.store, run.address.type, encode_key("a"), record, entries
-    extend = partial(program.call, Suspending(Process.trio), queries.extend_journal, *arguments)
-    assert [(extend(), len(entries)) for _ in range(3)] == [(False, 2), (True, 3), (True, 3)]
+    for expected in (2, 1), (3, 0):
+        reader.add(program.call(Suspending(Process.trio), program.store.read_journal, *reader.rest))
+        assert (len(reader.entries), reader.rest.limit) == expected
 
 
 def test_journal_without_its_last_entry_blocks_the_run(program: Program) -> None:

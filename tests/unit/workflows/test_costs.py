@@ -11,8 +11,9 @@ import pytest
 from meshrt.entities.rules.turn import Turn
 from meshrt.process import Process
 from meshrt.std import entity
+from meshrt.store.tables import SqlStore
 from meshrt.values import Ok
-from meshrt.workflows import api, queries
+from meshrt.workflows import api
 from meshrt.workflows.attempt import Attempt
 from meshrt.workflows.definition import define_workflow
 from meshrt.workflows.rules.journal import Entry
@@ -57,12 +58,12 @@ def test_run_is_freed_without_the_collector_of_cycles(garbage: list[Any]) -> Non
 def test_journal_with_only_a_small_input_is_not_read(
     monkeypatch: pytest.MonkeyPatch, size: int, positions: list[int]
 ) -> None:
-    extend_journal, reads = queries.extend_journal, []
+    read_journals, reads = SqlStore.read_journals, []
 
-    async def record_read(store: Any, **arguments: Any) -> bool:
-        reads.append(arguments["record"].position)
-        return await extend_journal(store, **arguments)
+    async def record_read(store: SqlStore, ranges: Any) -> Any:
+        reads.extend(each.limit for each in ranges)
+        return await read_journals(store, ranges)
 
-    monkeypatch.setattr(queries, "extend_journal", record_read)
+    monkeypatch.setattr(SqlStore, "read_journals", record_read)
     result_of(lambda me: run_sleeper(me, "x" * size))
     assert reads == positions

@@ -16,7 +16,7 @@ from meshrt.std.prelude import println
 from meshrt.terms.stored import decode_term, encode_term
 from meshrt.values import Err, Ok, Some
 from meshrt.values.structs.workflows import Run, Signal
-from meshrt.workflows import api, executor, queries
+from meshrt.workflows import api, executor
 from meshrt.workflows.admin.replay import Checker
 from meshrt.workflows.definition import define_step, define_workflow
 from meshrt.workflows.registry import TailCall
@@ -96,7 +96,7 @@ def test_replay_rejects_the_outcome_of_another_operation(program: Program, chang
 
 
 def test_replay_keeps_the_recorded_time(program: Program, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(queries, "JOURNAL_PAGE_SIZE", 2)
+    monkeypatch.setattr("meshrt.store.tables.JOURNAL_ROWS", 2)
     run = program.run(lambda: (now(), sleep(HOUR), now(), sleep(1)))
     created = run.record.created
     program.advance(HOUR)
