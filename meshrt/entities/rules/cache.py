@@ -113,11 +113,13 @@ class Cache:
         return bool(self._id_loads) or any(map(self._has_room, self._state_loads))
 
     def next_loads(self) -> list[Load]:
-        """Return the rows to read next. The types take turns."""
+        """Return the rows to read next. The types take turns at going first."""
+        names = list(filter(self._has_room, self._state_loads))
         loads: list[Load] = []
-        if (name := next(filter(self._has_room, self._state_loads), None)) is not None:
+        for name in names:
+            loads += islice(self._state_loads[name], self._load_limit - len(loads))
+        for name in names[:1]:
             self._state_loads[name] = self._state_loads.pop(name)
-            loads += islice(self._state_loads[name], self._load_limit)
         return [
             *loads,
             *islice(self._id_loads, max(self._load_limit - len(loads), len(loads) // 2)),
