@@ -114,11 +114,11 @@ _TABLES: Final = {
     },
     Determinism.RECORDED: {
         "Entity": "attempt",
-        "Workflow": "await cancel signal start status try_signal",
+        "Workflow": "await cancel signal start status try_cancel try_signal",
     },
     Determinism.BODY_ONLY: {
-        "Workflow": """accept_arguments accept_duration attempt deprecate_patch now on_failure
-            patched receive sleep"""
+        "Workflow": """accept_arguments accept_duration attempt commit deprecate_patch now
+            on_failure patched receive sleep"""
     },
     Determinism.STEP_ONLY: {"Workflow": "idempotency_key retry"},
     Determinism.BODY_OR_STEP: {"Workflow": "id"},

@@ -114,13 +114,29 @@ def cancel(me: Process, run: Run) -> Generator[Any, Any, None]:
 
     A wait is interrupted at once. A running step finishes first, unless it is `interruptible`. The
     call does not wait for this, so use `Workflow.await` to learn the outcome. Cancelling a finished
-    run has no effect. Panics if the run does not exist.
+    run has no effect. A run that has passed `Workflow.commit` continues, and logs a warning. Panics
+    if the run does not exist.
 
     Example: Workflow.cancel(Workflow.start("review-2", review)) == ()
     """
     from meshrt.workflows import api
 
     yield from api.cancel(me, run)
+
+
+@mesh("Workflow.try_cancel", "(Run<T>) -> Bool", suspends=True)
+def try_cancel(me: Process, run: Run) -> Generator[Any, Any, bool]:
+    """Cancel a run like `Workflow.cancel`, and return `false` if it has committed or completed.
+
+    After `true`, the run never passes `Workflow.commit`. It still completes if its body returns
+    without another operation. The handler of an entity cannot call this function. Panics if the run
+    does not exist.
+
+    Example: Workflow.try_cancel(Workflow.start("review-4", review))
+    """
+    from meshrt.workflows import api
+
+    return (yield from api.try_cancel(me, run))
 
 
 @mesh("Workflow.receive", "(Signal<T>, Int) -> T?", suspends=True)
@@ -239,6 +255,21 @@ def on_failure(function: Callable[..., Any]) -> None:
     from meshrt.workflows import api
 
     api.on_failure(function)
+
+
+@mesh("Workflow.commit", "() -> ()", suspends=True)
+def commit(me: Process) -> Generator[Any, Any, None]:
+    """Pass the point of no return: drop the compensations, and refuse all later cancellations.
+
+    If the run was cancelled before, it stops here and runs its compensations. The refusal lasts for
+    the rest of the run, also after a tail call. A compensation that is registered later runs only
+    if the body returns `Err`. Only the body of a workflow can call this function.
+
+    Example: Workflow.commit() == ()
+    """
+    from meshrt.workflows import api
+
+    yield from api.commit(me)
 
 
 @mesh("Workflow.attempt", "(() -> T) -> Result<T, String>", suspends=True)

@@ -103,8 +103,18 @@ def _signal(
     return _send(me, _address(run), SignalRun(name, data), seconds, request_id)
 
 
+def try_cancel(me: Process, run: Run) -> Generator[Any, Any, bool]:
+    """Implement `Workflow.try_cancel`."""
+    if turn_of(me) is not None:
+        raise Panic(
+            "`Workflow.try_cancel` has no result in a handler of an entity, which cancels runs "
+            "after it has returned. Use `Workflow.cancel`, or cancel the run from the caller"
+        )
+    return (yield from cancel(me, run)) is None
+
+
 def cancel(me: Process, run: Run, *, seconds: float = client.TIMEOUT) -> Later:
-    """Implement `Workflow.cancel`."""
+    """Implement `Workflow.cancel`, and return the reply to `CancelRun`."""
     if (execution := EXECUTIONS.get(me)) is not None:
         return execution.cancel(me, _address(run))
     return _send(me, _address(run), CancelRun(), seconds)
@@ -261,6 +271,11 @@ def accept_duration(me: Process, old_ms: int, function: Callable[[], Any]) -> La
 def on_failure(compensation: Callable[[], Any]) -> None:
     """Implement `Workflow.on_failure`."""
     current_execution("Workflow.on_failure").on_failure(compensation)
+
+
+def commit(me: Process) -> Later:
+    """Implement `Workflow.commit`."""
+    return current_execution("Workflow.commit").commit(me)
 
 
 def attempt(me: Process, function: Callable[[], Any]) -> Later:

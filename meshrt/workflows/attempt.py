@@ -124,7 +124,8 @@ class Attempt:
     The attempt then continues with that, and saves the replay of `length` entries.
 
     Attributes:
-        record: The record at the start of the attempt. Only `base` and `trace` are updated.
+        record: The record at the start of the attempt. Only `base`, `trace` and `is_committed`
+            are updated.
         has_compensations, is_compensating, version, path, belated: The body's part of `Progress`.
         last_step: The step that the attempt has reached last, or None.
         step_process: The process of the running step, or None.
@@ -597,6 +598,12 @@ class Attempt:
             return self._conclude(operation, journal.RETURNED, encode_term(status))
         return self._conclude(operation, journal.CANCELLED)
 
+    def commit(self, me: Process, operation: Operation) -> Operating:
+        """Make the record refuse cancellations, unless it already has one."""
+        is_committed = yield from self._begin(me, operation)
+        self.record.is_committed |= is_committed
+        return self._conclude(operation, journal.RETURNED if is_committed else journal.CANCELLED)
+
     def sleep(self, me: Process, operation: Operation, ms: int) -> Operating:
         """Wait for `ms` milliseconds."""
         verdict = yield from self._decide(me, commands.Wait(operation, ms))
@@ -656,8 +663,9 @@ class Attempt:
         return self._conclude(operation, journal.RETURNED, encode_term(result))
 
     def _is_awaited_by(self, me: Process, other: Record) -> Generator[Any, Any, bool]:
-        """Return whether a cancelled ancestor waits for the compensations of this run."""
-        if not (self.is_compensating and other.is_stopping_children) or other.has_outcome:
+        """Return whether a cancelled ancestor waits for this run, which it cannot stop."""
+        is_unstoppable = self.is_compensating or self.record.is_committed
+        if not (is_unstoppable and other.is_stopping_children) or other.has_outcome:
             return False
         parent = self.record.parent
         while parent is not None and parent.uid != other.uid:

@@ -276,6 +276,15 @@ class Execution:
         if self._attempt is not None:
             self._attempt.has_compensations = True
 
+    def commit(self, me: Process) -> Later:
+        """Pass the point of no return, unless the run is cancelled."""
+        if self._is_compensating:
+            raise Panic("a compensation cannot call `Workflow.commit`, because the body has failed")
+        yield from self._perform(me, Operation(journal.COMMIT), Attempt.commit)
+        self._compensations = []
+        if self._attempt is not None:
+            self._attempt.has_compensations = False
+
     # Operations.
 
     def _perform(

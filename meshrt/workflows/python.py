@@ -141,8 +141,8 @@ class _Handle(Generic[T_co]):
         request_id = None if id is None else to_str(id)
         return bool, Suspending(_change), send, self.run, *arguments, request_id
 
-    def _cancel(self) -> _Request[None]:
-        return _discard, Suspending(_change), api.cancel, self.run
+    def _cancel(self) -> _Request[bool]:
+        return bool, Suspending(_change), api.try_cancel, self.run
 
 
 class RunHandle(_Handle[T_co]):
@@ -181,9 +181,12 @@ class RunHandle(_Handle[T_co]):
         """
         return in_cluster(*self._signal(api.try_signal, signal, value, id))
 
-    def cancel(self) -> None:
-        """Request the cancellation of the run. Raises `RunNotFound` or `MeshCallError`."""
-        in_cluster(*self._cancel())
+    def cancel(self) -> bool:
+        """Request the cancellation of the run. Return False if it has committed or completed.
+
+        Raises `RunNotFound` or `MeshCallError`.
+        """
+        return in_cluster(*self._cancel())
 
 
 class AsyncRunHandle(_Handle[T_co]):
@@ -207,9 +210,9 @@ class AsyncRunHandle(_Handle[T_co]):
         """Send `value`, and return False if the run had finished, like `RunHandle.try_signal`."""
         return await in_cluster_async(*self._signal(api.try_signal, signal, value, id))
 
-    async def cancel(self) -> None:
+    async def cancel(self) -> bool:
         """Request the cancellation of the run, like `RunHandle.cancel`."""
-        await in_cluster_async(*self._cancel())
+        return await in_cluster_async(*self._cancel())
 
 
 def _raise_timeout(failure: EntityCallFailed) -> NoReturn:
@@ -234,10 +237,6 @@ def _change(me: Process, request: Callable[..., api.Later], *arguments: Any) -> 
         if is_not_found(failure):
             raise RunNotFound(failure.text) from None
         raise
-
-
-def _discard(_result: object) -> None:
-    return None
 
 
 # ---------------------------------------------------------------- conversions for generated code

@@ -142,7 +142,7 @@ class _Turn:
         self._slot = self._dispatcher.admit(Lane(self.address.type, lane))
         return 0 if self._slot is None else self._slot.attempt
 
-    def cast(self, address: Address, request: requests.Request[None]) -> None:
+    def cast(self, address: Address, request: requests.Request[object]) -> None:
         client.cast(self._turn, address, request)
 
     def set_timer(self, ms: int | None) -> None:
@@ -216,7 +216,7 @@ class _Turn:
                 remedy = "Run `meshc workflows check PROJECT` to see the remedy"
             text = (
                 f"{logs.title(address)} is blocked: {record.error}. {remedy}, or run "
-                f"`meshc workflows cancel {name} ID`"
+                f"`meshc workflows cancel {name} ID{' --force' * record.is_committed}`"
             )
             logs.write_failure("error", "blocked runs", address, text)
 
@@ -264,10 +264,12 @@ def _signal(turn: _Turn, request: requests.SignalRun) -> str | None:
 
 
 @_handles(requests.CancelRun)
-def _cancel(turn: _Turn, request: requests.CancelRun) -> None:
+def _cancel(turn: _Turn, request: requests.CancelRun) -> str | None:
     # A child may have expired before its parent's request arrives.
-    if turn.record is not None or not request.parent_uid:
-        turn.rules.cancel(request.is_forced, request.parent_uid)
+    if turn.record is None and request.parent_uid:
+        return None
+    turn.rules.cancel(request.is_forced, request.parent_uid)
+    return turn.existing.state if turn.existing.is_too_late_to_cancel else None
 
 
 @_handles(requests.ResumeRun)

@@ -119,7 +119,7 @@ def test_client_starts_signals_awaits_and_cancels_runs(bank: Any) -> None:
     assert (run.result(60_000), run.status().state) == (7, "Completed")
     assert run.try_signal(bank.approval(), True) is False
     other = bank.grant.start("grant-2", "bob", 7)
-    other.cancel()
+    assert (run.cancel(), other.cancel()) == (False, True)
     with pytest.raises(RunCancelled):
         other.result(60_000)
     with pytest.raises(RunNotFound):

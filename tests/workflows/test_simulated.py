@@ -69,6 +69,13 @@ def test_entities_runs_and_leases_under_single_faults(name: str) -> None:
     assert results
 
 
+def test_only_a_commit_keeps_a_cancelled_transfer_whole() -> None:
+    program = str(Path(_PROGRAM).with_name("ledger.test.mpl"))
+    with_commit, without = outcomes(program, "--sim-no-shrink", "-j", "1").values()
+    assert with_commit.failure == ""
+    assert "0 created, 0 held" in without.failure
+
+
 def test_sagas_survive_random_faults() -> None:
     assert list(failures("random faults").values()) == [""]
 

@@ -74,6 +74,8 @@ async def _change_run(store: SqlStore, change: _Change, options: argparse.Namesp
             report["status"] = latest.status
             if latest.record and latest.record.awaited_child:
                 report["note"] = awaited_child_note(latest.record.awaited_child)
+            elif change.request == CancelRun() and latest.record and latest.record.is_committed:
+                raise Rejected(f"the run `{latest.id}` {requests.COMMITTED}")
             elif isinstance(change.request, CancelRun) and latest.state != CANCELLED:
                 report["note"] = (
                     "The run has completed before the cancellation could stop it."

@@ -130,6 +130,7 @@ def _summary(stored: details.Details, record: Record) -> Report:
         "error": hide_passwords(record.error) or None,
         "traceback": record.traceback or None,
         "cancellation": _CANCELLATIONS.get(record.cancellation),
+        "committed": record.is_committed,
         "compensating": record.is_compensating and stored.run.status in runs.UNFINISHED,
     } | ({"note": awaited_child_note(record.awaited_child)} if record.awaited_child else {})
 

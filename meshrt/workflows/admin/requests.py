@@ -27,6 +27,10 @@ from meshrt.workflows.rules.record import Address as RunAddress
 from meshrt.workflows.rules.requests import CancelRun, Request, ResumeRun
 
 FORCE: Final = "`meshc workflows cancel --force` skips the compensations"
+COMMITTED: Final = (
+    "has passed `Workflow.commit()`, so it must finish. If it is blocked, fix the cause and resume "
+    "it. `meshc workflows cancel --force` abandons it, and undoes nothing"
+)
 
 # The states that a run leaves without any outside event or timer.
 _ACTIVE: Final = (RUNNING, *LANES, OFFERED)
@@ -89,7 +93,11 @@ def objection(request: CancelRun | ResumeRun, run: StoredRun) -> str:
         return "" if run.state == BLOCKED else f"is not blocked, but {run.status}"
     if run.state in FINISHED:
         return f"is already {run.status}"
-    if request.is_forced or record.awaited_child or not record.is_compensating:
+    if request.is_forced or record.awaited_child:
+        return ""
+    if record.is_committed:
+        return COMMITTED
+    if not record.is_compensating:
         return ""
     if run.state == BLOCKED:
         return f"is blocked in a compensation. Fix the cause and resume it, or else {FORCE}"

@@ -23,7 +23,8 @@ MAX_VALUE: Final = 1_024_000
 
 _RequestKind = Literal["call", "start", "signal", "cancel", "status"]
 _WaitKind = Literal["await", "sleep", "receive"]
-Kind = Literal["input", "step", _RequestKind, _WaitKind, "now", "patch", "tail call", "panic"]
+_OwnKind = Literal["input", "now", "patch", "commit", "tail call", "panic"]
+Kind = Literal["step", _RequestKind, _WaitKind, _OwnKind]
 
 # The kinds of operation. `INPUT` is the first entry of each journal, and has the arguments.
 INPUT: Final = "input"
@@ -38,6 +39,7 @@ SLEEP: Final = "sleep"
 RECEIVE: Final = "receive"
 NOW: Final = "now"
 PATCH: Final = "patch"
+COMMIT: Final = "commit"
 WAITS: Final = (AWAIT, SLEEP, RECEIVE)
 # These have an entry only if a cancellation has taken their place.
 TAIL_CALL: Final = "tail call"

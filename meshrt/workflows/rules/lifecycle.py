@@ -146,7 +146,7 @@ class Context(Protocol):
     def release_request(self, type: str, key: bytes, id: bytes) -> None:
         """Let the reply to an entity call expire."""
 
-    def cast(self, address: Address, request: requests.Request[None]) -> None:
+    def cast(self, address: Address, request: requests.Request[object]) -> None:
         """Store a message to another run or a limiter."""
 
     def set_timer(self, ms: int | None) -> None:
@@ -447,6 +447,9 @@ class Lifecycle:
             self._tell_limiter(limits.Start(ticket_of(record), command.concurrency, command.rate))
         record.is_protected = not command.is_interruptible
         record.has_children |= command.operation.kind == journal.START
+        if command.operation.kind == journal.COMMIT:
+            record.is_committed = True
+            record.has_compensations = False
         return PROCEED
 
     def _wait(self, operation: Operation, ms: int, target: Address | None) -> Verdict:
@@ -693,7 +696,9 @@ class Lifecycle:
             return
         if is_forced:
             record.cancellation = FORCED
-        elif record.is_compensating:
+        elif record.is_committed or record.is_compensating:
+            if record.is_committed:
+                self._context.warn("was not cancelled, because it has passed `Workflow.commit()`")
             if record.awaited_child:
                 # A child that an operator has deleted sends no notification.
                 self.notify()

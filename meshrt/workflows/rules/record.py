@@ -161,6 +161,7 @@ class Record(Positional, required=36):
         belated: The patches of `version` whose new path the run took before they were added.
         priority, queue: As in `RunRow`.
         is_failed: Whether the body of a completed run has returned `Err`.
+        is_committed: Whether the run has passed `Workflow.commit`, also before a tail call.
     """
 
     uid: str
@@ -218,6 +219,7 @@ class Record(Positional, required=36):
     priority: int = DEFAULT_PRIORITY
     queue: str = ""
     is_failed: bool = False
+    is_committed: bool = False
 
     @staticmethod
     def from_stored(state: object) -> Record:
@@ -282,6 +284,11 @@ class Record(Positional, required=36):
         if self.is_compensating or not self.cancellation:
             return False
         return self.cancellation > REQUESTED or not self.is_protected
+
+    @property
+    def is_too_late_to_cancel(self) -> bool:
+        """Whether the run has completed, or has committed and was not cancelled by force."""
+        return self.state == COMPLETED or (self.is_committed and not self.cancellation)
 
     @property
     def is_stopping_children(self) -> bool:

@@ -65,8 +65,11 @@ class SignalRun(Request[str | None], tag="signal"):
     data: bytes
 
 
-class CancelRun(Request[None], tag="cancel"):
-    """Cancel the run. With a `parent_uid`, do so only if that run has started it."""
+class CancelRun(Request[str | None], tag="cancel"):
+    """Cancel the run. With a `parent_uid`, do so only if that run has started it.
+
+    A run with `Record.is_too_late_to_cancel` replies with its state.
+    """
 
     is_forced: bool = False
     parent_uid: str = ""

@@ -67,7 +67,8 @@ text, status, state, same = saga.describe(blocked.status(), RunState.QUEUED, err
 assert text.startswith("Blocked Queued Blocked(") and same.args == error.args
 assert (status, state) == (blocked.status(), RunState.QUEUED)
 assert repr(blocked) == 'Run<Int>(Old.broken, "c")'
-blocked.cancel()
+assert blocked.cancel() is True
+assert run.cancel() is False
 
 assert "found Run<Int>" in str(failure(Mismatch, lambda: saga.wait(blocked)))  # type: ignore[arg-type]
 assert "found Signal<String>" in str(failure(Mismatch, lambda: saga.approve(run, saga.note())))  # type: ignore[arg-type]

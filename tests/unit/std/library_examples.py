@@ -23,11 +23,12 @@ IN_TEST = [
 ]
 IN_WORKFLOW = [
     f"Workflow.{name}"
-    for name in ("attempt", "id", "now", "on_failure", "patched", "receive", "sleep")
+    for name in ("attempt", "commit", "id", "now", "on_failure", "patched", "receive", "sleep")
 ] + ["Workflow.accept_arguments", "Workflow.accept_duration", "Workflow.deprecate_patch"]
 IN_STEP = ["Workflow.idempotency_key", "Workflow.idempotency_key/1", "Workflow.retry"]
 WITH_WORKFLOWS = [
     *(f"Workflow.{name}" for name in ("await", "cancel", "handle", "signal", "start", "status")),
+    "Workflow.try_cancel",
     "Workflow.try_signal",
     "Test.stub",
 ]
