@@ -36,7 +36,7 @@ from meshc.types.dictionaries.passing import parameters as dictionary_parameters
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.expressions.request_options import entity_options
 from meshc.types.terms.print import show
-from meshc.types.terms.term import STRING, Scheme, TCon, TFun, Type
+from meshc.types.terms.term import STRING, Scheme, TCon, TFun, Type, map_of
 from meshc.types.typed import Actor, Function, Service, Struct, Sum
 
 # Only an entity's own handlers can use `timer`.
@@ -97,12 +97,21 @@ class Definitions:
         taken = {"id"}
         parameters = [("id", STRING), *((_unique(name, taken), t) for name, t in parameters)]
 
+        tags = hint(module, map_of(STRING, STRING), "given")
+        options = {"priority": "int", "delay": self._duration_hint(), "tags": tags}
+        # A parameter keeps its name, so a new option never changes the meaning of a call.
         routine = FunctionBuilder(
-            module, function.name, parameters, crosses_threads=True, is_request=True
+            module,
+            function.name,
+            parameters,
+            crosses_threads=True,
+            is_request=True,
+            options=[(_unique(name, taken), type_) for name, type_ in options.items()],
         )
         run_id, *arguments = routine.arguments()
         start = module.runtime("meshrt.workflows.api", "start")
-        called = f"{module.runtime('meshrt.process', 'Suspending')}({start})"
+        keywords = map("{}={}".format, options, routine.options)
+        called = f"{module.runtime(WORKFLOWS, 'with_options')}({start}, {', '.join(keywords)})"
         body = routine.call(run, called, [run_id, workflow, *arguments])
         doc = with_raises(module, function.clauses[0].doc, run.args[0], "result")
         methods = [routine.definition("start", result, body, self.hidden, doc)]

@@ -2,5 +2,6 @@
 
 functions    the `@mesh` decorator and the registry of functions
 determinism  the functions that the body of a workflow may call
+run_options  the limits of the options of `Workflow` functions
 types        the table of built-in types
 """

@@ -14,7 +14,9 @@ if TYPE_CHECKING:
 
 
 @mesh("Workflow.start", "(String, F) -> Run<T>", suspends=True)
-def start(me: Process, id: str, workflow: Any, *arguments: Any) -> Generator[Any, Any, Any]:
+def start(
+    me: Process, id: str, workflow: Any, *arguments: Any, **options: Any
+) -> Generator[Any, Any, Any]:
     """Start the run `id` of a `@workflow` function, and return as soon as the run is stored.
 
     The workflow's arguments follow its name, as with `spawn`. If the workflow already has a run
@@ -23,11 +25,16 @@ def start(me: Process, id: str, workflow: Any, *arguments: Any) -> Generator[Any
     run, which is cancelled with its parent. The id of a child of an earlier round blocks the
     parent.
 
+    Options follow the arguments. `priority:` is from 0 to 1000000, and lower numbers go first. The
+    default is 5, or the priority of the parent. `delay:` postpones the body by that many
+    milliseconds. `tags:` is a `Map<String, String>` of at most 16 labels, by which the run can be
+    found. A run keeps the options of its first start.
+
     Example: Workflow.await(Workflow.start("order-1", checkout, 450), 5000) == Ok("paid 450")
     """
     from meshrt.workflows import api
 
-    return (yield from api.start(me, id, workflow, *arguments))
+    return (yield from api.start(me, id, workflow, *arguments, **options))
 
 
 @mesh("Workflow.handle", "(String, F) -> Run<T>", process=True)

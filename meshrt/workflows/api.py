@@ -24,12 +24,14 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.store.interface import encode_key
 from meshrt.terms.stored import serialize
+from meshrt.values.collections.map import Map
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import client, gateway, outcomes, steps
 from meshrt.workflows.execution import EXECUTIONS, StepFailed, current_execution
 from meshrt.workflows.registry import Workflow
 from meshrt.workflows.rules.journal import ANY_ARGUMENTS, MAX_VALUE, encode_duration
+from meshrt.workflows.rules.options import set_options
 from meshrt.workflows.rules.record import RETRYING, WAITING, Address, signal_name
 from meshrt.workflows.rules.requests import CancelRun, Change, ReadStatus, SignalRun, StartRun
 
@@ -48,16 +50,24 @@ def handle(id: str, workflow: Workflow) -> Run:
 
 
 def start(
-    me: Process, id: str, workflow: Workflow, *arguments: Any, seconds: float = client.TIMEOUT
+    me: Process,
+    id: str,
+    workflow: Workflow,
+    *arguments: Any,
+    priority: int | None = None,
+    delay: int = 0,
+    tags: Map | None = None,
+    seconds: float = client.TIMEOUT,
 ) -> Later:
     """Implement `Workflow.start`."""
     run = handle(id, workflow)
     address = _address(run)
     data = serialize(arguments, "the arguments", MAX_VALUE)
+    request = StartRun(workflow.parameters, run.type, data)
+    set_options(request, priority, delay, () if tags is None else tags.pairs())
     if (execution := EXECUTIONS.get(me)) is not None:
-        yield from execution.start(me, workflow, id, data)
+        yield from execution.start(me, address, request)
     else:
-        request = StartRun(workflow.parameters, run.type, data)
         if (context := steps.current_context()) is not None:
             request.starter = context.starter
         yield from _send(me, address, request, seconds)

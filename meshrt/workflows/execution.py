@@ -336,13 +336,11 @@ class Execution:
             raise client.call_failure(fields.type, fields.handler, failure.status, failure.text)
         return value
 
-    def start(self, me: Process, workflow: Workflow, id: str, data: bytes) -> Later:
-        """Start a child run with serialized arguments."""
-        address = Address(workflow.type, id)
-        parent = Parent(self._workflow.type, self.id, self._record.uid, self._base)
-        request = StartRun(workflow.parameters, workflow.result_type, data, parent)
-        types = f"{workflow.parameters} -> {workflow.result_type}"
-        operation = _operation(journal.START, address, types, data)
+    def start(self, me: Process, address: Address, request: StartRun) -> Later:
+        """Start a child run. The journal ignores its options, so a build may change them."""
+        request.parent = Parent(self._workflow.type, self.id, self._record.uid, self._base)
+        types = f"{request.parameters} -> {request.result_type}"
+        operation = _operation(journal.START, address, types, request.arguments)
         fields = client.fields_of(address, request)
         return self._request(me, operation, fields, self._reuse(address))
 

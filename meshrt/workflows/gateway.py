@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Generator
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeGuard
 
 from meshrt.entities.interface.runtime import (
     CallFields,
@@ -23,7 +23,9 @@ from meshrt.process.core.process import Process
 from meshrt.schema.registry import call_schema_text
 from meshrt.store.interface import encode_key
 from meshrt.terms.stored import UnreadableState, decode_term, encode_term
+from meshrt.values.panic import Panic
 from meshrt.workflows import client
+from meshrt.workflows.rules.options import set_options
 from meshrt.workflows.rules.record import TYPE_PREFIX, Address, Record, split_signal_name
 from meshrt.workflows.rules.requests import CancelRun, Change, ReadStatus, SignalRun, StartRun
 
@@ -101,8 +103,9 @@ def _change(me: Process, _connection: Connection, request: ClientRequest) -> Ste
         raise malformed(request) from None
     # A record stores these values unchecked. Only a run or an operator may use the other forms.
     match handler, arguments:
-        case StartRun.TAG, tuple((str(), str(), bytes(), tuple(()))):
-            change: Change = StartRun.from_term(arguments)
+        case StartRun.TAG, tuple((str(), str(), bytes(), tuple(()), *options)):
+            change: Change = StartRun.from_term(arguments[:4])
+            _set_options(request, change, options)
         case SignalRun.TAG, tuple((str(), bytes())):
             change = SignalRun.from_term(arguments)
         case CancelRun.TAG, tuple((False, "")):
@@ -117,6 +120,26 @@ def _change(me: Process, _connection: Connection, request: ClientRequest) -> Ste
         return (yield from client.to_existing(me, driver, address, send, seconds))
     except EntityCallFailed as failure:
         raise RequestFailed(failure.status, failure.text) from None
+
+
+def _set_options(request: ClientRequest, start: StartRun, fields: list[object]) -> None:
+    """Check the optional fields of a start, and assign them. Raises `RequestFailed`."""
+    match *fields, *((), None, 0, ())[len(fields) :]:
+        case tuple(()), int() | None as priority, int(delay), tags if _are_tags(tags):
+            if bool in (priority.__class__, delay.__class__):
+                raise malformed(request)
+        case _:
+            raise malformed(request)
+    try:
+        set_options(start, priority, delay, tags)
+    except Panic as failure:
+        raise RequestFailed(statuses.REFUSED, failure.message) from None
+
+
+def _are_tags(term: object) -> TypeGuard[tuple[tuple[str, str], ...]]:
+    return type(term) is tuple and all(
+        type(tag) is tuple and [*map(type, tag)] == [str, str] for tag in term
+    )
 
 
 @operation("workflow.read")

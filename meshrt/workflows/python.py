@@ -21,8 +21,9 @@ from meshrt.node.wire.statuses import cause_of_timeout
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.cluster_calls import in_cluster, in_cluster_async
-from meshrt.python.convert import to_int, to_str, to_typed_name, wrong
+from meshrt.python.convert import to_int, to_plain_map, to_str, to_typed_name, wrong
 from meshrt.python.errors import (
+    Mismatch,
     RunBlocked,
     RunCancelled,
     RunNotFound,
@@ -240,6 +241,26 @@ def _change(me: Process, request: Callable[..., api.Later], *arguments: Any) -> 
 
 
 # ---------------------------------------------------------------- conversions for generated code
+
+
+# The conversion of each keyword argument of a workflow's methods.
+_OPTIONS: Final[dict[str, Callable[[Any], object]]] = {
+    "priority": to_int,
+    "delay": partial(to_timeout, name="delay"),
+    "tags": partial(to_plain_map, key=str, item=str),
+}
+
+
+def with_options(function: Callable[..., api.Later], **options: object) -> Suspending:
+    """Return a function of `api` with the options that are not None. Raises `Mismatch`."""
+    converted = {}
+    for name, value in options.items():
+        try:
+            if value is not None:
+                converted[name] = _OPTIONS[name](value)
+        except Mismatch as error:
+            raise Mismatch(f"in the option `{name}`: {error}") from None
+    return Suspending(partial(function, **converted))
 
 
 def unwrap_outcome(outcome: Any) -> Any:

@@ -30,6 +30,7 @@ from meshrt.workflows.rules import lifecycle, limits, requests
 from meshrt.workflows.rules.commands import STOPPED, Advance, AdvanceReply
 from meshrt.workflows.rules.journal import STEP
 from meshrt.workflows.rules.lifecycle import NOT_FOUND, Lifecycle
+from meshrt.workflows.rules.options import without_options
 from meshrt.workflows.rules.positional import Term
 from meshrt.workflows.rules.record import (
     BLOCKED,
@@ -463,6 +464,7 @@ def host(workflow: Workflow) -> EntityType:
     # A run that waits must not use memory.
     records.stays_active = partial(has_state, (RUNNING,))
     records.incarnation_of = uid_of
+    records.compared_arguments = without_options
     for tag, handler in _HANDLERS.items():
         records.call(tag, handler, inline=True, guard=_GUARDS.get(tag))
     records.cast(requests.NotifyPage.TAG, _notify_page, suspends=True)

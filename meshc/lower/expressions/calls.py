@@ -63,6 +63,7 @@ from meshc.types.environment.refs import (
     GlobalRef,
     LibraryRef,
     LocalRef,
+    Ref,
     StaticRef,
     SupervisorRef,
     TraitRef,
@@ -245,8 +246,7 @@ def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statem
     if callee in f.module.typed.timed_calls:
         if isinstance(ref, ClientRef):
             return _call_with_timeout(f, callee, ref, args, keywords[0].value, out)
-        # The only option of `Workflow.signal` is the last parameter of its implementation.
-        args, keywords = [*args, keywords[0].value], ()
+        return _call_with_options(f, ref, args, keywords, out)
     if isinstance(ref, LibraryRef) and ref.function.name.startswith(_SERVERS):
         f.module.server_callbacks.update(args)
     if isinstance(ref, LibraryRef) and ref.function.name in _TEST_RUNNERS:
@@ -339,6 +339,19 @@ def _call_with_timeout(
         ms = f.py.constant(None)
     function = f.py.name(f.runtime("meshrt.process.behaviours.service", "call_within"))
     return apply(f, function, [ms, target(f, ref), *values], True, takes_me=True)
+
+
+def _call_with_options(
+    f: Lowerer, ref: Ref, args: Operands, keywords: tuple[tree.FieldInit, ...], out: Statements
+) -> ast.expr:
+    """Lower a call of a library function whose implementation takes options by keyword."""
+    values = f.values([*args, *(keyword.value for keyword in keywords)], out)
+    # The options move before the arguments, because `Suspending` takes no keywords.
+    f.save(values, out)
+    options = [(k.name, v) for k, v in zip(keywords, values[len(args) :], strict=True)]
+    function = f.py.call(f.runtime("functools", "partial"), [target(f, ref)], options)
+    colour = suspends(f, ref)
+    return apply(f, function, values[: len(args)], colour, takes_me=colour)
 
 
 def _entity_request(

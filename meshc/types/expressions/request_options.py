@@ -4,7 +4,8 @@ A service call accepts `timeout`, in milliseconds or `:infinity`. A request to a
 accepts `id`, and a cast to an entity accepts `after` and `timer`. If the handler still has an
 unfilled parameter, the keyword arguments are passed to it as a map instead.
 
-`Workflow.signal` and `Workflow.try_signal` accept `id` in the same way.
+`Workflow.signal` and `Workflow.try_signal` accept `id` in the same way. The options of a library
+function are keyword arguments of its implementation.
 """
 
 from __future__ import annotations
@@ -15,16 +16,22 @@ from meshc.syntax import tree
 from meshc.syntax.tree.expressions import is_infinity
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.refs import ClientRef, LibraryRef
+from meshc.types.environment.refs import ClientRef, LibraryRef, library_name
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.arguments import TIMEOUT_HELP, Argument
-from meshc.types.terms.term import INT, STRING, TFun, Type, built_in_name, prune
+from meshc.types.terms.term import INT, STRING, TFun, Type, built_in_name, map_of, prune
 
 _OPTIONS: dict[str, tuple[Type, str]] = {
     "id": (STRING, "a request id must be a string"),
     "timeout": (INT, TIMEOUT_HELP),
     "after": (INT, "a delay must be a number of milliseconds"),
     "timer": (STRING, "the name of a timer must be a string"),
+    "priority": (INT, "a priority must be an integer, and lower numbers go first"),
+    "delay": (INT, "a delay must be a number of milliseconds"),
+    "tags": (
+        map_of(STRING, STRING),
+        'tags are a map of strings, such as `%{"tenant" => name}`',
+    ),
 }
 
 
@@ -37,7 +44,7 @@ def take_options(
         "Workflow.signal",
         "Workflow.try_signal",
     ):
-        return _take_signal_options(cx, env, callee, ref.function.name, arguments)
+        return take_library_options(cx, env, callee, arguments, 3, ("id",))
     if not isinstance(ref, ClientRef):
         return arguments
     service = cx.world.service(ref)
@@ -59,13 +66,19 @@ def take_options(
     return _take(cx, env, callee, arguments)
 
 
-def _take_signal_options(
-    cx: Context, env: Env, callee: tree.Expr, name: str, arguments: Sequence[Argument]
+def take_library_options(
+    cx: Context,
+    env: Env,
+    callee: tree.Expr,
+    arguments: Sequence[Argument],
+    arity: int,
+    allowed: Sequence[str],
 ) -> Sequence[Argument]:
-    # In the place of the value, the keyword arguments are a map.
-    if len(arguments) <= 3 or not arguments[-1].keywords:
+    """Check the options that follow `arity` arguments, and return the remaining arguments."""
+    # In the place of a parameter, the keyword arguments are a map.
+    if len(arguments) <= arity or not arguments[-1].keywords:
         return arguments
-    _check_names(cx, f"`{name}`", ("id",), arguments[-1].keywords)
+    _check_names(cx, f"`{library_name(cx.refs[callee])}`", allowed, arguments[-1].keywords)
     return _take(cx, env, callee, arguments)
 
 

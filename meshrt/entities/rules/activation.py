@@ -216,12 +216,17 @@ class Activation:
                 is_outdated = prefix and self._prefix_of(turn.before) not in (b"", prefix)
                 if is_outdated and not self.ids[request.id].is_resumed_by(request):
                     return False
-                if reason := mismatch(digest, request, reply):
+                if reason := mismatch(digest, self._compared(request), reply):
                     turn.fail(reason, REFUSED)
                     return True
         if reply is not None:
             turn.data = reply
         return reply is not None
+
+    def _compared(self, request: Request) -> Request:
+        if (select := self.behaviour.compared_arguments) is None:
+            return request
+        return request._replace(data=select(request.handler, request.data))
 
     def _prefix_of(self, state: State) -> bytes:
         """Return the `incarnation_prefix` of a state, which is empty if it has no incarnation."""
@@ -259,7 +264,8 @@ class Activation:
         if request.id is not None:
             assert self.ids is not None
             record = self.ids[request.id]
-            record.outcome = self._prefix_of(turn.after) + request_digest(request), turn.data
+            digest = request_digest(self._compared(request))
+            record.outcome = self._prefix_of(turn.after) + digest, turn.data
             record.is_retained = request.is_retained
             record.holder = request.holder
             turn.keeps_reply = True

@@ -104,6 +104,8 @@ class Behaviour:
             exist. If it returns False, the entity is passivated as soon as it has no turns.
         incarnation_of: None, or a function that returns a random identifier in an existing state.
             An `id:` then does not apply to a later entity with the same key.
+        compared_arguments: None, or a function of a handler's name and its serialized arguments.
+            It returns the part of them that the requests with one `id:` must share.
     """
 
     def __init__(
@@ -125,6 +127,7 @@ class Behaviour:
         self.is_idempotent = False
         self.stays_active: Callable[[Any], bool] | None = None
         self.incarnation_of: Callable[[Any], str] | None = None
+        self.compared_arguments: Callable[[str, bytes], bytes] | None = None
 
 
 class State:

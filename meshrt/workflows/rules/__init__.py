@@ -4,6 +4,7 @@ positional  the encoding of named fields as tuples, which keeps the fields of la
 journal     operations, their recorded outcomes, and replay
 record      the stored record of a run
 requests    the requests to a record
+options     the priority, the delay and the tags of a start
 commands    the commands of an attempt, and the verdicts on them
 lifecycle   the transitions of a record
 limits      the queue and the permits of a step with `concurrency:` or `rate:`

@@ -64,9 +64,6 @@ FORCED: Final = 3
 STRANDED: Final = "stranded"
 """The cohort of the runs that no running build can replay."""
 
-MAX_PRIORITY: Final = 1_000_000
-"""The greatest priority, which goes last. The least is 0."""
-
 NEVER: Final = 2**62
 """The `due` of a wait without a timeout. Stored times have 64 bits."""
 

@@ -3,6 +3,7 @@
 import asyncio
 import pickle
 from collections.abc import Callable
+from datetime import timedelta
 from typing import TypeVar, assert_type
 
 import saga
@@ -48,6 +49,12 @@ refused = saga.checkout.start("b", "tea", [])
 refused.signal(saga.approval(), [False])
 assert failure(StringException, lambda: refused.result(LONG)).error == "not approved"
 assert failure(MeshError, lambda: saga.wait(refused)).error == "not approved"
+
+ranked = saga.ranked.start("r", priority=-7, priority_=1, delay=timedelta(0), tags={"a": "b"})
+assert ranked.result(LONG) == -7
+assert "from 0 to" in str(failure(MeshPanic, lambda: saga.broken.start("x", priority=-7)))
+assert "`delay`" in str(failure(Mismatch, lambda: saga.broken.start("x", delay=0.5)))  # type: ignore[arg-type]
+assert "`tags`" in str(failure(Mismatch, lambda: saga.broken.start("x", tags={"a": 1})))  # type: ignore[dict-item]
 
 declined = failure(stock.RefusalException, lambda: stock.Item.take("tea", 1))
 assert pickle.loads(pickle.dumps(declined)).error == stock.OutOfStock(0)

@@ -16,6 +16,8 @@ end
 
 @stored("Old.broken") @workflow pub fn broken() -> Int = fail()
 
+@workflow pub fn ranked(priority :: Int) = priority
+
 @workflow fn hidden() = 1
 
 pub fn wait(run :: Run<Result<List<String>, String>>) = Workflow.await(run, 60000)

@@ -234,3 +234,13 @@ def test_change_of_a_compensation_must_be_under_the_patch_of_its_step(
         for body in (f"{A}; {UNDO}", f"{charge}; {UNDO.replace(A, refund)}")
     )
     assert new.covers(old) == is_covered
+
+
+def test_options_of_a_child_do_not_change_the_outline(tmp_path: Path) -> None:
+    prelude = PRELUDE + "@workflow fn child(n :: Int) = n\n"
+    old, new, with_step = (
+        build(tmp_path, f'Workflow.start("c", child, n{options}); {A}', prelude)
+        for options in ("", ', priority: n, tags: %{"a" => "b"}', ", priority: count()")
+    )
+    assert [*body_differences(old, new)] == []
+    assert [*body_differences(old, with_step)]

@@ -169,3 +169,37 @@ def test_client_learns_whether_the_run_had_finished(program: Program, node: Gate
     run = program.run(receive)
     node.copies = 2
     assert [program.do(try_signal, run.run, GO, 1) for _ in range(2)] == [True, False]
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        (("type", "id", "uid", 0),),
+        ((), True),
+        ((), -1),
+        ((), None, None),
+        ((), None, 2**62),
+        ((), None, 0, "ab"),
+        ((), None, 0, ("ab",)),
+        ((), None, 0, (("a", 1),)),
+        ((), None, 0, (("a", "b", "c"),)),
+        ((), None, 0, (("a", "b"), ("a", "c"))),
+        ((), None, 0, (("a", "\0"),)),
+        ((), None, 0, (), "later"),
+    ],
+    ids=repr,
+)
+def test_node_checks_the_options_of_a_start(
+    program: Program, node: Gateway, fields: tuple[object, ...]
+) -> None:
+    def start(*options: object) -> int:
+        data = encode_term(("()", "()", encode_term(()), (), *options))
+        arguments = *run.address, "start", data, None
+        request = Request("workflow.change", arguments, 1, Delivery.EXACTLY_ONCE)
+        return program.do(Suspending(node.exchange), node, request)[0]
+
+    run = program.handle(program.workflow(receive))
+    assert start(*fields) in (statuses.INCOMPATIBLE, statuses.REFUSED)
+    assert run.result == NOT_FOUND
+    assert start((), 1, 0, (("a", "b"),)) == statuses.OK
+    assert run.record.priority == 1

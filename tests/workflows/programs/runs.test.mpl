@@ -498,3 +498,13 @@ test("a wait with the timeout :infinity outlasts a century") do
   assert_eq(Workflow.await(run, :infinity), Ok(Ok(Some(7))))
   assert_eq(:infinity |2> Workflow.await(run), Ok(Ok(Some(7))))
 end
+
+@workflow fn configured(settings :: Map<String, Int>) = settings
+
+test("keyword arguments are options only after all arguments of the workflow") do
+  let settings = Workflow.start("a", configured, priority: -1)
+  assert_eq(result_of(settings), Ok(%{"priority" => -1}))
+  let options = "b"
+    |> Workflow.start(configured, %{}, tags: %{"tenant" => "ann"}, priority: 1)
+  assert_eq(result_of(options), Ok(%{}))
+end

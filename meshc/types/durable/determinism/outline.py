@@ -514,6 +514,9 @@ class _Evaluator(Writer):
         order = sorted(operands, key=lambda operand: operand is not getattr(node, "left", None))
         values = dict(zip(order, (yield from self._parts(order)), strict=True))
         arguments = [values[operand] for operand in operands]
+        if name == "Workflow.start" and node.callee in module.timed_calls:
+            # A replay does not compare the options.
+            del arguments[-1]
         if name == "panic":
             return _Value(self._emit(name, effect=_Effect.CALL).digest)
         if name == "Workflow.deprecate_patch":
