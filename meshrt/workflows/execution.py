@@ -281,7 +281,7 @@ class Execution:
         if self._is_compensating:
             raise Panic("a compensation cannot call `Workflow.commit`, because the body has failed")
         yield from self._perform(me, Operation(journal.COMMIT), Attempt.commit)
-        self._compensations = []
+        self._compensations.clear()
         if self._attempt is not None:
             self._attempt.has_compensations = False
 

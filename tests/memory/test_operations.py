@@ -63,8 +63,8 @@ WITHOUT_PAYLOAD = {
     "Singleton": "",
     "Supervisor": "child count",
     "Timer": "now_ms now_us",
-    "Workflow": "accept_arguments accept_duration deprecate_patch handle id idempotency_key now "
-    "patched",
+    "Workflow": "accept_arguments accept_duration commit deprecate_patch handle id "
+    "idempotency_key now patched try_cancel",
     "Ws": "allow_origin leave protocol protocols",
 }
 
