@@ -25,7 +25,7 @@ from meshrt.python.errors import (
 )
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Err, Panic
-from meshrt.values.panic import CallPanic, NoStorePanic
+from meshrt.values.panic import CallPanic, NoStorePanic, RetryRequested
 from meshrt.values.preemption_marks import CALLS_IN_PLACE
 
 TYPE_CHECKING = False
@@ -73,8 +73,10 @@ def text_with_advice(failure: BaseException) -> str:
     return f"{text.removesuffix('.')}. {advice}"
 
 
-def export_failure(failure: BaseException) -> tuple[str | None, tuple[Any, ...] | None]:
+def export_failure(failure: BaseException) -> tuple[Any, ...]:
     """Return the arguments with which `import_failure` recreates `failure` in the node."""
+    if isinstance(failure, RetryRequested):
+        return failure.message, None, True, failure.delay
     panic = failure.message if isinstance(failure, Panic) else None
     cause = failure if panic is None else failure.__cause__
     if cause is None:
@@ -82,8 +84,15 @@ def export_failure(failure: BaseException) -> tuple[str | None, tuple[Any, ...] 
     return panic, (text_of(cause), text_with_advice(cause), *export_traceback(cause))
 
 
-def import_failure(message: str | None, exception: tuple[Any, ...] | None) -> Exception:
+def import_failure(
+    message: str | None,
+    exception: tuple[Any, ...] | None,
+    is_retry: bool = False,
+    delay: int | None = None,
+) -> Exception:
     """Return a panic with `message` that `exception` has caused, or else the exception."""
+    if is_retry:
+        return RetryRequested(message or "", delay)
     cause = None if exception is None else ExportedException(*exception)
     if message is None and cause is not None:
         return cause

@@ -5,12 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from datetime import timedelta
 
+from meshrt.library.run_options import number_problem
 from meshrt.process.behaviours.step_key import StepKey
 from meshrt.python.callers import Caller, acting_for
 from meshrt.python.convert import to_str
 from meshrt.python.errors import NotInStep
-from meshrt.values.panic import Panic
+from meshrt.python.timeouts import to_timeout
+from meshrt.values.panic import Panic, RetryRequested
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,6 +42,27 @@ class Step:
         except Panic as refusal:
             self._block(refusal.message)
             raise
+
+
+class Retry(RetryRequested):
+    """Raise this in the Python code of a step to fail the attempt, like `Workflow.retry`.
+
+    It passes through a declared `Result`, and is not logged as a crash.
+
+    Args:
+        reason: The error of the run until the next attempt.
+        delay: The milliseconds before the next attempt, or None for the usual backoff.
+
+    Raises:
+        Mismatch: An argument has another type, such as a float.
+        ValueError: The delay is negative, or longer than 31 years.
+    """
+
+    def __init__(self, reason: str, delay: int | timedelta | None = None) -> None:
+        ms = None if delay is None else to_timeout(delay, "delay")
+        if ms is not None and (problem := number_problem("delay", ms)):
+            raise ValueError(problem)
+        super().__init__(to_str(reason), ms)
 
 
 def current_step() -> Step:

@@ -335,14 +335,15 @@ def idempotency_key_for(name: str) -> str:
 
 
 @mesh("Workflow.retry", "(String) -> Never", process=True)
-def retry(reason: str) -> NoReturn:
+def retry(reason: str, delay: int | None = None) -> NoReturn:
     """Fail the current attempt of a step, without a crash report.
 
-    The step is retried after a backoff. If it has no retries left, the run is blocked with
+    The step is retried after a backoff, or with the option `delay:` after that many milliseconds.
+    Meanwhile it counts towards no limit. If it has no retries left, the run is blocked with
     `reason`. Only a step can call this function.
 
     Example: if Workflow.id() == "" do Workflow.retry("the provider is busy") else true end
     """
     from meshrt.workflows import api
 
-    api.retry(reason)
+    api.retry(reason, delay)

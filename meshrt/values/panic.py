@@ -33,6 +33,17 @@ class CallPanic(Panic):
     crash_site = ""
 
 
+class RetryRequested(Panic):
+    """The panic of `Workflow.retry`, which fails an attempt of a step without a crash report.
+
+    `delay` is the number of milliseconds before the next attempt, or None for the usual backoff.
+    """
+
+    def __init__(self, message: str, delay: int | None = None) -> None:
+        super().__init__(message)
+        self.delay = delay
+
+
 class MissingType(Panic):
     """The panic of generic code whose caller passed no dictionary, if a class is not enough."""
 

@@ -15,6 +15,7 @@ from typing import Any, NoReturn
 from meshrt import log
 from meshrt.entities.interface.runtime import EntityCallFailed, current_driver, encode_name
 from meshrt.entities.interface.turns import turn_of
+from meshrt.library.run_options import number_problem
 from meshrt.node.client.current import Client, current_client
 from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS
 from meshrt.process.behaviours.call_failure import catch_failed_call
@@ -25,7 +26,7 @@ from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.store.interface import encode_key
 from meshrt.terms.stored import serialize
 from meshrt.values.collections.map import Map
-from meshrt.values.panic import Panic
+from meshrt.values.panic import Panic, RetryRequested
 from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import client, gateway, outcomes, steps
 from meshrt.workflows.execution import EXECUTIONS, StepFailed, current_execution
@@ -322,9 +323,11 @@ def idempotency_key(name: str | None = None) -> str:
         raise
 
 
-def retry(reason: str) -> NoReturn:
+def retry(reason: str, delay: int | None = None) -> NoReturn:
     """Implement `Workflow.retry`."""
-    raise steps.RetryRequested(reason)
+    if delay is not None and (problem := number_problem("delay", delay)):
+        raise Panic(problem)
+    raise RetryRequested(reason, delay)
 
 
 def stub(step: Any, fake: Callable[..., Any]) -> None:

@@ -362,10 +362,13 @@ class Attempt:
         call = self.record.uid, self._position + len(self._entries)
         return step and postponement(call, step, is_isolated=self._is_isolated)
 
-    def _retry(self, me: Process, error: str) -> Generator[Any, Any, Verdict]:
-        backoff = min(_FIRST_BACKOFF << min(self._failures, 32), _MAX_BACKOFF)
-        ms = random.randint(backoff // 2, backoff)
-        return self._advance(me, commands.Retry(_storable(error), ms, self._traceback))
+    def _retry(
+        self, me: Process, error: str, ms: int | None = None, *, is_excused: bool = False
+    ) -> Generator[Any, Any, Verdict]:
+        if ms is None:
+            backoff = min(_FIRST_BACKOFF << min(self._failures, 32), _MAX_BACKOFF)
+            ms = random.randint(backoff // 2, backoff)
+        return self._advance(me, commands.Retry(_storable(error), ms, self._traceback, is_excused))
 
     def step(
         self, me: Process, operation: Operation, step: Step, arguments: tuple[object, ...]
@@ -386,11 +389,13 @@ class Attempt:
                     raise Blocked(failure.message) from None
                 return self._conclude(operation, journal.RETURNED, data)
             error = _storable(outcome._0)
-            if step.failover is None and self._is_in_outage:
+            delay = self._live and self._live.context.retry_delay
+            is_excused = step.failover is None and self._is_in_outage
+            if is_excused and delay is None:
                 yield from self.release(me, error)
-            if self._failures >= step.retries:
+            if self._failures >= step.retries and not is_excused:
                 return self._conclude(operation, journal.FAILED, encode_term(error))
-            yield from self._retry(me, error)
+            yield from self._retry(me, error, delay, is_excused=is_excused)
         return self._conclude(operation, journal.CANCELLED)
 
     @property

@@ -28,6 +28,7 @@ class StepContext(RunningStep):
         starter: The `Record.starter` of the runs that it starts.
         has_old_keys: As in `Record`.
         blocking_error: The error with which the run must be blocked, or "".
+        retry_delay: The milliseconds that the failed attempt has asked to wait, or None.
         has_used_thread: Whether an outermost step has called Python in a thread of the node.
         exclusion: A function that returns the reason why it must not do so now, or "".
         is_excluded: Whether that reason has stopped the attempt.
@@ -47,6 +48,7 @@ class StepContext(RunningStep):
         self.starter: Parent | None = None
         self.has_old_keys = False
         self.blocking_error = ""
+        self.retry_delay: int | None = None
         self._calls: Counter[str] = Counter()
 
     def nested(self, step: Step) -> StepContext:

@@ -16,15 +16,11 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.values import Err, Ok
-from meshrt.values.panic import Panic
+from meshrt.values.panic import Panic, RetryRequested
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
 from meshrt.workflows.instrument import INSTRUMENTS, Arguments, StepCall
 from meshrt.workflows.registry import Step
 from meshrt.workflows.step_context import StepContext
-
-
-class RetryRequested(Panic):
-    """The panic of `Workflow.retry`, which fails an attempt without a crash report."""
 
 
 class Fakes(Protocol):
@@ -118,6 +114,7 @@ def run_attempt(me: Process, step: Step, context: StepContext, arguments: Argume
     try:
         return Ok((yield from _invoke(me, step, context, arguments)))
     except RetryRequested as request:
+        context.retry_delay = request.delay
         return Err(request.message)
     except Exception as failure:
         context.tracebacks.add(message_of(failure), python_traceback(failure))

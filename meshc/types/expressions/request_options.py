@@ -4,8 +4,8 @@ A service call accepts `timeout`, in milliseconds or `:infinity`. A request to a
 accepts `id`, and a cast to an entity accepts `after` and `timer`. If the handler still has an
 unfilled parameter, the keyword arguments are passed to it as a map instead.
 
-`Workflow.signal` and `Workflow.try_signal` accept `id` in the same way. The options of a library
-function are keyword arguments of its implementation.
+`Workflow.signal` and `Workflow.try_signal` accept `id` in the same way, and `Workflow.retry`
+accepts `delay`. The options of a library function are keyword arguments of its implementation.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from meshc.types.environment.refs import ClientRef, LibraryRef, library_name
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.arguments import TIMEOUT_HELP, Argument
 from meshc.types.terms.term import INT, STRING, TFun, Type, built_in_name, map_of, prune
+from meshrt.library.run_options import RANGES, number_problem, tags_problem
 
 _OPTIONS: dict[str, tuple[Type, str]] = {
     "id": (STRING, "a request id must be a string"),
@@ -45,6 +46,8 @@ def take_options(
         "Workflow.try_signal",
     ):
         return take_library_options(cx, env, callee, arguments, 3, ("id",))
+    if library_name(ref) == "Workflow.retry":
+        return take_library_options(cx, env, callee, arguments, 1, ("delay",))
     if not isinstance(ref, ClientRef):
         return arguments
     service = cx.world.service(ref)
@@ -79,7 +82,31 @@ def take_library_options(
     if len(arguments) <= arity or not arguments[-1].keywords:
         return arguments
     _check_names(cx, f"`{library_name(cx.refs[callee])}`", allowed, arguments[-1].keywords)
+    _check_literals(cx, arguments[-1].keywords)
     return _take(cx, env, callee, arguments)
+
+
+def _check_literals(cx: Context, options: Sequence[tree.FieldInit]) -> None:
+    """Report the literal values of options that the runtime would reject."""
+    for option in options:
+        if problem := _literal_problem(option.name, option.value):
+            cx.error("E0073", problem, option.value.span, label="invalid value")
+
+
+def _literal_problem(option: str, node: tree.Expr) -> str:
+    match node:
+        case tree.Int(value=value) if option in RANGES:
+            return number_problem(option, value)
+        case tree.Unary(op="-", operand=tree.Int(value=value)) if option in RANGES:
+            return number_problem(option, -value)
+        case tree.Map(entries=entries) if option == "tags":
+            known = [
+                (name.value, text.value if isinstance(text, tree.String) else "")
+                for name, text in entries
+                if isinstance(name, tree.String)
+            ]
+            return tags_problem(known)
+    return ""
 
 
 def _take(

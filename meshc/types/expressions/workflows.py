@@ -25,7 +25,6 @@ from meshc.types.resolution.arguments import (
 from meshc.types.resolution.names import definition_named, use
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, STRING, UNIT, TCon, TFun, Type, prune
-from meshrt.library.run_options import RANGES, number_problem, tags_problem
 
 START = "Workflow.start"
 _STUB = "Test.stub"
@@ -78,36 +77,10 @@ def check_durable_operation(
     params = signature.params if name == START else ()
     if name == START:
         assert target.node is not None
-        keywords = arguments[-1].keywords
         arguments = take_library_options(cx, env, callee, arguments, 2 + len(params), form.options)
-        if callee in cx.typed.timed_calls:
-            _check_literals(cx, keywords)
         check_arguments(cx, env, target.node, signature, arguments[2:])
     cx.types[callee] = type_ = TFun((STRING, signature, *params), TCon("Run", (signature.result,)))
     return type_.result
-
-
-def _check_literals(cx: Context, options: Sequence[tree.FieldInit]) -> None:
-    """Report the literal values of options that the runtime would reject."""
-    for option in options:
-        if problem := _literal_problem(option.name, option.value):
-            cx.error("E0073", problem, option.value.span, label="invalid value")
-
-
-def _literal_problem(option: str, node: tree.Expr) -> str:
-    match node:
-        case tree.Int(value=value) if option in RANGES:
-            return number_problem(option, value)
-        case tree.Unary(op="-", operand=tree.Int(value=value)) if option in RANGES:
-            return number_problem(option, -value)
-        case tree.Map(entries=entries) if option == "tags":
-            known = [
-                (name.value, text.value if isinstance(text, tree.String) else "")
-                for name, text in entries
-                if isinstance(name, tree.String)
-            ]
-            return tags_problem(known)
-    return ""
 
 
 def _overloads(cx: Context, env: Env, argument: Argument) -> list[Overload]:

@@ -41,11 +41,12 @@ class Wait(Positional, tag="wait"):
 
 
 class Retry(Positional, tag="retry", required=2):
-    """Try the pending operation again after `ms`."""
+    """Try the pending operation again after `ms`. With `is_excused`, this uses no retry."""
 
     error: str
     ms: int
     traceback: str = ""
+    is_excused: bool = False
 
 
 class Postpone(Positional, tag="postpone"):

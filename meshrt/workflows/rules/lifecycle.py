@@ -372,7 +372,8 @@ class Lifecycle:
                 return self._wait(command.operation, command.ms, command.target)
             case commands.Retry():
                 self._record.traceback = command.traceback
-                self._record.failures += 1
+                self._record.failures += not command.is_excused
+                self._record.excused += command.is_excused
                 return self._retry(command.error, command.ms)
             case commands.Postpone():
                 return self._retry(command.error, command.ms)
