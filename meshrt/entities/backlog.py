@@ -6,20 +6,20 @@ between the other operations of the writer, and rests for a multiple of the time
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterator
 from math import inf
-from typing import Final, Protocol
+from typing import Final, Protocol, cast
 
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.writer import Clock, Writer
 from meshrt.observe import runtime_metrics as metrics
 from meshrt.store.interface import Store
+from meshrt.store.queries import message_counts
+from meshrt.store.tables import SqlStore
 
 _MIN_REST: Final = 1.0
 _REST_FACTOR: Final = 20
-
-# A page that spans fewer ids is the last. On a busy member, no page would be empty.
-_FULL_PAGE: Final = 2000
 
 
 class Tally(Protocol):
@@ -84,47 +84,36 @@ class Census:
         return self._tally.samples(self._age)
 
 
-class _Totals:
-    """The messages of one entity type. The attributes are those of `MessageCount`."""
-
-    def __init__(self) -> None:
-        self.waiting = self.failing = self.set_aside = 0
-        self.oldest = inf
-
-
 class MessageTally:
-    """The `Tally` of the stored messages."""
+    """The `Tally` of the stored messages that are due or have failed."""
 
     def __init__(self, membership: Membership, clock: Clock) -> None:
         self._membership = membership
         self._clock = clock
-        self._totals: dict[str, _Totals] = {}
-        self._partial: dict[str, _Totals] = {}
-        self._last_id = 0
+        self._count: message_counts.Count | None = None
+        self._waiting: Counter[str] = Counter()
+        self._failing: Counter[str] = Counter()
+        self._set_aside: Counter[str] = Counter()
+        self._oldest: dict[str, float] = {}
 
     async def count_page(self, store: Store, should_count: Callable[[str], bool]) -> bool:
-        counts = await store.count_messages(self._last_id, self._clock.wall())
-        for count in counts:
-            if should_count(count.shard):
-                totals = self._partial.setdefault(count.type, _Totals())
-                totals.waiting += count.waiting
-                totals.failing += count.failing
-                totals.set_aside += count.set_aside
-                if count.oldest is not None:
-                    totals.oldest = min(totals.oldest, count.oldest)
-        start = self._last_id
-        self._last_id = max((count.last_id for count in counts), default=0)
-        if self._last_id - start >= _FULL_PAGE:
+        count = self._count = self._count or message_counts.Count(self._clock.wall(), should_count)
+        if not await count.read_page(cast("SqlStore", store)):
             return False
-        self._totals = self._partial
-        self._partial = {}
-        self._last_id = 0
+        self._count = None
+        for totals in self._waiting, self._failing, self._set_aside, self._oldest:
+            totals.clear()
+        for due in count.due:
+            self._waiting[due.type] += due.size
+            self._oldest[due.type] = min(self._oldest.get(due.type, inf), due.oldest)
+        for failed in count.failed:
+            self._failing[failed.type] += failed.size - failed.set_aside
+            self._set_aside[failed.type] += failed.set_aside
         return True
 
     def samples(self, age: Callable[[float], float]) -> Iterator[metrics.Sample]:
-        for name in dict.fromkeys([*self._membership.me.types, *self._totals]):
-            totals = self._totals.get(name) or _Totals()
-            yield metrics.ENTITY_BACKLOG, (name,), totals.waiting
-            yield metrics.ENTITY_BACKLOG_AGE, (name,), age(totals.oldest)
-            yield metrics.ENTITY_FAILING, (name,), totals.failing
-            yield metrics.ENTITY_SET_ASIDE, (name,), totals.set_aside
+        for name in dict.fromkeys([*self._membership.me.types, *self._waiting, *self._failing]):
+            yield metrics.ENTITY_BACKLOG, (name,), self._waiting[name]
+            yield metrics.ENTITY_BACKLOG_AGE, (name,), age(self._oldest.get(name, inf))
+            yield metrics.ENTITY_FAILING, (name,), self._failing[name]
+            yield metrics.ENTITY_SET_ASIDE, (name,), self._set_aside[name]

@@ -24,6 +24,7 @@ from meshrt.entities.rules.instrument import INSTRUMENTS
 from meshrt.entities.rules.protocol import REFUSED, REPLY_LIFETIME
 from meshrt.observe.runtime_metrics import ENTITY_FENCED, STORE_ERRORS
 from meshrt.store.interface import Commit, Member, Receipt, Store, StoreError, StoreFailure
+from meshrt.store.shards import shards_of
 from meshrt.store.tables import PURGE_LIMIT
 
 # The shortest interval between two views, in seconds.
@@ -540,7 +541,8 @@ class Writer:
         queue, cursor = page
         scanner.postpone(queue)
         self._has_polled = False
-        scan = await self._store.scan(self._row.id, queue, cursor, wall)
+        shards = list(filter(host.owner.epochs.__contains__, shards_of(queue.type)))
+        scan = await self._store.scan(self._row.id, shards, queue, cursor, wall)
         inbox.on_keys_found(queue, scan.keys)
         scanner.on_scanned(queue, scan, clock.now(), wall)
 

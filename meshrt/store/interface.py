@@ -455,15 +455,21 @@ class Queue(NamedTuple):
     is_timers: bool
 
 
-Cursor = tuple[str, bytes] | tuple[int, int]
-"""A position in a `Queue`: a shard and a key for casts, and a due time and an id for timers."""
+Positions = Mapping[str, tuple[Any, ...]]
+"""The shards that a paged read has not finished, each with the last entry that it has read."""
+
+Cursor = tuple[str, bytes] | Positions | int
+"""A position in a `Queue`. For casts, it is a shard and a key.
+
+For timers, a time starts a scan of those that are due after it.
+"""
 
 
 class Scan(NamedTuple):
     """A page of the entities that have due messages in a `Queue`.
 
     Attributes:
-        keys: Their keys. Some may be in the shards of other members.
+        keys: Their keys. For casts, some may be in the shards of other members.
         rows: The number of messages that the store has read, which measures the cost.
         cursor: The position at which the scan continues, or None at the end.
     """
@@ -471,26 +477,6 @@ class Scan(NamedTuple):
     keys: Sequence[bytes]
     rows: int
     cursor: Cursor | None
-
-
-class MessageCount(NamedTuple):
-    """The numbers of the messages of one shard within a range of ids.
-
-    Attributes:
-        waiting: The number of casts and due timers.
-        oldest: The earliest time since which one of those has been waiting, or None.
-        failing: The number of messages that have failed and will be retried.
-        set_aside: The number of messages that wait for an operator.
-        last_id: The greatest id.
-    """
-
-    type: str
-    shard: str
-    waiting: int
-    oldest: int | None
-    failing: int
-    set_aside: int
-    last_id: int
 
 
 class Store(Protocol):
@@ -565,11 +551,13 @@ class Store(Protocol):
     async def due_queues(self, now: int) -> Sequence[Queue]:
         """Return the queues that have a due message. The cost is independent of their lengths."""
 
-    async def scan(self, member: int, queue: Queue, after: Cursor | None, now: int) -> Scan:
-        """Return the next page of a queue, which includes every entity in the member's shards.
+    async def scan(
+        self, member: int, shards: Sequence[str], queue: Queue, after: Cursor | None, now: int
+    ) -> Scan:
+        """Return the next page of a queue. `shards` are those that the member has of its type.
 
         A scan of casts reads one message of each entity, and one of each shard of another member.
-        A scan of timers reads all due timers, the oldest first.
+        A scan of timers reads only the due timers of `shards`, and the oldest of each shard first.
         """
 
     async def fetch(
@@ -579,9 +567,6 @@ class Store(Protocol):
 
         An entity is given as shard and key.
         """
-
-    async def count_messages(self, after: int, now: int) -> Sequence[MessageCount]:
-        """Count the next few thousand messages with an id above `after`, if there are any."""
 
     async def keys(
         self, type: str, after: bytes | None, limit: int, member: int = 0

@@ -136,6 +136,8 @@ ALTER TABLE _mesh_store_views ADD table_id bigint NOT NULL DEFAULT 0;
 UPDATE _mesh_store_views SET table_id = id;
 ALTER TABLE _mesh_store ADD controls_version bigint NOT NULL DEFAULT 0;
 CREATE TABLE _mesh_store_controls (name text PRIMARY KEY, value bigint NOT NULL);
+CREATE INDEX _mesh_store_due_by_shard ON _mesh_store_messages (shard, due, key, id) WHERE due <> 0;
+CREATE INDEX _mesh_store_failed ON _mesh_store_messages (type, shard, key, id) WHERE attempts > 0;
 CREATE INDEX _mesh_store_journal_by_uid ON _mesh_store_journal (stream, position)
     WHERE length(stream) = 32"""
 

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar, get_origin, g
 import trio
 
 from meshrt import __version__
+from meshrt.store import shard_pages
 from meshrt.store.interface import (
     ID_LIFETIME,
     NEVER,
@@ -28,7 +29,6 @@ from meshrt.store.interface import (
     Member,
     MembershipSnapshot,
     Message,
-    MessageCount,
     Queue,
     Receipt,
     RequestRow,
@@ -74,7 +74,6 @@ JOURNAL_ROWS: Final = 10_000
 # The number of messages that one statement reads at most.
 _CASTS_PER_SCAN: Final = 256
 _TIMERS_PER_SCAN: Final = 1024
-_MESSAGES_PER_COUNT: Final = 10_000
 
 STATE_COLUMNS: Final = ", ".join(StateRow._fields)
 REQUEST_COLUMNS: Final = ", ".join(RequestRow._fields)
@@ -158,18 +157,21 @@ TIMERS_OF: Final = """
 FROM _mesh_store_messages WHERE due > 0 AND type = {type}
 AND key BETWEEN {key} AND {key} ORDER BY key, due, id"""
 
-# The recursive queries are loose index scans: each step skips to the next distinct value
-# (PostgreSQL wiki, "Loose indexscan").
-_NEXT_TYPE: Final = "(SELECT min(type) FROM _mesh_store_messages WHERE {kind} AND type > {after})"
-_TYPES: Final = ", ".join(
-    f"""{name} (type) AS (
-        SELECT {_NEXT_TYPE.format(kind=kind, after="''")} UNION ALL
-        SELECT {_NEXT_TYPE.format(kind=kind, after=f"{name}.type")} FROM {name}
-        WHERE type IS NOT NULL)"""
-    for name, kind in (("casts", "due <= 0"), ("timers", "due > 0"))
-)
+
+def distinct_types(name: str, condition: str) -> str:
+    """Return a recursive table of the types with such a message, and a final NULL.
+
+    It is a loose index scan: each step skips to the next distinct value (PostgreSQL wiki, "Loose
+    indexscan").
+    """
+    after = f"SELECT min(type) FROM _mesh_store_messages WHERE {condition} AND type >"
+    return f"""{name} (type) AS (
+        SELECT ({after} '') UNION ALL
+        SELECT ({after} {name}.type) FROM {name} WHERE type IS NOT NULL)"""
+
+
 _DUE_QUEUES: Final = f"""
-WITH RECURSIVE {_TYPES}
+WITH RECURSIVE {distinct_types("casts", "due <= 0")}, {distinct_types("timers", "due > 0")}
 SELECT type, 0 AS is_timers FROM casts WHERE type IS NOT NULL UNION ALL
 SELECT type, 1 FROM timers
 WHERE (SELECT min(due) FROM _mesh_store_messages WHERE due > 0 AND type = timers.type) <= $1"""
@@ -188,31 +190,12 @@ WITH RECURSIVE walk (step, shard, key) AS (
     AND found.id = {_NEXT_CAST.format(shard="walk.shard", key="walk.key")})
 SELECT step, shard, key FROM walk WHERE step > 0"""
 
-# Many timers can have the same due time, and SQLite does not seek to a pair that ends in a row id.
-# It seeks to the first lower bound in the text, so `due > 0` comes last. Each store fills in
-# `{hint}` and `{same_due}` with the forms that make it seek to the cursor in `_mesh_store_due`.
-_TIMERS_AFTER: Final = f"""
-SELECT * FROM (
-    SELECT due, id, key FROM _mesh_store_messages {{{{hint}}}} WHERE type = $1 AND {{after}}
-    AND due > 0 ORDER BY due, id LIMIT {_TIMERS_PER_SCAN}) AS part"""
-SCAN_TIMERS: Final = f"""
-WITH page AS (
-    {_TIMERS_AFTER.format(after="{same_due} AND id > $3 AND $2 <= $4")} UNION ALL
-    {_TIMERS_AFTER.format(after="due > $2 AND due <= $4")} ORDER BY due, id LIMIT {_TIMERS_PER_SCAN}
-), final AS (SELECT due, id FROM page ORDER BY due DESC, id DESC LIMIT 1)
-SELECT min(due) AS first_due, min(id) AS first_id, key, count(*) AS timers,
-    (SELECT due FROM final) AS last_due, (SELECT id FROM final) AS last_id
-FROM page GROUP BY key"""
-
-_COUNT_MESSAGES: Final = f"""
-SELECT type, shard, count(*) FILTER (WHERE due <= $2) AS waiting,
-    min(CASE WHEN due > sent THEN due ELSE sent END) FILTER (WHERE due <= $2) AS oldest,
-    count(*) FILTER (WHERE attempts > 0 AND due < {NEVER}) AS failing,
-    count(*) FILTER (WHERE attempts > 0 AND due = {NEVER}) AS set_aside, max(id) AS last_id
-FROM (
-    SELECT id, type, shard, due, sent, attempts FROM _mesh_store_messages WHERE id > $1
-    ORDER BY id LIMIT {_MESSAGES_PER_COUNT}
-) AS page GROUP BY type, shard"""
+# Only `_mesh_store_due_by_shard` has the condition `due <> 0`, which also competes with no bound.
+# The next page skips an entity's further timers with the same due time, because a fetch finds them.
+_SCAN_TIMERS: Final = """
+SELECT due, id, key, shard FROM _mesh_store_messages
+WHERE shard = $1 AND due <> 0 AND (due, key) > ($4, $5) AND due <= $3 + 0
+ORDER BY due, key LIMIT $2 + 0"""
 
 # Without the limit, PostgreSQL assumes a thousand rows and compiles the query with its JIT.
 MEMBERS: Final = """
@@ -265,12 +248,18 @@ class _CastRow(NamedTuple):
 
 
 class _TimerRow(NamedTuple):
-    first_due: int
-    first_id: int
+    due: int
+    id: int
     key: bytes
-    timers: int
-    last_due: int
-    last_id: int
+    shard: str
+
+    @property
+    def size(self) -> int:
+        return 1
+
+    @property
+    def position(self) -> Row:
+        return self.due, self.key
 
 
 class SqlStore(Store, ABC):
@@ -291,9 +280,6 @@ class SqlStore(Store, ABC):
 
     NOW: str
     """The SQL expression for the store's clock."""
-
-    SCAN_TIMERS: str
-    """The store's form of the template `SCAN_TIMERS`."""
 
     CONTAINS: str
     """The template of the condition that the bytes `{data}` contain the bytes `{part}`."""
@@ -388,6 +374,17 @@ class SqlStore(Store, ABC):
     async def select_records(self, kind: type[Record], sql: str, *parameters: Any) -> list[Record]:
         """Return the rows of a query whose columns are named like the fields of `kind`."""
         return self.records(kind, await self.select(sql, *parameters))
+
+    @abstractmethod
+    async def select_each(
+        self, kind: type[Record], sql: str, executions: Sequence[Row]
+    ) -> list[Record]:
+        """Apply `select_records` to each row of parameters, in one round trip and in any order.
+
+        No parameter may be None, and `sql` must use the last one. Write `$1 + 0` in a limit, and in
+        a comparison with a column that the condition of an index names. SQLite would otherwise
+        prepare the statement again for each value, which takes seven times as long.
+        """
 
     async def select_durably(self, member: int, sql: str, *parameters: Any) -> list[Row]:
         """Run a SELECT without WITH, and wait until everything that it has seen is durable.
@@ -671,14 +668,19 @@ class SqlStore(Store, ABC):
         rows = await self.select_records(_QueueRow, _DUE_QUEUES, now)
         return sorted(Queue(row.type, bool(row.is_timers)) for row in rows)
 
-    async def scan(self, member: int, queue: Queue, after: Cursor | None, now: int) -> Scan:
+    async def scan(
+        self, member: int, shards: Sequence[str], queue: Queue, after: Cursor | None, now: int
+    ) -> Scan:
         if queue.is_timers:
-            parameters = queue.type, *(after or (0, 0)), now
-            timers = sorted(await self.select_records(_TimerRow, self.SCAN_TIMERS, *parameters))
-            count = sum(row.timers for row in timers)
-            last = (timers[0].last_due, timers[0].last_id) if count == _TIMERS_PER_SCAN else None
-            return Scan([row.key for row in timers], count, last)
-        start = after or ("", b"")
+            assert not isinstance(after, tuple)
+            if after is None or isinstance(after, int):
+                after = dict.fromkeys(shards, (after or 0, shard_pages.LAST_KEY))
+            timers, rest = await shard_pages.read_page(
+                self, _TimerRow, _SCAN_TIMERS, after, _TIMERS_PER_SCAN, now
+            )
+            keys = dict.fromkeys(row.key for row in sorted(timers))
+            return Scan(list(keys), len(timers), rest or None)
+        start = after if isinstance(after, tuple) else ("", b"")
         casts = sorted(await self.select_records(_CastRow, _SCAN_CASTS, member, queue.type, *start))
         end = (casts[-1].shard, casts[-1].key) if len(casts) == _CASTS_PER_SCAN else None
         return Scan([row.key for row in casts], len(casts), end)
@@ -695,9 +697,6 @@ class SqlStore(Store, ABC):
 
         casts, timers = await self._find_messages(type, entities, now, limit) if keys else ([], [])
         return to_fetched(casts), to_fetched(timers)
-
-    async def count_messages(self, after: int, now: int) -> Sequence[MessageCount]:
-        return self.records(MessageCount, await self.select(_COUNT_MESSAGES, after, now))
 
     # Rows.
 

@@ -40,6 +40,7 @@ class _Pass:
     Attributes:
         is_complete: Whether it began at the start of the queue.
         repeats: Whether a complete pass must follow, because it may have missed an entity.
+        reached: The wall-clock time of its first page, which may have finished some shards.
     """
 
     def __init__(self, cursor: Cursor | None = None) -> None:
@@ -47,6 +48,7 @@ class _Pass:
         self.is_complete = cursor is None
         self.repeats = False
         self.rows = 0
+        self.reached = NEVER
 
 
 class Scanner:
@@ -116,7 +118,7 @@ class Scanner:
             elif now >= self._rests_until.get(queue, now):
                 self._passes[queue] = _Pass()
             elif queue.is_timers:
-                self._passes[queue] = _Pass((self._reached[queue], NEVER))
+                self._passes[queue] = _Pass(self._reached[queue])
         self._is_stale = False
 
     def next_page(self, has_room: Callable[[str], bool]) -> tuple[Queue, Cursor | None] | None:
@@ -135,10 +137,11 @@ class Scanner:
         scan = self._passes[queue]
         scan.cursor = page.cursor
         scan.rows += page.rows
+        scan.reached = min(scan.reached, wall)
         if page.cursor is not None:
             return
         del self._passes[queue]
-        self._reached[queue] = wall
+        self._reached[queue] = scan.reached
         if scan.is_complete and queue.is_timers:
             self._rests_until[queue] = now + min(scan.rows * _REST_PER_TIMER, _MAX_TIMER_REST)
         elif scan.is_complete:

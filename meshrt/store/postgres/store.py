@@ -45,7 +45,7 @@ from meshrt.store.interface import (
     StoreUnavailable,
 )
 from meshrt.store.statements import Row, Statement
-from meshrt.store.tables import SqlStore
+from meshrt.store.tables import Record, SqlStore
 
 if TYPE_CHECKING:
     from meshrt.store.postgres.connection import Connection
@@ -240,6 +240,16 @@ def _unnest(first: int, last: int) -> str:
     return f"unnest({', '.join(f'${number}' for number in range(first, last + 1))})"
 
 
+@lru_cache(maxsize=32)
+def _for_each(sql: str, count: int) -> str:
+    """Return a query that runs `sql` for each row of `count` arrays. `OFFSET` prevents a join."""
+    names = ", ".join(f"p{number}" for number in range(1, count + 1))
+    query = re.sub(r"\$(?=[0-9])", "wanted.p", sql)
+    return f"""
+        SELECT found.* FROM {_unnest(1, count)} AS wanted ({names}),
+        LATERAL (SELECT * FROM ({query}) AS part OFFSET 0) AS found"""
+
+
 def _arrays(types: Sequence[type], rows: Sequence[Row]) -> list[tuple[type, Sequence[Any]]]:
     """Return a parameter for each of the first columns of `rows`."""
     columns = zip(*rows, strict=True) if rows else repeat(())
@@ -255,7 +265,6 @@ class PostgresStore(SqlStore):
 
     NOW = _NOW
     CONTAINS = "position({part}::bytea IN {data}) > 0"
-    SCAN_TIMERS = tables.SCAN_TIMERS.format(hint="", same_due="due BETWEEN $2 AND $2")
     SKIP_LOCKED = "FOR UPDATE SKIP LOCKED"
 
     def __init__(self, url: str, *, read_only: bool = False) -> None:
@@ -310,6 +319,14 @@ class PostgresStore(SqlStore):
         await self._verify()
         body = "".join(f"{statement};\n" for statement in statements)
         await self._run(_CHANGE_SCHEMA_IF.format(condition=condition, body=body), None)
+
+    async def select_each(
+        self, kind: type[Record], sql: str, executions: Sequence[Row]
+    ) -> list[Record]:
+        if not executions:
+            return []
+        arrays = _arrays([type(value) for value in executions[0]], executions)
+        return await self.select_records(kind, _for_each(sql, len(arrays)), *arrays)
 
     async def select_durably(self, member: int, sql: str, *parameters: Any) -> list[Row]:
         if not member:

@@ -130,10 +130,6 @@ class SqliteStore(SqlStore):
 
     NOW = _NOW
     CONTAINS = "instr({data}, {part}) > 0"
-    # Without `unlikely`, the choice between `due = $2` and `due > 0` depends on the width of a row.
-    SCAN_TIMERS = tables.SCAN_TIMERS.format(
-        hint="INDEXED BY _mesh_store_due", same_due="unlikely(due = $2)"
-    )
 
     def __init__(
         self, path: str, *, read_only: bool = False, clock: Callable[[], int] | None = None
@@ -190,6 +186,15 @@ class SqliteStore(SqlStore):
 
     async def select_records(self, kind: type[Record], sql: str, *parameters: Any) -> list[Record]:
         rows = await self.select(f"SELECT {_cast_columns(kind)} FROM ({sql})", *parameters)
+        return self.records(kind, _decode_rows(kind, rows))
+
+    async def select_each(
+        self, kind: type[Record], sql: str, executions: Sequence[Row]
+    ) -> list[Record]:
+        if not executions:
+            return []
+        await self._verify()
+        (rows,) = await self._run(False, (f"SELECT {_cast_columns(kind)} FROM ({sql})", executions))
         return self.records(kind, _decode_rows(kind, rows))
 
     async def open(self) -> str:
@@ -336,7 +341,7 @@ class SqliteStore(SqlStore):
         sql = f"""
             SELECT {_cast_columns(JournalRow)}, $6, length(data) FROM _mesh_store_journal
             WHERE type = $1 AND key = $2 AND stream = $3 AND position >= $4
-            ORDER BY position LIMIT $5"""
+            ORDER BY position LIMIT $5 + 0"""
         step = sql, [(*each, index) for index, each in enumerate(ranges)]
         (rows,) = await self._run(False, step, max_bytes=READ_BYTES)
         return _decode_rows(JournalRow, rows)

@@ -8,14 +8,12 @@ from typing import Any
 
 import pytest
 
-from meshrt.entities import backlog
 from meshrt.entities.backlog import Census, MessageTally
 from meshrt.entities.metrics import host_samples
 from meshrt.entities.rules import host
 from meshrt.entities.rules.protocol import OK, REFUSED, UNAVAILABLE
 from meshrt.entities.rules.turn import Turn
 from meshrt.observe import runtime_metrics as metrics
-from meshrt.store import tables
 from meshrt.store.interface import (
     NEVER,
 )
@@ -188,7 +186,7 @@ def count_messages(node: Node) -> dict[Any, float]:
     census.refresh()
     census.refresh()
     assert len(node.writer.queries) == 1
-    node.cluster.until(lambda: not census.is_running, 1)
+    node.cluster.until(lambda: not census.is_running, 2)
     census.refresh()
     assert not (census.is_running or node.writer.queries)
     return {metric.name: value for metric, _, value in census.samples()}
@@ -197,10 +195,7 @@ def count_messages(node: Node) -> dict[Any, float]:
 def test_census_counts_each_message_on_one_member(
     cluster: Cluster, pair: tuple[Node, Node], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(
-        tables, "_COUNT_MESSAGES", tables._COUNT_MESSAGES.replace("LIMIT 10000", "LIMIT 4")
-    )
-    monkeypatch.setattr(backlog, "_FULL_PAGE", 4)
+    monkeypatch.setattr("meshrt.store.queries.message_counts._PAGE_SIZE", 4)
     for node in pair:
         node.host.inbox.is_paused = True
     cast_all(pair[0], *((("Box", str(key)), "add", 1) for key in range(12)), (("Gone", ""), "add"))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from meshrt.entities.rules.scanner import MAX_TIMER_POLLS, Scanner
-from meshrt.store.interface import NEVER, Cursor, Queue, Scan
+from meshrt.store.interface import Cursor, Queue, Scan
 
 CASTS, TIMERS = Queue("Box", False), Queue("Box", True)
 
@@ -18,9 +18,9 @@ def after_pass(queue: Queue, rows: int) -> Scanner:
     """Return a scanner that has completed a pass of two pages at time 0 and wall-clock time 7."""
     scanner = Scanner()
     scanner.on_polled([queue], 0)
-    scanner.on_scanned(queue, Scan([], rows // 2, (1, 2)), 0, 6)
+    scanner.on_scanned(queue, Scan([], rows // 2, ("s", b"k")), 0, 6)
     scanner.on_polled([queue], 0)
-    assert next_page(scanner) == (queue, (1, 2))
+    assert next_page(scanner) == (queue, ("s", b"k"))
     assert (scanner.is_idle, scanner.may_find_casts) == (False, not queue.is_timers)
     scanner.on_scanned(queue, Scan([], rows // 2, None), 0, 7)
     assert scanner.is_idle
@@ -39,9 +39,10 @@ def test_passes_over_casts_rest_in_proportion_to_their_cost(rows: int, rest: flo
 @pytest.mark.parametrize(("rows", "rest"), [(10_000, 2), (10**7, 200)])
 def test_resting_queue_of_timers_is_scanned_only_for_new_ones(rows: int, rest: float) -> None:
     scanner = after_pass(TIMERS, rows)
-    for wall in (7, 8):
+    # The first page, at time 6, may have finished some shards.
+    for wall in (6, 7):
         scanner.on_polled([TIMERS], rest - 0.01)
-        assert next_page(scanner) == (TIMERS, (wall, NEVER))
+        assert next_page(scanner) == (TIMERS, wall)
         scanner.on_scanned(TIMERS, Scan([], 1000, None), rest - 0.01, wall + 1)
     scanner.on_polled([TIMERS], rest)
     assert next_page(scanner) == (TIMERS, None)
@@ -56,12 +57,12 @@ def test_rest_ends_when_the_queue_is_empty() -> None:
 
 def test_restart_ends_a_rest_and_repeats_a_running_pass() -> None:
     scanner = after_pass(CASTS, 1000)
-    for cursor in (None, (1, 2)):
+    for cursor in (None, ("s", b"k")):
         scanner.restart()
         assert scanner.may_find_casts and not scanner.is_idle
         scanner.on_polled([CASTS], 0)
         assert next_page(scanner) == (CASTS, cursor)
-        scanner.on_scanned(CASTS, Scan([], 1, None if cursor else (1, 2)), 0, 0)
+        scanner.on_scanned(CASTS, Scan([], 1, None if cursor else ("s", b"k")), 0, 0)
     assert next_page(scanner) == (CASTS, None)
 
 

@@ -23,7 +23,6 @@ from meshrt.store.interface import (
     Loaded,
     Member,
     Message,
-    MessageCount,
     Queue,
     Receipt,
     RequestRow,
@@ -36,7 +35,8 @@ from meshrt.store.interface import (
 )
 from meshrt.store.opening import memory_store
 from meshrt.store.postgres.store import PostgresStore
-from meshrt.store.queries import controls, view_catalogue, view_hosts
+from meshrt.store.queries import controls, message_counts, view_catalogue, view_hosts
+from meshrt.store.shards import shards_of
 from meshrt.store.sqlite.store import SqliteProcessStore, SqliteStore
 from meshrt.store.tables import JOURNAL_ROWS, SqlStore
 from tests.support.postgres import databases
@@ -56,6 +56,7 @@ from tests.unit.store.rows import (
     together,
 )
 
+SHARDS = shards_of("Cart")[:2]
 CASTS, TIMERS = Queue("Cart", is_timers=False), Queue("Cart", is_timers=True)
 
 _schemas = count()
@@ -145,10 +146,10 @@ def arguments(messages: list[Message]) -> list[bytes]:
 
 
 async def pages(node: Node, queue: Queue, now: int = 1000) -> list[Scan]:
-    found = [await node.store.scan(node.member.id, queue, None, now)]
+    found = [await node.store.scan(node.member.id, SHARDS, queue, None, now)]
     while found[-1].cursor is not None:
         assert len(found) < 10
-        found.append(await node.store.scan(node.member.id, queue, found[-1].cursor, now))
+        found.append(await node.store.scan(node.member.id, SHARDS, queue, found[-1].cursor, now))
     return found
 
 
@@ -580,32 +581,33 @@ async def test_scan_of_casts_finds_each_entity_of_the_member_once(nodes: Nodes) 
 async def test_scan_of_timers_pages_through_equal_due_times(nodes: Nodes) -> None:
     node = await nodes.join(1)
     assert await pages(node, TIMERS) == [Scan([], 0, None)]
-    keys = [b"%d" % n for n in range(2100)]
+    keys = [b"%04d" % n for n in range(2100)]
     timers = [message(b"", 7, key=key) for key in keys]
     timers += [message(b"", due, key=key) for due, key in ((1000, b"last"), (3, b""), (4, b""))]
-    unrelated = [message(b"", 1001), message(b""), message(b"", 1)._replace(type="D")]
-    await node.commit(claim={SHARD: 1}, messages=timers + unrelated)
+    timers.append(message(b"", 2, key=b"first")._replace(shard=SHARDS[0]))
+    unrelated = [message(b"", 1001), message(b""), message(b"", 1)._replace(shard=OTHER_SHARD)]
+    await node.commit(messages=timers + unrelated)
     found = await pages(node, TIMERS)
-    assert [key for page in found for key in page.keys] == [b"", *keys, b"last"]
-    assert [page.rows for page in found] == [1024, 1024, 55]
-    assert await node.store.scan(1, TIMERS, (7, NEVER), 1000) == Scan([b"last"], 1, None)
+    assert [key for page in found for key in page.keys] == [b"first", b"", *keys, b"last"]
+    assert [page.rows for page in found] == [513, 1024, 567]
+    assert await node.store.scan(1, SHARDS, TIMERS, 7, 1000) == Scan([b"last"], 1, None)
 
 
 @conformance
-async def test_messages_are_counted_for_each_shard(nodes: Nodes) -> None:
+async def test_due_and_failed_messages_of_some_shards_are_counted(nodes: Nodes) -> None:
     node = await nodes.join(1)
-    assert await node.store.count_messages(0, 1000) == []
     kinds = [(0, 50, 0), (40, 10, 0), (900, 5, 1), (1001, 1, 0), (2000, 1, 2), (NEVER, 1, 9)]
     messages = [message(b"", due)._replace(sent=at, attempts=tries) for due, at, tries in kinds]
-    messages.append(message(b"", NEVER)._replace(shard=OTHER_SHARD))
-    receipt = await node.commit(messages=messages, wants_ids=True)
-    assert receipt is not None
-    ids = receipt.ids
-    distant = MessageCount("Cart", OTHER_SHARD, 0, None, 0, 0, ids[6])
-    counts = await node.store.count_messages(0, 1000)
-    assert sorted(counts) == [MessageCount("Cart", SHARD, 3, 40, 2, 1, ids[5]), distant]
-    assert await node.store.count_messages(ids[5], 1000) == [distant]
-    assert await node.store.count_messages(ids[6], 1000) == []
+    # Each kind needs several pages, also within one entity.
+    messages *= 41
+    await node.commit(messages=messages + [each._replace(shard=OTHER_SHARD) for each in messages])
+    count = message_counts.Count(1000, lambda shard: shard != OTHER_SHARD)
+    while not await count.read_page(node.store):
+        pass
+    assert {(each.type, each.shard) for each in count.due + count.failed} == {("Cart", SHARD)}
+    assert sum(each.size for each in count.due) == sum(each.size for each in count.failed) == 123
+    assert min(each.oldest for each in count.due) == 40
+    assert sum(each.set_aside for each in count.failed) == 41
 
 
 @conformance

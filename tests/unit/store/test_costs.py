@@ -22,8 +22,9 @@ from meshrt.store.interface import (
 )
 from meshrt.store.opening import memory_store
 from meshrt.store.postgres.store import PostgresStore
-from meshrt.store.queries import view_catalogue
+from meshrt.store.queries import message_counts, view_catalogue
 from meshrt.store.queries.view_catalogue import Cursor
+from meshrt.store.shards import shards_of
 from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import CLEARED_TABLES, SqlStore
 from tests.support.postgres.pooler import pgbouncer
@@ -58,7 +59,7 @@ _READ = """
 SELECT sum(pg_stat_get_xact_blocks_fetched(oid))::bigint,
     sum(pg_stat_get_xact_tuples_returned(oid))::bigint
 FROM pg_class
-WHERE relname ~ '^_mesh_store_(mes|sta|req|cas|due|tim|tom|exp|jou|tri|run|view_[0-9])'"""
+WHERE relname ~ '^_mesh_store_(mes|fai|sta|req|cas|due|tim|tom|exp|jou|tri|run|view_[0-9])'"""
 
 
 @pytest.fixture(
@@ -154,9 +155,9 @@ async def costs(node: Node) -> dict[str, list[int]]:
     await measure("cleared", node.commit, cleared=[("Cart", b"z")])
     await measure("purge", node.commit, purge=5)
     await measure("due_queues", partial(store.due_queues, 1000))
-    await measure("scan casts", partial(store.scan, 1, Queue("Cart", False), None, 1000))
-    for cursor in None, (5, 1), (5, NEVER), (900, NEVER):
-        scan = partial(store.scan, 1, Queue("Cart", True), cursor, 1000)
+    await measure("scan casts", partial(store.scan, 1, [SHARD], Queue("Cart", False), None, 1000))
+    for cursor in None, {SHARD: (5, b"1")}, {SHARD: (5, b"9999")}, 5, 900:
+        scan = partial(store.scan, 1, [SHARD], Queue("Cart", True), cursor, 1000)
         await measure(f"scan timers after {cursor}", scan)
     return found
 
@@ -197,6 +198,39 @@ def test_work_does_not_grow_with_the_backlog(
 
     _, small, large = trio.run(main)
     assert_constant(small, large)
+
+
+@pytest.mark.parametrize("statistics", ["none", "current"])
+@pytest.mark.parametrize(
+    "backlog", ["casts of another member", "timers of another member", "distant timers"]
+)
+def test_member_reads_only_its_own_due_messages(
+    store: SqlStore, backlog: str, statistics: str
+) -> None:
+    shards = [shard for shard in shards_of("Cart") if shard != OTHER_SHARD][:8]
+
+    async def count() -> None:
+        count = message_counts.Count(1000, shards.__contains__)
+        while not await count.read_page(store):
+            pass
+        assert [each.size for each in count.due + count.failed] == [1, 1, 1]
+
+    async def main() -> list[dict[str, list[int]]]:
+        node = await without_autovacuum(store)
+        await node.commit(messages=[message(b""), message(b"", 5)._replace(attempts=1)])
+        counts: list[dict[str, list[int]]] = []
+        for first, last in (1, 300), (301, 3000):
+            await add_backlog(store, backlog, first, last)
+            if statistics == "current":
+                await store.select("ANALYZE _mesh_store_messages")
+            counts.append({})
+            async with counting(store) as counts[-1]["count"]:
+                await count()
+            async with counting(store) as counts[-1]["scan"]:
+                assert (await store.scan(1, shards, Queue("Cart", True), None, 1000)).rows == 1
+        return counts
+
+    assert_constant(*trio.run(main))
 
 
 def assert_constant(small: dict[str, list[int]], large: dict[str, list[int]]) -> None:

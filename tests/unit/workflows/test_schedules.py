@@ -12,6 +12,7 @@ from meshrt.process import Process
 from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.std import entity
+from meshrt.store.interface import NEVER
 from meshrt.system import wall_clock
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Panic
@@ -105,7 +106,7 @@ def test_schedule_follows_the_running_build() -> None:
         yield from run_build(me, AT_9, 82, 83)
         yield from run_build(me, AT_14, 88, 111)
         yield from run_build(me, "", 112, 400)
-        return (yield from me.trio(runtime.sandbox().store.count_messages, 0, 0))
+        return (yield from me.trio(runtime.sandbox().store.due_queues, NEVER))
 
     hours: list[int] = []
     assert result_of(body) == []
