@@ -48,7 +48,7 @@ async def handle_query(
 ) -> str:
     """Return the reply to a query. Raises ValueError if it is invalid or names no live process.
 
-    `shows_values` says whether the node may reveal the values in messages, crashes and runs.
+    `shows_values` says whether the node may reveal the values in messages and crashes.
     """
 
     def names(process: Process) -> list[str]:
@@ -65,10 +65,10 @@ async def handle_query(
             return json.dumps(_list_clients(clients, limit))
         case "snapshot", str(), int():
             return json.dumps(await _snapshot(clients, shows_values))
-        case "runs" | "run", str(request), int(limit) if limit > 0:
+        case "runs" | "run" | "control", str(request), int(limit) if limit > 0:
             if PROVIDERS.query_runs is None:
                 raise ValueError("this program has no workflows")
-            return json.dumps(await PROVIDERS.query_runs(subject, request, limit, shows_values))
+            return json.dumps(await PROVIDERS.query_runs(subject, request, limit))
         case "process", str(name_or_pid), int(depth) if depth > 0:
             process = _find(cluster, name_or_pid)
             if isinstance(process, str):

@@ -18,14 +18,14 @@ class _Providers:
         measure_entities: Returns the memory usage of each entity type.
         list_leases: Returns the leases of this node for the dashboard, up to a limit.
         query_runs: Returns the reply to a query of the dashboard about runs. It takes the subject,
-            the request, a limit, and whether the reply may show values.
+            the request and a limit.
     """
 
     def __init__(self) -> None:
         self.title_of: Callable[[Process | None], str] = lambda _process: ""
         self.measure_entities: Callable[[Meter], Awaitable[list[dict[str, Any]]]] | None = None
         self.list_leases: Callable[[int], dict[str, Any]] | None = None
-        self.query_runs: Callable[[str, str, int, bool], Awaitable[dict[str, Any]]] | None = None
+        self.query_runs: Callable[[str, str, int], Awaitable[dict[str, Any]]] | None = None
 
 
 PROVIDERS: Final = _Providers()

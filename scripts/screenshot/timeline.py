@@ -36,11 +36,7 @@ def running_orders(program: Path) -> Iterator[str]:
     """Run a node yesterday and today, and then `meshc observe --web`. Yield the dashboard's URL."""
     with tempfile.TemporaryDirectory() as directory, reserved_ports(1) as ports:
         name = f"shop@127.0.0.1:{ports[0]}"
-        settings = {
-            "COOKIE": COOKIE,
-            "MESH_STORE": f"sqlite:{directory}/s.db",
-            "MESH_REPL": "allow",
-        }
+        settings = {"COOKIE": COOKIE, "MESH_STORE": f"sqlite:{directory}/s.db"}
         for day in "yesterday", "today":
             command = [sys.executable, "-c", _MESHC, "run", str(program), "--", name, day]
             with subprocess.Popen(
@@ -49,7 +45,7 @@ def running_orders(program: Path) -> Iterator[str]:
                 try:
                     assert node.stdout is not None and node.stdout.readline() == b"ready\n"
                     if day == "today":
-                        with running_dashboard(name) as (_, url):
+                        with running_dashboard(name, "--show-values") as (_, url):
                             yield url
                 finally:
                     node.terminate()

@@ -11,9 +11,9 @@ from tests.support import forking
 
 
 @contextmanager
-def running_dashboard(node: str) -> Iterator[tuple[subprocess.Popen[str], str]]:
+def running_dashboard(node: str, *options: str) -> Iterator[tuple[subprocess.Popen[str], str]]:
     """Run the dashboard of a node's cluster. Yield its OS process and its URL."""
-    command = [*forking.MESHC, "observe", node, "--web", "--cookie", COOKIE]
+    command = [*forking.MESHC, "observe", node, "--web", "--cookie", COOKIE, *options]
     with forking.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         try:
             assert process.stdout is not None

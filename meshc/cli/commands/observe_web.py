@@ -22,7 +22,13 @@ def serve(options: argparse.Namespace) -> int:
     except (NoCookie, AdminRequestError) as error:
         return failure("observe", str(error))
     try:
-        server = Server(monitor, options.port or 0, partial(failure, "observe"))
+        server = Server(
+            monitor,
+            options.port or 0,
+            partial(failure, "observe"),
+            allows_control=options.control,
+            shows_values=options.show_values,
+        )
     except OSError as error:
         return failure("observe", f"cannot listen on port {options.port or 0}: {error.strerror}")
     with server:

@@ -47,6 +47,16 @@ def add_options(parser: Parser) -> None:
         metavar="N",
         help="port of the dashboard (default: any free port)",
     )
+    parser.add_argument(
+        "--control",
+        action="store_true",
+        help="let the dashboard resume and cancel runs, and pause workflows and steps",
+    )
+    parser.add_argument(
+        "--show-values",
+        action="store_true",
+        help="let the dashboard show the arguments and results of runs and their steps",
+    )
 
 
 def execute(options: argparse.Namespace) -> int:
@@ -58,8 +68,9 @@ def execute(options: argparse.Namespace) -> int:
         from meshc.cli.commands.observe_web import serve
 
         return serve(options)
-    if options.port:
-        raise UsageError("--port needs --web")
+    for name in ("port", "control", "show_values"):
+        if getattr(options, name):
+            raise UsageError(f"--{name.replace('_', '-')} needs --web")
     options.by, options.limit = options.by or "mailbox", options.limit or 20
     from meshc.cli.commands.observe import observe
 

@@ -212,11 +212,24 @@ def query_runs(fields: dict[str, str], target: str, cookie: str, timeout: float)
 def query_run(fields: dict[str, str], target: str, cookie: str, timeout: float) -> dict[str, Any]:
     """Return the `run` with the `workflow` and the `id` in `fields`. It is None if there is none.
 
-    Its page of the journal starts at the number `first`, and by default is the last page.
+    Its page of the journal starts at the number `first`, and by default is the last page. It has
+    values only if the field `values` is `show`.
     """
     request, timeout = json.dumps(fields), timeout + _RUNS_TIMEOUT
     reply = query_subject("run", request, _JOURNAL_PAGE, target, cookie, timeout)
     return _validate_reply(reply, {"run": (_RUN,)}, target)
+
+
+def request_change(
+    fields: dict[str, str], target: str, cookie: str, timeout: float
+) -> dict[str, Any]:
+    """Apply the `action` in `fields` to the run `workflow` and `id`, or to the queue `name`.
+
+    The `outcome` is `applied`, `stored` if it takes effect later, or `refused` with a `reason`.
+    """
+    request, timeout = json.dumps(fields), timeout + _RUNS_TIMEOUT
+    reply = query_subject("control", request, 1, target, cookie, timeout)
+    return _validate_reply(reply, {"outcome": str, "reason": (str,)}, target)
 
 
 def entity_figures(metrics: list[dict[str, Any]]) -> list[dict[str, Any]]:

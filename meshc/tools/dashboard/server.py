@@ -23,11 +23,13 @@ from meshc.tools.dashboard.observe_client import (
     query_processes,
     query_run,
     query_runs,
+    request_change,
 )
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.observe.overview import ORDERS
 
 _PROCESS_LIMIT = 200
+_MAX_BODY_BYTES = 16_384
 _LOCAL_HOST = re.compile(r"(127\.0\.0\.1|localhost)(:[0-9]{1,5})?", re.IGNORECASE | re.ASCII)
 _MEDIA_TYPES = {
     ".html": "text/html; charset=utf-8",
@@ -46,7 +48,9 @@ class Server(ThreadingTCPServer):
     """The server on 127.0.0.1. Port 0 selects a free port, and `report` prints an internal error.
 
     Attributes:
-        token: The secret that a request for data must present.
+        allows_control: Whether the page may resume, cancel and pause.
+        shows_values: Whether the page may see the values in runs.
+        token: The secret that a request for data or for a change must present.
         files: The media type and the content of each file of the page, by URL path.
     """
 
@@ -55,7 +59,17 @@ class Server(ThreadingTCPServer):
     # On Windows, this option would let another program take over the port.
     allow_reuse_address = sys.platform != "win32"
 
-    def __init__(self, monitor: Monitor, port: int, report: Callable[[str], object]) -> None:
+    def __init__(
+        self,
+        monitor: Monitor,
+        port: int,
+        report: Callable[[str], object],
+        *,
+        allows_control: bool = False,
+        shows_values: bool = False,
+    ) -> None:
+        self.allows_control = allows_control
+        self.shows_values = shows_values
         self._report = report
         self.monitor = monitor
         self.token = secrets.token_urlsafe(32)
@@ -87,34 +101,72 @@ class _Handler(BaseHTTPRequestHandler):
             self.send_error(421, "the host must be 127.0.0.1 or localhost")
         elif self.headers.get_all("Origin") not in (None, [f"http://{hosts[0]}"]):
             self.send_error(403, "requests from other origins are not allowed")
-        elif self.command != "GET":
-            self.send_error(405, "only GET is allowed")
+        elif self.command not in self._methods:
+            self.send_error(405, "the method must be GET, or POST with meshc observe --control")
         else:
             return True
         return False
 
+    @property
+    def _methods(self) -> tuple[str, ...]:
+        return ("GET", "POST") if self.server.allows_control else ("GET",)
+
     def do_GET(self) -> None:
         """Send a file of the page, or data if the request has the token."""
         path, _, query = self.path.partition("?")
-        authorization = self.headers.get("Authorization", "").encode(errors="replace")
         if file := self.server.files.get("/index.html" if path == "/" else path):
             self._send(200, *file)
-        elif not secrets.compare_digest(authorization, f"Bearer {self.server.token}".encode()):
-            self.send_error(401, "wrong or missing token; open the URL that meshc observe printed")
         else:
-            try:
-                self._send_json(*self._data(path, dict(parse_qsl(query))))
-            except NoSuchProcess as error:
-                self.send_error(404, str(error))
-            except AdminRequestError as error:
-                self.send_error(502, str(error))
+            self._reply_if_authorized(lambda: self._data(path, dict(parse_qsl(query))))
+
+    def do_POST(self) -> None:
+        """Apply a change if the request comes from the page itself, and has the token."""
+        headers = self.headers
+        # A browser sends the origin of every POST, and `parse_request` has compared it.
+        site = headers.get_all("Sec-Fetch-Site")
+        if "Origin" not in headers or site not in (None, ["same-origin"]):
+            self.send_error(403, "a change must come from the dashboard's own page")
+        elif headers.get_content_type() != "application/json":
+            # A form cannot send this type, and a script of another origin needs a preflight.
+            self.send_error(415, "the body must be JSON")
+        else:
+            self._reply_if_authorized(self._change)
+
+    def _reply_if_authorized(self, reply: Callable[[], tuple[int, dict[str, Any]]]) -> None:
+        authorization = self.headers.get("Authorization", "").encode(errors="replace")
+        if not secrets.compare_digest(authorization, f"Bearer {self.server.token}".encode()):
+            self.send_error(401, "wrong or missing token; open the URL that meshc observe printed")
+            return
+        try:
+            self._send_json(*reply())
+        except NoSuchProcess as error:
+            self.send_error(404, str(error))
+        except AdminRequestError as error:
+            self.send_error(502, str(error))
+
+    def _change(self) -> tuple[int, dict[str, Any]]:
+        length = self.headers.get("Content-Length", "")
+        if not re.fullmatch(r"[0-9]{1,9}", length) or int(length) > _MAX_BODY_BYTES:
+            return 413, {"error": f"Content-Length must be at most {_MAX_BODY_BYTES}"}
+        body = self.rfile.read(int(length))
+        if self.path != "/api/control":
+            return 404, {"error": "no such route"}
+        try:
+            fields = json.loads(body)
+        except (ValueError, RecursionError):
+            fields = None
+        if not isinstance(fields, dict) or not all(isinstance(v, str) for v in fields.values()):
+            return 400, {"error": "the body must be a JSON object with strings"}
+        if (address := self.server.monitor.address_of(fields.pop("node", ""))) is None:
+            return 404, {"error": "no such node"}
+        return 200, self.server.monitor.run_query(request_change, fields, address)
 
     def _data(self, path: str, query: dict[str, str]) -> tuple[int, dict[str, Any]]:
         monitor = self.server.monitor
         if path == "/api/cluster":
             if not re.fullmatch(r"[0-9]+(\.[0-9]+)?", since := query.get("since", "0")):
                 return 400, {"error": "`since` must be a Unix time in seconds"}
-            return 200, monitor.view(float(since))
+            return 200, monitor.view(float(since)) | {"allows_control": self.server.allows_control}
         if path == "/api/routes":
             return 200, {"routes": monitor.recent_routes(query.get("node"))}
         if path not in ("/api/processes", "/api/process", "/api/runs", "/api/run"):
@@ -132,6 +184,8 @@ class _Handler(BaseHTTPRequestHandler):
         if path == "/api/runs":
             return 200, monitor.run_query(query_runs, query, address)
         if path == "/api/run":
+            # The command's user decides this, and not the browser.
+            query["values"] = "show" if self.server.shows_values else "hide"
             return 200, monitor.run_query(query_run, query, address)
         if path == "/api/process":
             return 200, monitor.run_query(query_process, query["process"], address)
@@ -147,7 +201,8 @@ class _Handler(BaseHTTPRequestHandler):
     def _send(self, status: int, media_type: str, body: bytes) -> None:
         self.send_response_only(status)
         headers = {"Content-Type": media_type, "Content-Length": str(len(body))}
-        headers |= {401: {"WWW-Authenticate": "Bearer"}, 405: {"Allow": "GET"}}.get(status, {})
+        allowed = ", ".join(self._methods)
+        headers |= {401: {"WWW-Authenticate": "Bearer"}, 405: {"Allow": allowed}}.get(status, {})
         for name, value in (headers | _SECURITY_HEADERS).items():
             self.send_header(name, value)
         self.end_headers()

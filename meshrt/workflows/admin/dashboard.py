@@ -1,4 +1,4 @@
-"""The replies of a node to the dashboard's queries about runs.
+"""The replies of a node to the dashboard's queries about runs, and the changes that it requests.
 
 Each query has a connection of its own. A list sorts many rows, and on the writer's connection that
 would delay the node's commits and its heartbeat.
@@ -8,10 +8,12 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable
+from contextlib import nullcontext
 from typing import Any, Final
 
 import trio
 
+from meshrt import log
 from meshrt.crash.python_traceback import positions_only
 from meshrt.observe.crash_context import Previews
 from meshrt.observe.value_preview import message_name
@@ -20,11 +22,13 @@ from meshrt.store.interface import StoreError
 from meshrt.store.opening import configured_store
 from meshrt.store.tables import SqlStore
 from meshrt.terms.stored import UnreadableState, decode_term
-from meshrt.workflows.admin import details, runs
+from meshrt.workflows import logs
+from meshrt.workflows.admin import details, requests, runs
 from meshrt.workflows.admin.runs import Cursor, StoredRun
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry, Operation
-from meshrt.workflows.rules.record import COMPLETED, RETRYING, TYPE_PREFIX, WAITING, Record
+from meshrt.workflows.rules.record import COMPLETED, RETRYING, TYPE_PREFIX, WAITING, Address, Record
+from meshrt.workflows.rules.requests import CancelRun, ResumeRun
 
 MAX_ROWS: Final = 500
 """The largest number of runs or entries in a reply."""
@@ -41,40 +45,43 @@ _MAX_TRACEBACKS: Final = 100_000
 # The seconds that a query may take, including its wait for the earlier ones.
 _TIMEOUT: Final = 30.0
 
+# The seconds that a change may take, which is less than the lifetime of an admin connection, and
+# the part of them for which it waits for the run's owner.
+_CHANGE_TIMEOUT: Final = 8.0
+_OUTCOME_TIMEOUT: Final = 3.0
+
 _lock: Final[RunLocal[trio.Lock]] = RunLocal()
 
 Reply = dict[str, Any]
 _Show = Callable[[Any], str]
 
 
-async def handle_query(subject: str, request: str, limit: int, shows_values: bool) -> Reply:
+async def handle_query(subject: str, request: str, limit: int) -> Reply:
     """Return `reply_to` a query from the program's store. Raises ValueError with the reason."""
     if _lock.value is None:
         _lock.value = trio.Lock()
-    try:
-        with trio.fail_after(_TIMEOUT):
-            async with _lock.value:
-                store = configured_store()
-                store.may_create = store.may_migrate = False
-                try:
-                    await store.open()
-                    return await reply_to(store, subject, request, limit, shows_values)
-                finally:
-                    with trio.CancelScope(shield=True):
-                        await store.aclose()
-    except trio.TooSlowError:
-        raise ValueError(f"the store has not replied within {_TIMEOUT:g} s") from None
-    except StoreError as error:
-        raise ValueError(str(error)) from None
+    # A change must not wait behind the slow lists of other pages.
+    is_change = subject == "control"
+    timeout = _CHANGE_TIMEOUT if is_change else _TIMEOUT
+    with trio.move_on_after(timeout):
+        async with nullcontext() if is_change else _lock.value:
+            store = configured_store()
+            store.may_create = store.may_migrate = False
+            try:
+                await store.open()
+                return await reply_to(store, subject, request, limit)
+            except StoreError as error:
+                raise ValueError(str(error)) from None
+            finally:
+                with trio.CancelScope(shield=True):
+                    await store.aclose()
+    raise ValueError(f"the store has not replied within {timeout:g} s")
 
 
-async def reply_to(
-    store: SqlStore, subject: str, request: str, limit: int, shows_values: bool
-) -> Reply:
-    """Return the reply to `runs` or `run`, which the cluster protocol reference describes.
+async def reply_to(store: SqlStore, subject: str, request: str, limit: int) -> Reply:
+    """Return the reply to `runs`, `run` or `control`. See the cluster protocol reference.
 
-    `request` is a JSON object with strings. Without `shows_values`, the reply has only the
-    constructor or the type of each value. Raises ValueError and `StoreError`.
+    `request` is a JSON object with strings. Raises ValueError and `StoreError`.
     """
     fields = json.loads(request)
     if not isinstance(fields, dict) or not all(isinstance(v, str) for v in fields.values()):
@@ -82,6 +89,9 @@ async def reply_to(
     limit = min(limit, MAX_ROWS)
     if subject == "runs":
         return await _list_runs(store, fields, limit)
+    if subject == "control":
+        return await _control(store, fields)
+    shows_values = fields.get("values") == "show"
     address = runs.address_of(fields.get("workflow", ""), fields.get("id", ""))
     first = max(int(fields["first"]), 1) if "first" in fields else None
     stored = await details.read_details(store, address, limit, first)
@@ -99,6 +109,27 @@ async def reply_to(
             room -= len(text)
             row["traceback"] = text if room >= 0 else "(omitted; see `meshc workflows show`)"
     return {"run": run | {"shows_values": shows_values}}
+
+
+async def _control(store: SqlStore, fields: dict[str, str]) -> Reply:
+    match fields:
+        case {"action": "resume" | "cancel" as action, "workflow": workflow, "id": id_}:
+            if (run := await runs.find_run(store, runs.address_of(workflow, id_))) is None:
+                return {"outcome": "refused", "reason": "the run does not exist"}
+            request = ResumeRun() if action == "resume" else CancelRun()
+            if objection := requests.objection(request, run):
+                return {"outcome": "refused", "reason": f"the run {objection}"}
+            _log_change(action, logs.title(Address(run.type, run.id)))
+            ids = await requests.send(store, [run.address], request)
+            outcomes = await requests.await_outcomes(store, ids, _OUTCOME_TIMEOUT, lambda _: None)
+            if outcomes.errors:
+                return {"outcome": "refused", "reason": outcomes.errors[run.address]}
+            return {"outcome": "applied" if outcomes.applied else "stored"}
+    raise ValueError("invalid query from meshc observe")
+
+
+def _log_change(action: str, subject: str) -> None:
+    log.write("warning", f"a dashboard has asked to {action} {subject}", logger="mesh.workflows")
 
 
 async def _list_runs(store: SqlStore, fields: dict[str, str], limit: int) -> Reply:

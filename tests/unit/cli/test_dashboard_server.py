@@ -33,9 +33,9 @@ def server() -> Iterator[Server]:
         thread.join()
 
 
-def status_of(server: Server, request: str, *headers: str) -> int:
+def status_of(server: Server, request: str, *headers: str, body: str = "") -> int:
     """Send a request, check the security headers of the response, and return its status."""
-    text = "\r\n".join([f"{request} HTTP/1.1", *headers, "", ""]).replace("TOKEN", server.token)
+    text = "\r\n".join([f"{request} HTTP/1.1", *headers, "", body]).replace("TOKEN", server.token)
     with socket.create_connection(("127.0.0.1", server.server_address[1])) as connection:
         connection.sendall(text.encode())
         with HTTPResponse(connection) as response:
@@ -121,6 +121,88 @@ def test_only_a_failure_of_the_node_is_a_bad_gateway(
     monkeypatch.setattr(observe_client, "query_subject", fail)
     monkeypatch.setattr(server.monitor, "address_of", {"a": "a@h:1"}.get)
     assert status_of(server, f"GET {path}", HOST, "Authorization: Bearer TOKEN") == status
+
+
+CHANGE = '{"node": "a", "action": "pause", "name": "Main.mail"}'
+FROM_THE_PAGE = {
+    "Host": "127.0.0.1:9",
+    "Origin": "http://127.0.0.1:9",
+    "Sec-Fetch-Site": "same-origin",
+    "Content-Type": "application/json",
+    "Authorization": "Bearer TOKEN",
+}
+
+
+@pytest.fixture
+def sent(server: Server, monkeypatch: pytest.MonkeyPatch) -> list[tuple[str, Any]]:
+    """Provide the subject and the fields of each query that reaches the node `a`."""
+    queries: list[tuple[str, Any]] = []
+
+    def reply(subject: str, request: str, *_: object) -> dict[str, Any]:
+        queries.append((subject, json.loads(request)))
+        return {"outcome": "applied"}
+
+    monkeypatch.setattr(observe_client, "query_subject", reply)
+    monkeypatch.setattr(server.monitor, "address_of", {"a": "a@h:1"}.get)
+    return queries
+
+
+def post(server: Server, changes: dict[str, str], body: str = CHANGE, method: str = "POST") -> int:
+    """Send a change with the page's headers, of which `changes` replaces or removes some."""
+    headers = FROM_THE_PAGE | {"Content-Length": str(len(body))} | changes
+    lines = [f"{name}: {value}" for name, value in headers.items() if value]
+    return status_of(server, f"{method} /api/control", *lines, body=body)
+
+
+def test_change_needs_the_option_and_a_post(
+    server: Server, sent: list[Any], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    assert post(server, {}) == 405
+    monkeypatch.setattr(server, "allows_control", True)
+    assert (post(server, {}, method="GET"), post(server, {}, method="OPTIONS")) == (404, 405)
+    assert not sent
+    assert post(server, {}) == 200
+    assert sent == [("control", {"action": "pause", "name": "Main.mail"})]
+
+
+@pytest.mark.parametrize(
+    ("changes", "body", "status"),
+    [
+        ({"Host": "evil.example:9", "Origin": "http://evil.example:9"}, CHANGE, 421),
+        ({"Origin": "http://127.0.0.1:8"}, CHANGE, 403),
+        ({"Origin": "null"}, CHANGE, 403),
+        ({"Origin": ""}, CHANGE, 403),
+        ({"Sec-Fetch-Site": "same-site"}, CHANGE, 403),
+        ({"Sec-Fetch-Site": "cross-site"}, CHANGE, 403),
+        ({"Content-Type": "text/plain"}, CHANGE, 415),
+        ({"Authorization": ""}, CHANGE, 401),
+        ({"Content-Length": "-1"}, CHANGE, 413),
+        ({"Content-Length": "1000000"}, CHANGE, 413),
+        ({}, "[" * 5000, 400),
+        ({}, '{"node": ["a"]}', 400),
+        ({}, '{"node": "evil@127.0.0.1:1"}', 404),
+    ],
+    ids=lambda value: str(value)[:30],
+)
+def test_forged_or_malformed_change_reaches_no_node(
+    server: Server,
+    sent: list[Any],
+    monkeypatch: pytest.MonkeyPatch,
+    changes: dict[str, str],
+    body: str,
+    status: int,
+) -> None:
+    monkeypatch.setattr(server, "allows_control", True)
+    assert (post(server, changes, body), sent) == (status, [])
+
+
+def test_only_the_command_decides_whether_values_are_shown(
+    server: Server, sent: list[Any], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    status_of(server, "GET /api/run?node=a&values=show", HOST, "Authorization: Bearer TOKEN")
+    monkeypatch.setattr(server, "shows_values", True)
+    status_of(server, "GET /api/run?node=a", HOST, "Authorization: Bearer TOKEN")
+    assert [fields["values"] for _, fields in sent] == ["hide", "show"]
 
 
 def snapshot_of(monkeypatch: pytest.MonkeyPatch, *metrics: object) -> dict[str, Any]:

@@ -234,9 +234,9 @@ def test_dashboard_gets_pages_and_values_only_if_they_are_allowed() -> None:
         return Err("secret")
 
     def body(me: Process) -> Steps:
-        def ask(subject: str, limit: int, shows_values: bool = False, **fields: str) -> Steps:
+        def ask(subject: str, limit: int, **fields: str) -> Steps:
             store = runtime.sandbox().store
-            return me.trio(reply_to, store, subject, json.dumps(fields), limit, shows_values)
+            return me.trio(reply_to, store, subject, json.dumps(fields), limit)
 
         for id_ in "ab":
             yield from api.await_run(me, (yield from api.start(me, id_, parent, "secret")), 10_000)
@@ -250,7 +250,8 @@ def test_dashboard_gets_pages_and_values_only_if_they_are_allowed() -> None:
         with pytest.raises(ValueError, match="the status must be"):
             yield from ask("runs", 1, status="' OR 1")
         hidden = yield from ask("run", 1, workflow="Main.order", id="a", first="1")
-        return hidden["run"], (yield from ask("run", 1, True, workflow="Main.order", id="a"))["run"]
+        revealed = yield from ask("run", 1, workflow="Main.order", id="a", values="show")
+        return hidden["run"], revealed["run"]
 
     parent, child = workflow("order", order, "(String)"), workflow("mail", lambda _me: None)
     hidden, revealed = result_of(body)

@@ -146,9 +146,7 @@ def test_command_and_dashboard_show_tracebacks(program: Program) -> None:
     assert report["traceback"] == report["journal"][0]["traceback"] == text
     for title in ("traceback", "traceback of operation 1"):
         assert f"\n{title}:\n  Traceback (most recent call last):\n" in as_text(show(json=False))
-    query = json.dumps({"workflow": "Main.flow", "id": "a"})
-    for shows_values, expected in [(True, text), (False, "\n".join(text.split("\n")[:2]))]:
-        reply = program.call(
-            in_trio, dashboard.reply_to, program.store, "run", query, 10, shows_values
-        )["run"]
+    for values, expected in [("show", text), ("hide", "\n".join(text.split("\n")[:2]))]:
+        query = json.dumps({"workflow": "Main.flow", "id": "a", "values": values})
+        reply = program.call(in_trio, dashboard.reply_to, program.store, "run", query, 10)["run"]
         assert reply["pending"]["traceback"] == reply["entries"][0]["traceback"] == expected

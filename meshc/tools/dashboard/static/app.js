@@ -1,8 +1,10 @@
 // The entry point of the dashboard: polling, navigation and rendering.
 
+import {request} from "./api.js"
 import {drawCharts} from "./charts.js"
 import {clients} from "./client_view.js"
 import {charts, crashes, entities, overview, totalCrashes} from "./cluster_views.js"
+import {confirmChange} from "./control.js"
 import {empty, html, update} from "./dom.js"
 import {clock, compact} from "./format.js"
 import {banner} from "./health.js"
@@ -28,22 +30,13 @@ const currentView = () => Object.hasOwn(VIEWS, route().view) ? route().view : "o
 const capitalize = word => word[0].toUpperCase() + word.slice(1)
 const viewTitle = view => view === "http" ? "HTTP" : capitalize(view)
 
-async function get(path, timeoutMs) {
-  const response = await fetch(`api/${path}`, {
-    headers: {Authorization: `Bearer ${encodeURIComponent(route().token ?? "")}`},
-    signal: AbortSignal.timeout(timeoutMs),
-  })
-  if (response.ok) return response.json()
-  const {error} = await response.json().catch(() => ({error: response.statusText}))
-  throw Object.assign(new Error(error), {status: response.status})
-}
-
 /** Merge a reply, which has only the new samples, into the state. */
-function merge({time, nodes, leases}) {
+function merge({time, nodes, leases, allows_control}) {
   const shortName = node => node.name.split("@")[0]
   const sameName = Map.groupBy(nodes, shortName)
   const known = new Map(state.nodes.map(node => [node.name, node]))
   state.time = time
+  state.allowsControl = allows_control
   state.leases = leases
   state.nodes = nodes.sort((a, b) => a.name.localeCompare(b.name, "en", {numeric: true})).map((node, at) => {
     const old = known.get(node.name), elapsed = node.last_seen - old?.last_seen
@@ -69,7 +62,7 @@ async function poll() {
   if (polling) return
   polling = true
   try {
-    merge(await get(`cluster?since=${state.time}`, 10_000))
+    merge(await request(`cluster?since=${state.time}`, 10_000))
     state.connection = "live"
   } catch (error) {
     state.connection = error.status === 401 ? "unauthorized" : "disconnected"
@@ -107,7 +100,7 @@ function query(repeat) {
     if (!path || (needsNode && node.state !== "up") || reply.pending || (reply.sent && name !== repeat)) continue
     reply.pending = reply.sent = true
     const sentAt = performance.now()
-    get(path, 120_000)
+    request(path, 120_000)
       .then(data => ({data, error: null}), error => ({error}))
       .then(result => {
         const repliedAt = performance.now()
@@ -169,6 +162,7 @@ main.addEventListener("submit", event => {
   else if (state.filter.trim()) location.hash = link({process: state.filter.trim()})
 })
 main.addEventListener("click", ({target}) => {
+  if (target.dataset.change) confirmChange(JSON.parse(target.dataset.change), workflowNode(), () => query("runs"))
   if (!target.dataset.reload) return
   query(target.dataset.reload)
   render()

@@ -3,6 +3,7 @@
 export const state = {
   connection: "loading", // or "live", "disconnected", "unauthorized"
   time: 0,
+  allowsControl: false,
   nodes: [],
   leases: {entries: []},
   filter: "",

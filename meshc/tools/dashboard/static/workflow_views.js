@@ -1,6 +1,7 @@
 // The view of workflows: the counts, the list of runs, and one run.
 
 import {chart} from "./charts.js"
+import {changeButton} from "./control.js"
 import {card, empty, html, table} from "./dom.js"
 import {FIGURES, series} from "./figures.js"
 import {duration, instant, number, plural, printable, shortName, span} from "./format.js"
@@ -96,14 +97,17 @@ function runView(run) {
   const now = Math.max(state.time * 1000, run.since)
   const field = (name, ...value) => [html("dt", name), html("dd", value)]
   const isCompensating = run.first_compensation !== null && !isFinished(run)
+  const change = action => changeButton({action, workflow: run.workflow, id: run.id})
   return [
     back,
     html("section.card.run",
       html("div.title", html("h2", `${shortName(run.workflow)} `, html("code", printable(run.id, 200))), html("span", statusText(run)),
         run.is_cancelled && run.status !== "cancelled" && html("span.badge.cancelled", "cancellation requested"),
-        isCompensating && html("span.badge.compensation", "compensating")),
+        isCompensating && html("span.badge.compensation", "compensating"),
+        html("div.actions", run.status === "blocked" && change("resume"), !isFinished(run) && change("cancel"))),
       run.status === "blocked" && html("div.failure", html("b", "Blocked: "), printable(run.error, 2000),
-        html("p.muted", "Fix the cause and run ", html("code", "meshc workflows resume"), ", or run ", html("code", "meshc workflows cancel"), ".")),
+        html("p.muted", "Fix the cause and resume the run, or cancel it.", !state.allowsControl &&
+          [" Use ", html("code", "meshc workflows"), ", or start the dashboard with ", html("code", "--control"), "."])),
       html("dl.fields",
         field("Started", instant(run.created), !isFinished(run) && html("span.muted", `, ${span(now - run.created)} ago`)),
         isFinished(run) && field("Duration", span(run.since - run.created)),
@@ -120,7 +124,7 @@ function runView(run) {
         run.signal_count > 0 && field("Unread values",
           ...run.signal_values.map(({name, value}) => html("div", html("code", printable(value, 200)), html("span.muted", ` ${printable(name, 80)}`))),
           run.signal_count > run.signal_values.length && html("span.muted", `and ${number(run.signal_count - run.signal_values.length)} more`))),
-      !run.shows_values && html("p.muted", "Only constructors and types are shown. A node reveals values with ", html("code", "MESH_REPL=allow"), ".")),
+      !run.shows_values && html("p.muted", "Only constructors and types are shown. To see values, start the dashboard with ", html("code", "--show-values"), ".")),
     journal(run, now),
   ]
 }

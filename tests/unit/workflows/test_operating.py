@@ -1,0 +1,43 @@
+"""Queues, pauses and changed limits as an operator sees them, and the dashboard's changes."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import pytest
+
+from meshrt.values import Ok
+from meshrt.workflows.admin import dashboard
+from tests.unit.workflows.operating import in_trio
+from tests.unit.workflows.program import CANCELLED, Program, receive
+
+
+def ask(program: Program, subject: str, **fields: str) -> Any:
+    return program.do(in_trio, dashboard.reply_to, program.store, subject, json.dumps(fields), 10)
+
+
+def change(program: Program, action: str, id: str = "a") -> Any:
+    return ask(program, "control", action=action, workflow="Main.flow", id=id)
+
+
+def test_dashboard_resumes_a_blocked_run_and_logs_that(
+    program: Program, caplog: pytest.LogCaptureFixture
+) -> None:
+    run = program.run(program.step("pay", failures=1, retries=0))
+    assert change(program, "resume") == {"outcome": "applied"}
+    assert run.result == Ok(None)
+    assert "a dashboard has asked to resume the run `a` of flow" in caplog.text
+
+
+def test_dashboard_cancels_a_run_and_explains_a_refusal(program: Program) -> None:
+    run = program.run(program.undo(), receive)
+    assert change(program, "resume")["reason"] == "the run is not blocked, but waiting"
+    assert change(program, "cancel", "b")["reason"] == "the run does not exist"
+    with pytest.raises(ValueError, match="invalid query"):
+        change(program, "delete")
+    with program.holding_casts():
+        assert change(program, "cancel") == {"outcome": "stored"}
+    program.wait(2000)
+    assert (run.result, program.effects) == (CANCELLED, ["undo"])
+    assert change(program, "cancel")["reason"] == "the run is already cancelled"
