@@ -281,6 +281,9 @@ class SqlStore(Store, ABC):
     NOW: str
     """The SQL expression for the store's clock."""
 
+    POSITION: str
+    """The SQL function that returns the position of its second argument in its first one."""
+
     CONTAINS: str
     """The template of the condition that the bytes `{data}` contain the bytes `{part}`."""
 

@@ -426,3 +426,76 @@ def test_page_lists_runs_and_draws_their_timelines(browser: Browser, tmp_path: P
             page.wait("document.querySelectorAll('tbody .pid').length === 2")
             page.type("input", "fir")
             page.wait("document.querySelectorAll('tbody .pid').length === 1")
+            assert page.value("document.querySelectorAll('button').length") == 0
+
+
+CONTROLLED = f"""\
+@step(retries: 0) fn flaky(path :: String) -> Bool do
+  if !File.exists(path) do
+    Workflow.retry("not yet")
+  end
+  true
+end
+
+@workflow fn job(path :: String) -> Int ! String do
+  let _ = flaky(path)
+  Err("a secret at https://ann:hunter2@example.com")
+end
+
+@workflow fn waiter(is_committed :: Bool) do
+  if is_committed do
+    Workflow.commit()
+  end
+  Workflow.sleep(86400000)
+end
+
+fn main() do
+  let _ = Node.start(Env.args().get(0), "{COOKIE}")
+  let _ = Workflow.start("{MARKUP}", job, Env.args().get(1))
+  let _ = Workflow.start("open", waiter, false)
+  let _ = Workflow.start("committed", waiter, true)
+  println("ready")
+end
+"""
+
+
+@pytest.mark.external
+def test_page_resumes_cancels_and_pauses_after_confirmation(
+    browser: Browser, tmp_path: Path
+) -> None:
+    path, repaired = tmp_path / "main.mpl", tmp_path / "repaired"
+    path.write_text(CONTROLLED)
+    with reserved_ports(1) as ports, killing_programs():
+        name = f"a@127.0.0.1:{ports[0]}"
+        Program(path, name, str(repaired), MESH_STORE=f"sqlite:{tmp_path}/s.db").expect("ready")
+        with running_dashboard(name, "--control", "--show-values") as (_, url):
+            page = browser.open(f"{url}&view=workflows")
+
+            def confirm(selector: str, label: str) -> None:
+                click(page, selector, label)
+                click(page, "dialog[open] [value=confirm]", label)
+
+            confirm("tr[data-key='Main.job'] button", "Pause")
+            wait_for_text(page, "td.queue", "workflow job paused")
+            click(page, "tbody .pid", MARKUP)
+            wait_for_text(page, ".failure", "not yet")
+            repaired.touch()
+            confirm(".run button", "Resume run")
+            wait_for_text(page, ".title", "for the end of the pause of job")
+            assert page.value("document.querySelectorAll(':is(main, dialog) img').length") == 0
+            click(page, "nav a", "Workflows")
+            confirm("tr:has(.queue) button", "Unpause")
+            click(page, "tbody .pid", MARKUP)
+            wait_for_text(page, "dd", 'Err("a secret at https://***@example.com")')
+
+            click(page, "nav a", "Workflows")
+            click(page, "tbody .pid", "open")
+            click(page, ".run button", "Cancel run")
+            click(page, "dialog[open] button", "Go back")
+            confirm(".run button", "Cancel run")
+            wait_for_text(page, ".title .badge", "cancelled")
+            page.wait("!document.querySelector('dialog[open]')")
+            click(page, "nav a", "Workflows")
+            click(page, "tbody .pid", "committed")
+            confirm(".run button", "Cancel run")
+            wait_for_text(page, "dialog .failure", "Refused: the run has passed Workflow.commit()")

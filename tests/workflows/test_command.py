@@ -10,6 +10,7 @@ import subprocess
 import time
 from collections.abc import Iterator
 from contextlib import aclosing, contextmanager
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -26,7 +27,7 @@ from meshrt.json.decode import JsonMismatch
 from meshrt.store.opening import existing_store
 from meshrt.store.tables import SqlStore
 from meshrt.terms.stored import encode_term
-from meshrt.workflows.admin import replay, requests, runs
+from meshrt.workflows.admin import queues, replay, requests, runs
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules.requests import SignalRun, StartRun
 from tests.support import forking
@@ -384,6 +385,77 @@ def test_list_and_show_warn_of_a_workflow_without_a_host(operator: Operator) -> 
     assert "warning" not in operator.report("list --status completed")
     forced = shlex.join(["cancel", run["workflow"], run["id"], "--force"])
     assert f"meshc entities delete '@workflow {run['workflow']}'" in operator.run(forced)[1]
+
+
+@pytest.mark.parametrize("operator", STORES, indirect=True)
+def test_queues_add_up_the_runs_of_workflows_roles_and_steps(operator: Operator) -> None:
+    assert operator.report("queues") == {"queues": [], "deepest_keys": [], "more": False}
+    for workflow, state, queue, since in [
+        ("added", "ready", "", 9000),
+        ("removed", "ready", "gpu", 8000),
+        ("reordered", "suspect", "gpu", 7000),
+        ("arguments", "queued", "Main.second", 6000),
+        ("endless", "queued", "~Main.first a b", 5000),
+        ("patched", "queued", "~Main.first ", 4000),
+        ("dropped", "queued", "~Main.first c", 3000),
+    ]:
+        changes = f"state = '{state}', queue = '{queue}', since = {since}"
+        operator.write(f"UPDATE _mesh_store_runs SET {changes} WHERE type LIKE '%Main.{workflow}'")
+    report = operator.report("queues --limit 2")
+    columns = "kind", "name", "depth", "keys"
+    assert [(*map(row.get, columns), row["since"][17:19]) for row in report["queues"]] == [
+        ("step", "Main.first", 6, 3, "03"),
+        ("workflow", "Main.added", 2, None, "09"),
+        ("role", "gpu", 2, None, "07"),
+        ("step", "Main.second", 1, None, "06"),
+    ]
+    assert [(row["value"], row["depth"]) for row in report["deepest_keys"]] == [
+        ("a b", 4),
+        ("c", 1),
+    ]
+    assert report["more"] and "oldest_wait" in operator.run("queues")[1]
+
+
+def test_pauses_and_limits_are_stored_without_a_running_program(operator: Operator) -> None:
+    def controls() -> list[Any]:
+        columns = "kind", "name", "paused", "changed_limits"
+        return [tuple(map(row.get, columns)) for row in operator.report("queues")["queues"]]
+
+    for line in (
+        "pause added",
+        "pause second",
+        "limit first --rate 3",
+        "limit first --concurrency 2",
+    ):
+        assert operator.run(line)[0] == 0
+    assert controls() == [
+        ("workflow", "Main.added", True, {}),
+        ("step", "Main.first", False, {"concurrency": 2, "rate": 3}),
+        ("step", "Main.second", True, {}),
+    ]
+    assert "waits_for: the end of the pause of added\n" in operator.run("show added a")[1]
+    assert "the end of the pause of added" in operator.run("list")[1]
+    assert "It was not paused. Paused are: Main.added" in operator.report("unpause done")["note"]
+    for line in "unpause added", "unpause Main.second", "limit first --reset":
+        assert operator.run(line)[0] == 0
+    assert controls() == [] and "waits_for" not in operator.run("list")[1]
+
+
+def test_misspelled_name_stores_no_control(operator: Operator) -> None:
+    for line in "pause frist", "unpause frist", "limit frist --rate 1", "limit frist --reset":
+        assert "Main.first" in operator.error(line)
+    assert "only a step has limits" in operator.error("limit added --rate 1")
+    for options in "", "--reset --rate 1", "--rate 0":
+        assert operator.run(f"limit first {options}")[0] == 2
+    assert operator.rows("SELECT name FROM _mesh_store_controls") == []
+
+
+def test_controls_of_a_removed_step_can_be_removed(operator: Operator) -> None:
+    for setting in "pause", "rate":
+        operator.use(partial(queues.write_control, setting=setting, name="Main.gone", value=1))
+    assert "no deployed step gone" in operator.error("limit gone --rate 2")
+    assert operator.run("unpause gone")[0] == operator.run("limit gone --reset")[0] == 0
+    assert operator.report("queues")["queues"] == []
 
 
 def test_long_error_keeps_its_remedy(capsys: pytest.CaptureFixture[str]) -> None:

@@ -6,10 +6,21 @@ import argparse
 from typing import Final
 
 from meshc.cli.output.running import run_action
-from meshc.cli.workflows import control, inspection, signals
+from meshc.cli.workflows import control, inspection, queues, signals
 
-_READING: Final = {"list": inspection.list_runs, "show": inspection.show}
-_WRITING: Final = {"signal": signals.signal, "cancel": control.cancel, "resume": control.resume}
+_READING: Final = {
+    "list": inspection.list_runs,
+    "show": inspection.show,
+    "queues": queues.list_queues,
+}
+_WRITING: Final = {
+    "signal": signals.signal,
+    "cancel": control.cancel,
+    "resume": control.resume,
+    "pause": queues.pause,
+    "unpause": queues.unpause,
+    "limit": queues.limit,
+}
 
 
 def workflows(options: argparse.Namespace) -> int:

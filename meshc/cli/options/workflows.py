@@ -20,9 +20,19 @@ _ACTIONS = {
     "signal": "send a signal to a run",
     "cancel": "cancel runs, which then run their compensations",
     "resume": "continue blocked runs",
+    "queues": "list the queues with their depths, oldest waits, pauses and changed limits",
+    "pause": "pause a workflow or a step on all nodes",
+    "unpause": "let a paused workflow or step continue",
+    "limit": "change the limits of a step without a deployment",
     "check": "replay all unfinished runs against a build, without changing anything",
 }
 _STATUSES = ("queued", "running", "waiting", "blocked", "completed", "cancelled")
+_LIMITS = {
+    "concurrency": "allow N attempts at once, for each key if the step has per:",
+    "rate": "allow N starts in the step's period, for each key if the step has per:",
+    "total-concurrency": "allow N attempts at once for all keys of a step with per: together",
+    "total-rate": "allow N starts in the period for all keys of a step with per: together",
+}
 _UNITS = {"s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}
 _POSITIVE = whole_number("a positive integer")
 
@@ -32,6 +42,7 @@ def add_options(parser: Parser) -> None:
         dest="action", metavar="ACTION", required=True, parser_class=Parser
     )
     adders = {"list": _add_list, "show": _add_show, "signal": _add_signal, "check": _add_check}
+    adders |= {"queues": _add_queues, "pause": _add_name, "unpause": _add_name, "limit": _add_step}
     for name, text in _ACTIONS.items():
         action = actions.add_parser(name, help=text, description=f"{text.capitalize()}.")
         if name in adders:
@@ -107,6 +118,23 @@ def _add_change(action: Parser, name: str) -> None:
     action.add_argument("--dry-run", action="store_true", help="only show what would be changed")
 
 
+def _add_queues(action: Parser) -> None:
+    _add_limit(action, 5, "show the N deepest keys of each step with per:")
+
+
+def _add_name(action: Parser) -> None:
+    action.add_argument(
+        "name", metavar="NAME", type=non_empty_text, help="the name of a workflow or a step"
+    )
+
+
+def _add_step(action: Parser) -> None:
+    action.add_argument("name", metavar="STEP", type=non_empty_text, help="the name of a step")
+    for name, text in _LIMITS.items():
+        action.add_argument(f"--{name}", type=_POSITIVE, metavar="N", help=text)
+    action.add_argument("--reset", action="store_true", help="restore the limits of the code")
+
+
 def _add_check(action: Parser) -> None:
     action.add_argument(
         "project", metavar="PROJECT", help="the new build: a project directory or a .mpl file"
@@ -168,6 +196,10 @@ def _age(text: str) -> int:
 def execute(options: argparse.Namespace) -> int:
     if options.action == "list" and options.count and options.after is not None:
         raise UsageError("--after cannot be combined with --count")
+    if options.action == "limit":
+        has_limit = any(getattr(options, name.replace("-", "_")) for name in _LIMITS)
+        if has_limit == options.reset:
+            raise UsageError("pass either a limit, such as --concurrency N, or --reset")
     if options.action in ("cancel", "resume"):
         ages = options.older_than, options.newer_than
         filters = options.status, options.prefix, options.error, *ages

@@ -20,7 +20,7 @@ from meshc.cli.workflows.selection import missing, named_run, run_filter
 from meshc.tools.values.term_text import term_text
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
-from meshrt.workflows.admin import details, requests, runs
+from meshrt.workflows.admin import details, queues, requests, runs
 from meshrt.workflows.admin.runs import Cursor, StoredRun
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry
@@ -53,7 +53,12 @@ async def list_runs(store: SqlStore, options: argparse.Namespace) -> Report:
         return {"counts": [count._asdict() for count in counts]} | await _unhosted(store, counts)
     after = None if options.after is None else _parse_cursor(options.after)
     page = await runs.list_runs(store, criteria, options.limit + 1, after)
-    report = limited_table("runs", list(map(run_row, page)), options.limit)
+    paused = await queues.paused_names(store)
+    reasons = [queues.waits_for(run.workflow, run.record, paused) or None for run in page]
+    rows = list(map(run_row, page))
+    if options.json or any(reasons[: options.limit]):
+        rows = [row | {"waits_for": reason} for row, reason in zip(rows, reasons, strict=True)]
+    report = limited_table("runs", rows, options.limit)
     report |= await _unhosted(store, page[: options.limit])
     return report | ({"next": page[-2].cursor.text} if report["more"] else {})
 
@@ -100,7 +105,8 @@ async def show(store: SqlStore, options: argparse.Namespace) -> Report:
     elif (record := stored.run.record) is None:
         raise Rejected(stored.run.error)
     else:
-        report |= _summary(stored, record) | _tables(stored, record)
+        reason = queues.waits_for(workflow, record, await queues.paused_names(store))
+        report |= _summary(stored, record) | {"waits_for": reason or None} | _tables(stored, record)
         report |= await _unhosted(store, [stored.run])
     report["requests"] = [
         {name: row[name] for name in ("id", "message", "status", "error")}

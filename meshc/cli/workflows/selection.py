@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+from collections.abc import Iterable
 
 from meshc.cli.output.reports import Rejected
 from meshrt.store.interface import Address
@@ -14,7 +15,15 @@ from meshrt.workflows.admin.runs import StoredRun
 
 async def stored_name(store: SqlStore, name: str) -> str:
     """Return the stored name of a workflow, whose module may be left out. Raises `Rejected`."""
-    names = await runs.workflow_names(store)
+    return resolve_name(name, await runs.workflow_names(store), "workflow", "Its workflows are")
+
+
+def resolve_name(name: str, stored_names: Iterable[str], noun: str, lead_in: str) -> str:
+    """Return the one of `stored_names` that `name` abbreviates. Raises `Rejected`.
+
+    The error says that the store has no such `noun`, and lists the names after `lead_in`.
+    """
+    names = sorted(set(stored_names))
     for exact in (name, f"Main.{name}"):
         if exact in names:
             return exact
@@ -22,10 +31,9 @@ async def stored_name(store: SqlStore, name: str) -> str:
     if len(candidates) > 1:
         raise Rejected(f"{name} is ambiguous. Write one of: {', '.join(candidates)}")
     if not candidates:
-        listing = ", ".join(names) or "(none)"
         raise Rejected(
-            f"the store has no workflow {name}. Its workflows are: {listing}. "
-            "A renamed workflow keeps the name in its `@stored`"
+            f"the store has no {noun} {name}. {lead_in}: {', '.join(names) or '(none)'}. "
+            f"A renamed {noun.removeprefix('deployed ')} keeps the name in its `@stored`"
         )
     return candidates[0]
 

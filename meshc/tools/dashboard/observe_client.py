@@ -89,9 +89,23 @@ _SUMMARY = {
     **dict.fromkeys(("status", "state", "operation", "error"), str),
     "since": int,
     "created": (int,),
+    "is_failed": bool,
+    "waits_for": str,
+    "tags": [{"name": str, "value": str}],
+}
+_QUEUE = {
+    "kind": str,
+    "name": str,
+    "runs": int,
+    "oldest": (int,),
+    "is_paused": bool,
+    "limits": {str: int},
+    "keys": int,
+    "deepest": [{"key": str, "runs": int, "oldest": int}],
 }
 _RUNS = {
     "counts": [{"workflow": str, "status": str, "runs": int}],
+    "queues": [_QUEUE],
     "runs": [_SUMMARY],
     "next": (str,),
 }
@@ -200,9 +214,10 @@ def query_clients(limit: int, target: str, cookie: str, timeout: float) -> dict[
 
 
 def query_runs(fields: dict[str, str], target: str, cookie: str, timeout: float) -> dict[str, Any]:
-    """Return the `counts` of all runs, a page of the matching `runs`, and the `next` cursor.
+    """Return the `counts` of all runs, the `queues`, a page of `runs`, and the `next` cursor.
 
-    The optional `fields` are `workflow`, `status`, the `prefix` of the id, and the cursor `after`.
+    The optional `fields` are `workflow`, `status`, the `prefix` of the id, a `tag` with its
+    `value`, and the cursor `after`.
     """
     request, timeout = json.dumps(fields), timeout + _RUNS_TIMEOUT
     reply = query_subject("runs", request, _RUNS_PAGE, target, cookie, timeout)

@@ -5,8 +5,17 @@ A higher layer adds a `Source` to `SOURCES` for each kind of its rows. It does s
 """
 
 from meshrt.entities.schemas.facts import Fact
-from meshrt.entities.schemas.records import History, read_marks
+from meshrt.entities.schemas.records import History, read_marks, read_schema
 from meshrt.entities.schemas.search import SOURCES, Contents, Source
 from meshrt.entities.schemas.tasks import complete
 
-__all__ = ["SOURCES", "Contents", "Fact", "History", "Source", "complete", "read_marks"]
+__all__ = [
+    "SOURCES",
+    "Contents",
+    "Fact",
+    "History",
+    "Source",
+    "complete",
+    "read_marks",
+    "read_schema",
+]

@@ -264,6 +264,7 @@ class PostgresStore(SqlStore):
     """
 
     NOW = _NOW
+    POSITION = "strpos"
     CONTAINS = "position({part}::bytea IN {data}) > 0"
     SKIP_LOCKED = "FOR UPDATE SKIP LOCKED"
 

@@ -8,6 +8,7 @@ message_counts  the counts of the messages that are due or have failed
 entity_removal  the deletion of entities that have no owner
 run_index       the runs that a member executes or counts
 run_lists       the runs that an operator selects
+run_queues      the depth of the queues in which runs wait
 schema_table    the recorded schemas of builds
 row_pages       the pages of rows that the check of a build reads
 view_hosts      the records of the view that each member writes

@@ -129,6 +129,7 @@ class SqliteStore(SqlStore):
     """
 
     NOW = _NOW
+    POSITION = "instr"
     CONTAINS = "instr({data}, {part}) > 0"
 
     def __init__(

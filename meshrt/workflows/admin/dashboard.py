@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 from collections.abc import Callable
 from contextlib import nullcontext
+from dataclasses import asdict
 from typing import Any, Final
 
 import trio
@@ -18,16 +19,26 @@ from meshrt.crash.python_traceback import positions_only
 from meshrt.observe.crash_context import Previews
 from meshrt.observe.value_preview import message_name
 from meshrt.process.core.run_state import RunLocal
+from meshrt.schema.registry import current_schema
 from meshrt.store.interface import StoreError
 from meshrt.store.opening import configured_store
 from meshrt.store.tables import SqlStore
 from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows import logs
-from meshrt.workflows.admin import details, requests, runs
+from meshrt.workflows.admin import details, queues, requests, runs
 from meshrt.workflows.admin.runs import Cursor, StoredRun
 from meshrt.workflows.rules import journal
+from meshrt.workflows.rules.controls import PAUSE
 from meshrt.workflows.rules.journal import Entry, Operation
-from meshrt.workflows.rules.record import COMPLETED, RETRYING, TYPE_PREFIX, WAITING, Address, Record
+from meshrt.workflows.rules.record import (
+    COMPLETED,
+    RETRYING,
+    TYPE_PREFIX,
+    WAITING,
+    Address,
+    Record,
+    short_name,
+)
 from meshrt.workflows.rules.requests import CancelRun, ResumeRun
 
 MAX_ROWS: Final = 500
@@ -38,6 +49,9 @@ _MAX_VALUE: Final = 16_384
 
 # The number of unread signals whose values a reply has.
 _MAX_SIGNALS: Final = 20
+
+# The number of keys that a reply has for each step with `per:`.
+_MAX_KEYS: Final = 5
 
 # The characters of all tracebacks in one reply.
 _MAX_TRACEBACKS: Final = 100_000
@@ -108,24 +122,48 @@ async def reply_to(store: SqlStore, subject: str, request: str, limit: int) -> R
             text = text if shows_values else positions_only(text)
             room -= len(text)
             row["traceback"] = text if room >= 0 else "(omitted; see `meshc workflows show`)"
-    return {"run": run | {"shows_values": shows_values}}
+    reason = queues.waits_for(
+        stored.run.workflow, stored.run.record, await queues.paused_names(store)
+    )
+    return {"run": run | {"shows_values": shows_values, "waits_for": reason}}
 
 
 async def _control(store: SqlStore, fields: dict[str, str]) -> Reply:
     match fields:
         case {"action": "resume" | "cancel" as action, "workflow": workflow, "id": id_}:
-            if (run := await runs.find_run(store, runs.address_of(workflow, id_))) is None:
-                return {"outcome": "refused", "reason": "the run does not exist"}
-            request = ResumeRun() if action == "resume" else CancelRun()
-            if objection := requests.objection(request, run):
-                return {"outcome": "refused", "reason": f"the run {objection}"}
-            _log_change(action, logs.title(Address(run.type, run.id)))
-            ids = await requests.send(store, [run.address], request)
-            outcomes = await requests.await_outcomes(store, ids, _OUTCOME_TIMEOUT, lambda _: None)
-            if outcomes.errors:
-                return {"outcome": "refused", "reason": outcomes.errors[run.address]}
-            return {"outcome": "applied" if outcomes.applied else "stored"}
+            return await _change_run(
+                store, action, await runs.find_run(store, runs.address_of(workflow, id_))
+            )
+        case {"action": "pause" | "unpause" as action, "name": name}:
+            is_paused = name in await queues.paused_names(store)
+            if not is_paused and name not in await queues.deployed_names(store):
+                return _refusal("no deployed build has this name")
+            _log_change(action, short_name(name))
+            await queues.write_control(store, PAUSE, name, 1 if action == "pause" else None)
+            return {"outcome": "applied"}
     raise ValueError("invalid query from meshc observe")
+
+
+async def _change_run(store: SqlStore, action: str, run: StoredRun | None) -> Reply:
+    if run is None:
+        return _refusal("the run does not exist")
+    request = ResumeRun() if action == "resume" else CancelRun()
+    if objection := requests.objection(request, run):
+        return _refusal(f"the run {objection}")
+    _log_change(action, logs.title(Address(run.type, run.id)))
+    ids = await requests.send(store, [run.address], request)
+    outcomes = await requests.await_outcomes(store, ids, _OUTCOME_TIMEOUT, lambda _: None)
+    if outcomes.errors:
+        return _refusal(outcomes.errors[run.address])
+    # A stored request has no reply, and the run may have committed since it was read.
+    latest = await runs.find_run(store, run.address)
+    if action == "cancel" and latest and latest.record and latest.record.is_committed:
+        return _refusal(f"the run {requests.COMMITTED}")
+    return {"outcome": "applied" if outcomes.applied else "stored"}
+
+
+def _refusal(reason: str) -> Reply:
+    return {"outcome": "refused", "reason": reason}
 
 
 def _log_change(action: str, subject: str) -> None:
@@ -139,9 +177,20 @@ async def _list_runs(store: SqlStore, fields: dict[str, str], limit: int) -> Rep
     criteria = runs.Filter(fields.get("workflow", ""), statuses, prefix=fields.get("prefix", ""))
     after = Cursor.parse(fields["after"]) if "after" in fields else None
     page = await runs.list_runs(store, criteria, limit + 1, after)
+    # Unlike the recorded schemas, that of this build need not be parsed for each query.
+    found = await queues.list_queues(
+        store, dict.fromkeys(current_schema().steps, "step"), _MAX_KEYS
+    )
+    paused = [queue.name for queue in found if queue.is_paused]
     return {
         "counts": [count._asdict() for count in await runs.count_runs(store)],
-        "runs": [*map(_summary, page[:limit])],
+        "queues": [
+            asdict(queue) | {"deepest": [key._asdict() for key in queue.deepest]} for queue in found
+        ],
+        "runs": [
+            _summary(run) | {"waits_for": queues.waits_for(run.workflow, run.record, paused)}
+            for run in page[:limit]
+        ],
         "next": page[-2].cursor.text if len(page) > limit else None,
     }
 
@@ -157,6 +206,8 @@ def _summary(run: StoredRun) -> Reply:
         "created": record and record.created,
         "operation": str((record and record.shown_operation) or ""),
         "error": run.error,
+        "tags": [],
+        "is_failed": record is not None and record.is_failed,
     }
 
 

@@ -7,8 +7,10 @@ from typing import Any
 
 import pytest
 
+from meshrt.process.core.suspending import Suspending
 from meshrt.values import Ok
-from meshrt.workflows.admin import dashboard
+from meshrt.workflows import api
+from meshrt.workflows.admin import dashboard, requests
 from tests.unit.workflows.operating import in_trio
 from tests.unit.workflows.program import CANCELLED, Program, receive
 
@@ -41,3 +43,19 @@ def test_dashboard_cancels_a_run_and_explains_a_refusal(program: Program) -> Non
     program.wait(2000)
     assert (run.result, program.effects) == (CANCELLED, ["undo"])
     assert change(program, "cancel")["reason"] == "the run is already cancelled"
+
+
+def test_dashboard_reports_a_commit_that_overtakes_its_cancellation(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run = program.run(Suspending(api.commit), receive)
+    assert "has passed `Workflow.commit()`" in change(program, "cancel")["reason"]
+    monkeypatch.setattr(requests, "objection", lambda *_: "")
+    assert "has passed `Workflow.commit()`" in change(program, "cancel")["reason"]
+    assert run.state == "waiting"
+
+
+def test_dashboard_pauses_no_unknown_name(program: Program) -> None:
+    program.run(receive)
+    assert ask(program, "control", action="pause", name="Main.flwo")["outcome"] == "refused"
+    assert ask(program, "runs")["queues"] == []

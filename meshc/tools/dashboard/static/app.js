@@ -158,7 +158,7 @@ main.addEventListener("input", ({target}) => {
 })
 main.addEventListener("submit", event => {
   event.preventDefault()
-  if (currentView() === "workflows") location.hash = workflowSearch(event.target.querySelector("input").value)
+  if (currentView() === "workflows") location.hash = workflowSearch(event.target.querySelector("input"))
   else if (state.filter.trim()) location.hash = link({process: state.filter.trim()})
 })
 main.addEventListener("click", ({target}) => {

@@ -30,7 +30,8 @@ export function confirmChange(change, node, refresh) {
     content, html("div.actions", buttons))
   // The first button gets the focus, so a stray Enter changes nothing.
   const dismiss = text => html("button.button", {type: "button", value: "close", autofocus: true}, text)
-  const failure = (title, text) => html("div.failure", {role: "alert"}, html("b", title), printable(text, 2000))
+  const failure = (title, text) => html("div.failure", {role: "alert"}, html("b", title),
+    printable(text, 2000).split("`").map((part, at) => at % 2 ? html("code", part) : part))
   show(html("p", ACTIONS[action][1]), dismiss("Go back"),
     html(`button.button.${action === "cancel" ? "danger" : "primary"}`, {type: "button", value: "confirm"}, label(change)))
   const click = dialog.onclick = async ({target}) => {

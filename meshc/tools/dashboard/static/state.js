@@ -22,7 +22,7 @@ export const link = changes => "#" + new URLSearchParams(
 
 /** Return the URL of another view. */
 export const viewLink = (view, parameters) => link({view, process: null, by: null,
-  workflow: null, status: null, prefix: null, after: null, of: null, run: null, first: null, ...parameters})
+  workflow: null, status: null, prefix: null, tag: null, value: null, after: null, of: null, run: null, first: null, ...parameters})
 
 /** Return the URL of a run. It keeps the filters of the list. */
 export const runLink = ({workflow, id}) => link({of: workflow, run: id, first: null})

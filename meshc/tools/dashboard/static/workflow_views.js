@@ -5,10 +5,12 @@ import {changeButton} from "./control.js"
 import {card, empty, html, table} from "./dom.js"
 import {FIGURES, series} from "./figures.js"
 import {duration, instant, number, plural, printable, shortName, span} from "./format.js"
+import {pauseButton, pausedBadge, queues} from "./queue_view.js"
 import {link, route, runLink, state} from "./state.js"
 import {timeline} from "./timeline.js"
 
-const STATUSES = ["queued", "running", "waiting", "blocked", "completed", "cancelled"]
+// A completed run whose body has returned `Err` appears as failed.
+const STATUSES = ["queued", "running", "waiting", "blocked", "completed", "failed", "cancelled"]
 const PAGE = 200
 
 // The stored states that say more than their status.
@@ -19,8 +21,13 @@ const REASONS = new Map([
 
 const capitalize = word => word[0].toUpperCase() + word.slice(1)
 const isFinished = run => ["completed", "cancelled"].includes(run.status)
-const statusBadge = ({status}) => html(`span.badge.${STATUSES.includes(status) ? status : ""}`, status)
-const statusText = run => [statusBadge(run), REASONS.has(run.state) && html("span.muted.wide", ` ${REASONS.get(run.state)}`)]
+const statusBadge = status => html(`span.badge.${STATUSES.includes(status) ? status : ""}`, status)
+const reason = run => run.waits_for ? `for ${printable(run.waits_for, 100)}` : REASONS.get(run.state)
+const statusText = (run, classes) =>
+  [statusBadge(run.is_failed ? "failed" : run.status), reason(run) && html(`span.muted.${classes}`, ` ${reason(run)}`)]
+const tagText = ({name, value}, limit) => `${printable(name, limit)}=${printable(value, limit)}`
+const tagLinks = (tags, limit) => html("span.badges",
+  tags.map(tag => html("a.badge", {href: listLink({tag: tag.name, value: tag.value})}, tagText(tag, limit))))
 const runAnchor = run => html("a", {href: runLink(run)}, `${shortName(run.workflow)} `, html("code", printable(run.id, 60)))
 
 /** Return a running node that has workflows. Every such node reads the same store. */
@@ -29,8 +36,8 @@ export const workflowNode = () =>
 
 /** Return the path of the query for the current URL. */
 export function workflowQuery(node) {
-  const {of, run, first, workflow, status, prefix, after} = route()
-  const fields = run === undefined ? {workflow, status, prefix, after} : {workflow: of, id: run, first}
+  const {of, run, first, workflow, status, prefix, tag, value, after} = route()
+  const fields = run === undefined ? {workflow, status, prefix, tag, value, after} : {workflow: of, id: run, first}
   const entries = Object.entries({node: node.name, ...fields}).filter(([, value]) => value !== undefined)
   return `${run === undefined ? "runs" : "run"}?${new URLSearchParams(entries)}`
 }
@@ -40,43 +47,47 @@ export function workflows() {
   const {data, error} = state.runs
   if (error) return empty("The query failed", `${error.message}. `, html("a", {href: listLink({})}, "Show all runs"))
   if (!data) return empty("Loading…", `Waiting for ${workflowNode().name}.`)
-  return "run" in data ? runView(data.run) : [counts(data.counts), list(data), charts()]
+  return "run" in data ? runView(data.run) : [counts(data), queues(data.queues), list(data), charts()]
 }
 
 const listLink = filter =>
-  link({of: null, run: null, first: null, after: null, workflow: null, status: null, prefix: null, ...filter})
+  link({of: null, run: null, first: null, after: null, workflow: null, status: null, prefix: null, tag: null, value: null, ...filter})
 
-function counts(all) {
+function counts({counts: all, queues}) {
   const byWorkflow = Map.groupBy(all, count => count.workflow)
-  const ages = series(state.nodes, "mesh_workflow_queue_age_seconds")
+  const queueOf = name => queues.find(queue => queue.kind === "workflow" && queue.name === name) ?? {name}
   const cell = status => workflow => {
     const runs = byWorkflow.get(workflow).find(count => count.status === status)?.runs
-    return runs ? html(`a.${status === "blocked" ? "badge.blocked" : ""}`, {href: listLink({workflow, status})}, number(runs))
+    return runs ? html(`a.${["blocked", "failed"].includes(status) ? `badge.${status}` : ""}`, {href: listLink({workflow, status})}, number(runs))
       : html("span.muted", "0")
   }
-  const oldest = workflow => Math.max(0, ...ages.filter(({labels}) => labels.workflow === shortName(workflow)).map(({value}) => value))
   return byWorkflow.size > 0 && card("Workflows", "Finished runs count until they expire", table([
-    ["Workflow", workflow => html("a.plain", {href: listLink({workflow})}, html("b", shortName(workflow)))],
+    ["Workflow", workflow => [html("a.plain", {href: listLink({workflow})}, html("b", shortName(workflow))), pausedBadge(queueOf(workflow))]],
     ...STATUSES.map(status => [capitalize(status), cell(status), "number"]),
-    ["Oldest queued", workflow => duration(oldest(workflow) || null), "number"],
+    ...state.allowsControl ? [["", workflow => pauseButton(queueOf(workflow)), "number"]] : [],
   ], [...byWorkflow.keys()], workflow => workflow))
 }
 
 function list({runs, next}) {
-  const {workflow, status, prefix, after} = route(), now = state.time * 1000
-  const choice = (value, label) =>
-    html("a", {href: link({status: value, after: null}), "aria-current": value === (status ?? null)}, label)
+  const {workflow, status, prefix, tag, value = "", after} = route(), now = state.time * 1000
+  const choice = (name, label) =>
+    html("a", {href: link({status: name, after: null}), "aria-current": name === (status ?? null)}, label)
   const chip = (name, text) => html("a.button", {href: link({[name]: null, after: null}), title: "Remove this filter"}, text, " ✕")
   return [
     html("div.toolbar",
-      html("div.choices", choice(null, "All"), STATUSES.map(value => choice(value, capitalize(value)))),
-      html("div.filters", workflow && chip("workflow", shortName(workflow)), prefix && chip("prefix", `${printable(prefix, 30)}…`)),
-      html("form", {role: "search"}, html("input", {type: "search", placeholder: "Filter by the start of the id", "aria-label": "Filter the runs by the start of their ids"}))),
+      html("div.choices", choice(null, "All"), STATUSES.map(name => choice(name, capitalize(name)))),
+      html("div.searches",
+        html("form", {role: "search"}, html("input", {type: "search", name: "prefix", placeholder: "Start of the id", "aria-label": "Filter the runs by the start of their ids"})),
+        html("form", {role: "search"}, html("input", {type: "search", name: "tag", placeholder: "Tag, as name=value", "aria-label": "Filter the runs by a tag",
+          pattern: ".+=.*", title: "name=value"})))),
+    html("div.filters", workflow && chip("workflow", shortName(workflow)), prefix && chip("prefix", `${printable(prefix, 30)}…`),
+      tag && chip("tag", tagText({name: tag, value}, 20))),
     card("Runs", "The latest change of status is first",
       runs.length ? table([
         ["Id", run => html("a.pid", {href: runLink(run)}, printable(run.id, 40) || "(empty)")],
         ["Workflow", run => shortName(run.workflow)],
-        ["Status", statusText],
+        ["Status", run => statusText(run, "wide")],
+        ...runs.some(run => run.tags.length) ? [["Tags", run => tagLinks(run.tags, 24), "wide"]] : [],
         ["Since", run => html("span", {title: instant(run.since)}, `${duration((now - run.since) / 1000)} ago`), "number.muted"],
         ["Duration", run => span(run.created && (isFinished(run) ? run.since : now) - run.created), "number.wide"],
         ["Operation", run => printable(run.operation, 40), "wide"],
@@ -101,7 +112,7 @@ function runView(run) {
   return [
     back,
     html("section.card.run",
-      html("div.title", html("h2", `${shortName(run.workflow)} `, html("code", printable(run.id, 200))), html("span", statusText(run)),
+      html("div.title", html("h2", `${shortName(run.workflow)} `, html("code", printable(run.id, 200))), html("span", statusText(run, "")),
         run.is_cancelled && run.status !== "cancelled" && html("span.badge.cancelled", "cancellation requested"),
         isCompensating && html("span.badge.compensation", "compensating"),
         html("div.actions", run.status === "blocked" && change("resume"), !isFinished(run) && change("cancel"))),
@@ -112,6 +123,7 @@ function runView(run) {
         field("Started", instant(run.created), !isFinished(run) && html("span.muted", `, ${span(now - run.created)} ago`)),
         isFinished(run) && field("Duration", span(run.since - run.created)),
         run.restarted !== null && field("Last tail call", instant(run.restarted)),
+        run.tags.length > 0 && field("Tags", tagLinks(run.tags, 200)),
         run.node !== "" && field("Node", run.node),
         field("Arguments", html("code", printable(run.arguments, 1000))),
         run.result !== null && field("Result", html("code", printable(run.result, 1000))),
@@ -144,6 +156,9 @@ function journal(run, now) {
     operations.length || isPaged ? [tools, timeline(run, operations, now, isLinear)] : html("p.muted", "The journal has no operations."))
 }
 
-/** Return the URL for the text that the user has entered into the form of this view. */
-export const workflowSearch = text => route().run === undefined
-  ? link({prefix: text || null, after: null}) : link({first: text || null})
+/** Return the URL for the text that the user has entered into an input of this view. */
+export function workflowSearch({name, value: text}) {
+  if (route().run !== undefined) return link({first: text || null})
+  const [, tag = null, value = null] = /^(.+?)=(.*)$/s.exec(text) ?? []
+  return link({...name === "tag" ? {tag, value} : {prefix: text || null}, after: null})
+}

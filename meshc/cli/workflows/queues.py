@@ -1,0 +1,109 @@
+"""The actions `queues`, `pause`, `unpause` and `limit`."""
+
+from __future__ import annotations
+
+import argparse
+
+from meshc.cli.output.reports import Rejected, Report, instant_text
+from meshc.cli.workflows.selection import resolve_name
+from meshrt.store.opening import migration_needed
+from meshrt.store.queries import header
+from meshrt.store.schema import SCHEMA_VERSION
+from meshrt.store.tables import SqlStore
+from meshrt.system.redaction import hide_passwords
+from meshrt.workflows.admin import queues
+from meshrt.workflows.rules.controls import PAUSE
+
+
+async def list_queues(store: SqlStore, options: argparse.Namespace) -> Report:
+    """List the queues that have a run or a control, and the deepest keys of their steps."""
+    if store.version < SCHEMA_VERSION:
+        raise migration_needed(store)
+    found = await queues.list_queues(store, await queues.deployed_names(store), options.limit)
+    now = await header.current_time(store)
+
+    def wait(since: int | None) -> Report:
+        if options.json:
+            ms = None if since is None else max(now - since, 0)
+            return {"since": instant_text(since or 0), "oldest_wait_ms": ms}
+        return {"oldest_wait": None if since is None else _duration_text(now - since)}
+
+    rows = [
+        {
+            "kind": queue.kind,
+            "name": queue.name,
+            "depth": queue.runs,
+            **wait(queue.oldest),
+            "keys": queue.keys or None,
+            "paused": queue.is_paused,
+            "changed_limits": _limits(queue.limits, options),
+        }
+        for queue in found
+    ]
+    keys = [
+        {
+            "step": queue.name,
+            "value": hide_passwords(key.key),
+            "depth": key.runs,
+            **wait(key.oldest),
+        }
+        for queue in found
+        for key in queue.deepest
+    ]
+    has_more = any(queue.keys > len(queue.deepest) for queue in found)
+    deepest = {"deepest_keys": keys, "more": has_more}
+    return {"queues": rows} | (deepest if keys or options.json else {})
+
+
+def _duration_text(ms: int) -> str:
+    seconds = max(ms, 0) // 1000
+    for size, unit in (86_400, "d"), (3600, "h"), (60, "m"):
+        if seconds >= 2 * size:
+            return f"{seconds // size}{unit}"
+    return f"{seconds}s"
+
+
+def _limits(values: dict[str, int], options: argparse.Namespace) -> object:
+    limits = {name: values[name] for name in queues.LIMITS if name in values}
+    if options.json:
+        return limits
+    return ", ".join(f"{name}: {value}" for name, value in limits.items()) or None
+
+
+async def pause(store: SqlStore, options: argparse.Namespace) -> Report:
+    """Pause a workflow or a step."""
+    kinds = await queues.deployed_names(store)
+    name = resolve_name(options.name, kinds, "deployed workflow or step", "The names are")
+    await queues.write_control(store, PAUSE, name, 1)
+    note = f"Running steps finish. Further runs wait for `meshc workflows unpause {name}`."
+    return {kinds[name]: name, "paused": True, "note": note}
+
+
+async def unpause(store: SqlStore, options: argparse.Namespace) -> Report:
+    """Remove a pause, also of a workflow or a step that the deployed build no longer has."""
+    kinds, paused = await queues.deployed_names(store), await queues.paused_names(store)
+    names = [*kinds, *paused]
+    name = resolve_name(options.name, names, "deployed workflow or step", "The names are")
+    await queues.write_control(store, PAUSE, name, None)
+    report: Report = {kinds.get(name, "name"): name, "paused": False}
+    if name not in paused:
+        report["note"] = f"It was not paused. Paused are: {', '.join(paused) or '(none)'}."
+    return report
+
+
+async def limit(store: SqlStore, options: argparse.Namespace) -> Report:
+    """Replace limits of a step, or restore those of its code."""
+    kinds = await queues.deployed_names(store)
+    names = [*kinds, *await queues.read_controls(store)] if options.reset else [*kinds]
+    steps = [name for name in names if kinds.get(name) != "workflow"]
+    if any(kinds.get(name) == "workflow" for name in (options.name, f"Main.{options.name}")):
+        raise Rejected(
+            f"{options.name} is a workflow, but only a step has limits. "
+            f"The steps are: {', '.join(sorted(set(steps))) or '(none)'}"
+        )
+    name = resolve_name(options.name, steps, "deployed step", "The steps are")
+    for setting in queues.LIMITS:
+        if (value := getattr(options, setting)) is not None or options.reset:
+            await queues.write_control(store, setting, name, value)
+    values = (await queues.read_controls(store)).get(name, {})
+    return {"step": name, "changed_limits": _limits(values, options)}
