@@ -25,7 +25,6 @@ from meshrt.entities.rules import protocol
 from meshrt.entities.rules.caller import MAX_LOST_OWNERS, Call
 from meshrt.entities.rules.host import Host
 from meshrt.entities.rules.instrument import INSTRUMENTS, Steps
-from meshrt.entities.rules.placement import shards_to_release
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import RUNNING, Behaviour, Turn, enclosing_turn
 from meshrt.entities.views.hosting import ViewHosting
@@ -577,7 +576,7 @@ class Driver:
         membership.me = membership.me._replace(leaving=True)
         if membership.me.id:
             host.rebalance(time.monotonic())
-        await self._hand_over(lambda: not shards_to_release(membership, time.monotonic()))
+        await self._hand_over(lambda: not any(host.placement.shards_to_release(time.monotonic())))
 
     async def _hand_over(self, is_done: Callable[[], bool]) -> None:
         """Wait until `is_done()`, and for the turns in closed shards. Abandon the slow ones."""

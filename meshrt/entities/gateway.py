@@ -114,13 +114,20 @@ def _check_type(me: Process, driver: Driver, type_: str, deadline: float) -> Ste
     An invented name would stay in the caches of the placement and in the labels of metrics.
     """
     membership = driver.host.membership
-    if not membership.members:
+
+    def is_hosted() -> bool:
+        return any(type_ in member.types for member in membership.members.values())
+
+    def is_decided() -> bool:
+        # Only a member reads the claims.
+        return is_hosted() or membership.me.id in membership.members
+
+    if not is_decided():
         seconds = max(deadline - time.monotonic(), 0)
-        if not (yield from me.trio(driver.until, lambda: membership.members, seconds)):
+        if not (yield from me.trio(driver.until, is_decided, seconds)):
             text = driver.writer.error or "the store did not answer in time"
             raise RequestFailed(protocol.UNAVAILABLE, text)
-    is_hosted = any(type_ in member.types for member in membership.members.values())
-    if not (is_hosted or shard_name(type_, 0) in membership.claims):
+    if not (is_hosted() or shard_name(type_, 0) in membership.claims):
         text = f"no node of the cluster has this entity type or workflow. {MATCH_BUILDS}"
         raise RequestFailed(INCOMPATIBLE, text)
 

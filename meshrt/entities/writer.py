@@ -23,7 +23,7 @@ from meshrt.entities.rules.host import Host
 from meshrt.entities.rules.instrument import INSTRUMENTS
 from meshrt.entities.rules.protocol import REFUSED, REPLY_LIFETIME
 from meshrt.observe.runtime_metrics import ENTITY_FENCED, STORE_ERRORS
-from meshrt.store.interface import Commit, Member, Receipt, Store, StoreError, StoreFailure
+from meshrt.store.interface import Commit, Member, Receipt, Store, StoreError, StoreFailure, Version
 from meshrt.store.shards import shards_of
 from meshrt.store.tables import PURGE_LIMIT
 
@@ -225,6 +225,9 @@ class Writer:
         host = self._host
         now = self._clock.now()
         STORE_ERRORS.add((operation.name,))
+        if not (error.is_external or isinstance(error, StoreFailure)):
+            # The next server may lack changes that this member has read, and reuse their versions.
+            host.membership.known = Version()
         operation.failing_since = min(operation.failing_since, started_at)
         duration = now - operation.failing_since
         # The bisection has its own delays, and its failures must not delay the other entities.
@@ -344,10 +347,9 @@ class Writer:
         clock = self._clock
         host.wants_snapshot = False
         wall_before = clock.wall()
+        version, leases = membership.next_view()
         # The end of a pin lets this member load an entity, so a failover must not undo it.
-        snapshot = await self._store.view(
-            membership.version, membership.me.id, bool(membership.pins)
-        )
+        snapshot = await self._store.view(version, membership.me.id, bool(membership.pins), leases)
         self._viewed_at = clock.now()
         wall = clock.wall()
         self._has_unseen_claims = False

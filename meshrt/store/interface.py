@@ -27,6 +27,9 @@ Address = tuple[str, bytes]
 INTERNAL_PREFIX: Final = "@"
 """The start of the names of the runtime's own entity types, which implement workflows."""
 
+LEASE_PREFIX: Final = "lease:"
+"""The start of the name of a lease's claim."""
+
 REWRITE: Final = "(upgrade)"
 """The handler name of a message that makes the owner store an upgraded state."""
 
@@ -112,27 +115,36 @@ class Claim(NamedTuple):
 
 
 class Version(NamedTuple):
-    """The counters of the changes to the claims and to the controls."""
+    """The counters of the changes to the claims of shards, to those of leases, and to the controls.
 
-    claims: int
-    controls: int = 0
+    The default -1 means that the caller has read nothing of that kind.
+    """
+
+    claims: int = -1
+    leases: int = -1
+    controls: int = -1
 
 
 class MembershipSnapshot(NamedTuple):
-    """The members, the claims and the controls. The members are at least as recent as the claims.
+    """The members, and the changes since a `Version`. The members are at least as recent as those.
 
     Attributes:
         members: All members, in the order of their ids.
         version: The value to pass to the next view.
-        claims: All claims, or None if the caller's version already covers them.
+        claims: The claims of shards that have changed, in the order of their names.
         time: The time on the store's clock.
-        controls: All of `queries.controls`, or None if the caller's version already covers them.
+        is_complete: Whether `claims` has every shard, and so replaces those of earlier snapshots.
+        leases: The claims of the requested leases, or None if no lease has changed. A name that was
+            never claimed has the epoch 0.
+        controls: All of `queries.controls`, or None if none has changed.
     """
 
     members: Sequence[Member]
     version: Version
-    claims: Sequence[Claim] | None
+    claims: Sequence[Claim] = ()
     time: int = 0
+    is_complete: bool = False
+    leases: Sequence[Claim] | None = None
     controls: Mapping[str, int] | None = None
 
 
@@ -504,12 +516,17 @@ class Store(Protocol):
         """
 
     async def view(
-        self, version: Version | None, member: int = 0, is_durable: bool = False
+        self,
+        version: Version | None,
+        member: int = 0,
+        is_durable: bool = False,
+        leases: Sequence[str] = (),
     ) -> MembershipSnapshot:
-        """Return the members, and the claims and controls that `version` does not cover.
+        """Return the members, and the changes since `version`. With None, no claim is read.
 
-        If `member` is the id of a present or former member, a view with claims or controls shows
-        only durable writes. With `is_durable`, so does any other view.
+        `leases` has the names of the leases to read if any lease has changed. If `member` is the id
+        of a present or former member, a view that reads claims or controls shows only durable
+        writes. With `is_durable`, so does any other view.
         """
 
     async def evict(self, member: int, seq: int) -> None:

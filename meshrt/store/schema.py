@@ -94,11 +94,15 @@ CREATE TABLE _mesh_store_view_failures (
     view_id bigint NOT NULL, key {bytes} NOT NULL, error text NOT NULL,
     PRIMARY KEY (view_id, key))"""
 
+STAMP_SHARDS: Final = """\
+UPDATE _mesh_store_claims SET version = 1 WHERE substr(name, 1, 6) <> 'lease:'"""
+"""The statement that shows the claims of a migration or an import to the members that join."""
+
 # Deleting the members fences any program of an old version. Each step must also add a column to
 # their table, which keeps such a program from joining again.
-_MIGRATION: Final = """\
-DELETE FROM _mesh_store_members; {steps};
-UPDATE _mesh_store SET schema_version = {version}, claims_version = claims_version + 1"""
+_MIGRATION: Final = f"""\
+DELETE FROM _mesh_store_members; {{steps}}; {STAMP_SHARDS};
+UPDATE _mesh_store SET schema_version = {{version}}, claims_version = claims_version + 1"""
 
 _FROM_VERSION_1: Final = """\
 ALTER TABLE _mesh_store_members ADD unreachable text CHECK (unreachable IS NOT NULL);
@@ -135,6 +139,10 @@ ALTER TABLE _mesh_store_views ADD layout text NOT NULL DEFAULT '';
 ALTER TABLE _mesh_store_views ADD table_id bigint NOT NULL DEFAULT 0;
 UPDATE _mesh_store_views SET table_id = id;
 ALTER TABLE _mesh_store ADD controls_version bigint NOT NULL DEFAULT 0;
+ALTER TABLE _mesh_store ADD leases_version bigint NOT NULL DEFAULT 0;
+ALTER TABLE _mesh_store_claims ADD version bigint NOT NULL DEFAULT 0;
+CREATE INDEX _mesh_store_claims_by_version ON _mesh_store_claims (version);
+CREATE INDEX _mesh_store_claims_by_owner ON _mesh_store_claims (owner);
 CREATE TABLE _mesh_store_controls (name text PRIMARY KEY, value bigint NOT NULL);
 CREATE INDEX _mesh_store_due_by_shard ON _mesh_store_messages (shard, due, key, id) WHERE due <> 0;
 CREATE INDEX _mesh_store_failed ON _mesh_store_messages (type, shard, key, id) WHERE attempts > 0;

@@ -25,7 +25,7 @@ WORKFLOW_PREFIX: Final = "@workflow "
 """The start of the name of the entity type that has the runs of a workflow.
 
 Such a type has a quarter of the shards. A program may have dozens of workflows, and each member
-reads all claims whenever one changes.
+keeps the claims of all shards.
 """
 
 

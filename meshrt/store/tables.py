@@ -15,6 +15,7 @@ from meshrt import __version__
 from meshrt.store import shard_pages
 from meshrt.store.interface import (
     ID_LIFETIME,
+    LEASE_PREFIX,
     NEVER,
     READ_BYTES,
     Address,
@@ -106,8 +107,21 @@ WHERE id = $1 AND seq = $5 - 1 AND {guard} RETURNING life"""
 RESOLVE: Final = """
 UPDATE _mesh_store_members SET seq = CASE WHEN seq IN ($2 - 1, $2) THEN seq + 2 ELSE seq END
 WHERE id = $1 AND {guard} RETURNING seq"""
-EVICT: Final = "DELETE FROM _mesh_store_members WHERE id = $1 AND seq = $2 AND {guard} RETURNING 1"
-CHANGE_CLAIMS: Final = "UPDATE _mesh_store SET claims_version = claims_version + 1"
+EVICTED: Final = "FROM _mesh_store_members WHERE id = $1 AND seq = $2"
+# Each change of a shard's claim stamps it with the new `claims_version`. The counter's row is
+# locked until the commit, so a reader that sees a version also sees every stamp up to it. The stamp
+# of a lease stays 0, because members read leases by name.
+CHANGE_CLAIMS: Final = """
+UPDATE _mesh_store
+SET claims_version = claims_version + {shards}, leases_version = leases_version + {leases}"""
+STAMP: Final = f"""CASE WHEN substr({{name}}, 1, {len(LEASE_PREFIX)}) = '{LEASE_PREFIX}' THEN 0
+ELSE (SELECT claims_version FROM {{counter}}) END"""
+DISOWN: Final = """
+UPDATE _mesh_store_claims SET owner = NULL, version = {stamp} WHERE owner = $1 AND {guard}"""
+# The addition keeps the planner from reading all claims of the member through the index of owners.
+RELEASE: Final = """
+UPDATE _mesh_store_claims SET owner = NULL, released = 1, version = {stamp}
+WHERE owner + 0 = $1 AND {guard}"""
 WRITE_STATES: Final = f"""
 INSERT INTO _mesh_store_states ({STATE_COLUMNS}, life, age, deleted, view_id) {{rows}}
 ON CONFLICT (type, key) DO UPDATE SET
@@ -139,7 +153,8 @@ ON CONFLICT (type, key) DO UPDATE SET
 WRITE_MESSAGES: Final = f"INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS}) {{rows}}"
 CLAIM: Final = """
 INSERT INTO _mesh_store_claims AS claim {rows}
-ON CONFLICT (name) DO UPDATE SET owner = excluded.owner, epoch = excluded.epoch, released = 0
+ON CONFLICT (name) DO UPDATE SET
+    owner = excluded.owner, epoch = excluded.epoch, released = 0, version = excluded.version
 WHERE claim.owner IS NULL AND claim.epoch + 1 = excluded.epoch"""
 # A client can repeat a call in the next life of the cluster, so a tombstone with replies counts as
 # written at the start of that life. A map without entries takes one byte.
@@ -199,9 +214,11 @@ ORDER BY due, key LIMIT $2 + 0"""
 
 # Without the limit, PostgreSQL assumes a thousand rows and compiles the query with its JIT.
 MEMBERS: Final = """
-SELECT claims_version, controls_version, now, id, node, types, leaving, seq, age, unreachable, pins
-FROM (SELECT claims_version, controls_version, {now} AS now FROM _mesh_store LIMIT 1) AS store
-LEFT JOIN _mesh_store_members ON true ORDER BY id"""
+SELECT store.*, id, node, types, leaving, seq, age, unreachable, pins
+FROM (
+    SELECT claims_version, leases_version, controls_version, {now} AS now FROM _mesh_store LIMIT 1
+) AS store LEFT JOIN _mesh_store_members ON true ORDER BY id"""
+_CLAIMS: Final = "SELECT name, owner, epoch, released FROM _mesh_store_claims WHERE "
 
 
 class _Header(NamedTuple):
@@ -286,6 +303,9 @@ class SqlStore(Store, ABC):
 
     CONTAINS: str
     """The template of the condition that the bytes `{data}` contain the bytes `{part}`."""
+
+    IS_LISTED: str
+    """The template of the condition that the text `{value}` is in the JSON array `{list}`."""
 
     SKIP_LOCKED = ""
     """The clause that makes a subquery lock its rows, and leave out those that are locked."""
@@ -558,26 +578,55 @@ class SqlStore(Store, ABC):
     # Members.
 
     async def view(
-        self, version: Version | None, member: int = 0, is_durable: bool = False
+        self,
+        version: Version | None,
+        member: int = 0,
+        is_durable: bool = False,
+        leases: Sequence[str] = (),
     ) -> MembershipSnapshot:
         sql = MEMBERS.format(now=self.NOW)
         rows = await self.select_durably(member if is_durable else 0, sql)
         if not rows or rows[0][0] is None:
             raise self.corrupt("the table _mesh_store must have one row")
-        # The claims may be newer than `current`, which only makes the caller read them again.
-        (current,) = self.records(Version, [rows[0][:2]])
-        claims = controls = None
-        if version is None or current.controls != version.controls:
+        # The rows below may be newer than `current`, which only makes the caller read them again.
+        (current,) = self.records(Version, [rows[0][:3]])
+        if version is None:
+            version = Version()
+            current = Version(controls=current.controls)
+        # A counter goes back if a failover has lost commits, whose stamps will be used again.
+        is_complete = current.claims != version.claims and not 0 <= version.claims < current.claims
+        claims: Sequence[Claim] = ()
+        found_leases = controls = None
+        if current.claims != version.claims:
+            claims = await self._claims("version > $1", 0 if is_complete else version.claims)
+        if current.leases != version.leases:
+            found_leases = await self._leases(leases)
+        if current.controls != version.controls:
             controls = await self.read_controls()
-        if version is None or current.claims != version.claims:
-            rows = await self.select("SELECT * FROM _mesh_store_claims ORDER BY name")
-            claims = [Claim(*row[:3], bool(row.released)) for row in self.records(_ClaimRow, rows)]
-        if current != version:
+        if current.claims != version.claims or found_leases or controls is not None:
             rows = await self.select_durably(member, sql)
-        members = self.records(_MemberRow, [row[3:] for row in rows if row[3] is not None])
+        members = self.records(_MemberRow, [row[4:] for row in rows if row[4] is not None])
         return MembershipSnapshot(
-            [self._member(row) for row in members], current, claims, rows[0][2], controls
+            [self._member(row) for row in members],
+            current,
+            claims,
+            rows[0][3],
+            is_complete,
+            found_leases,
+            controls,
         )
+
+    async def _claims(self, condition: str, parameter: object) -> list[Claim]:
+        rows = self.records(_ClaimRow, await self.select(_CLAIMS + condition, parameter))
+        return sorted(Claim(*row[:3], bool(row.released)) for row in rows)
+
+    async def _leases(self, names: Sequence[str]) -> list[Claim]:
+        claims = {name: Claim(name, None, 0, False) for name in names}
+        if names:
+            condition = self.IS_LISTED.format(value="name", list="$1")
+            for claim in await self._claims(condition, json.dumps(names)):
+                claims[claim.name] = claim
+        return list(claims.values())
 
     async def read_controls(self) -> dict[str, int]:
         """Return the rows of `queries.controls`, in the order of their names."""
@@ -722,6 +771,12 @@ def member_parameters(member: Member) -> Row:
     unreachable = _encode_list(member.unreachable)
     pins = _encode_list(member.pins)
     return member.id, member.node, types, int(member.leaving), *member[4:6], unreachable, pins
+
+
+def change_claims(commit: Commit) -> str:
+    """Return the form of `CHANGE_CLAIMS` for the kinds of names that `commit` has."""
+    is_lease = [name.startswith(LEASE_PREFIX) for name in (*commit.claim, *commit.release)]
+    return CHANGE_CLAIMS.format(shards=int(not all(is_lease)), leases=int(any(is_lease)))
 
 
 def allowance(commit: Commit) -> float:

@@ -15,7 +15,7 @@ from meshrt.store.bulk.views import withdraw_views
 from meshrt.store.interface import StoreFailure
 from meshrt.store.opening import migration_needed
 from meshrt.store.postgres.store import PostgresStore
-from meshrt.store.schema import SCHEMA_VERSION
+from meshrt.store.schema import SCHEMA_VERSION, STAMP_SHARDS
 from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.sqlite.transaction import SqliteTransaction
 from meshrt.store.statements import Row
@@ -120,6 +120,7 @@ def import_rows(
             batch.clear()
         for lease in leases:
             transaction.query(_MERGE_LEASE, *lease)
+        transaction.query(STAMP_SHARDS)
         transaction.skip_message_ids(reader.header.last_message_id)
         transaction.prepare_commit(TABLES)
         before_commit()

@@ -64,7 +64,7 @@ async def fill(store: SqlStore) -> None:
         ],
         journal=[JournalRow("b", key, stream, n, b"j") for stream in "aB" for n in (1, 9, 10)],
         runs=[RunRow("b", key, "s", "running", 1, 2**62, "é\x85\u2029")],
-        claim={"lease:held": 1, "lease:free": 1},
+        claim={"lease:held": 1, "lease:free": 1, "shard:b:1": 1},
     )
     await node.commit(
         consumed=[(4, 7)],
@@ -155,13 +155,14 @@ def test_import_restores_every_row_and_exports_the_same_bytes(
 
     async def resume(opened: SqlStore) -> None:
         node = await joined(opened)
-        assert await node.claims() == [
+        assert await node.claims("lease:free", "lease:held") == [
             Claim("lease:free", None, 1, True),
             Claim("lease:held", None, 1, False),
+            Claim("shard:b:1", None, 1, False),
         ]
         await node.commit(messages=[message(b"5")], claim={"lease:held": 2})
         assert [(row.id, row.arguments) for row in await node.due(now=0)] == [(1, b"1"), (5, b"5")]
-        assert (await node.claims())[1].epoch == 2
+        assert (await node.claims("lease:held"))[0].epoch == 2
 
     using(store, resume)
 
@@ -285,6 +286,7 @@ def test_import_needs_a_store_without_data_or_members(
         ("lease:free", 1, 0),
         ("lease:held", 2, 0),
         ("lease:other", 1, 0),
+        ("shard:b:1", 1, 0),
     ]
     assert "already has data" in refusal()
     store.sql("DELETE FROM _mesh_store")
@@ -402,7 +404,7 @@ def test_damaged_values_are_neither_dropped_nor_repaired(
         assert (status, command(store, "export", "copy")[0]) == (0, 0)
         assert Path("copy").read_bytes() == Path("damaged").read_bytes()
     else:
-        assert "line 6: the row has a damaged value" in text and not store.exists()
+        assert "line 7: the row has a damaged value" in text and not store.exists()
 
 
 def test_export_fails_if_an_index_hides_a_row(source: Store, command: Command) -> None:

@@ -233,7 +233,7 @@ class Deletion:
 
     async def _view(self) -> None:
         membership = self._membership
-        view = await self._store.view(membership.version)
+        view = await self._store.view(membership.known)
         # A member without a connection would get only a fraction of its lease.
         membership.connections = {member.node: 0.0 for member in view.members}
         membership.update(view, trio.current_time())
@@ -303,9 +303,8 @@ class Deletion:
         tombstones, skipped = await self._tombstones(keys)
         keys = [key for key in keys if key not in skipped]
         age = round(self._membership.age * 1000)
-        assert self._membership.version is not None
         if await entity_removal.delete_entities(
-            self._store, self._type, keys, tombstones, age, self._membership.version
+            self._store, self._type, keys, tombstones, age, self._membership.known.claims
         ):
             self._count_deleted(keys)
 

@@ -7,6 +7,7 @@ owner's turns and delivers the client's results. The `Writer` connects it to the
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
+from itertools import islice
 from math import inf
 from typing import Final
 
@@ -18,7 +19,7 @@ from meshrt.entities.rules.inbox import FETCH_LIMIT, Inbox
 from meshrt.entities.rules.instrument import INSTRUMENTS
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.owner import Owner
-from meshrt.entities.rules.placement import shards_to_claim, shards_to_release
+from meshrt.entities.rules.placement import Placement
 from meshrt.entities.rules.protocol import Acknowledgement, Item, Notice, Reply, Request
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.standing import Standing
@@ -81,8 +82,6 @@ class Host:
         self._peer_stores: dict[str, str] = {}
         self.store_conflict = ""
         self._handover_at = 0.0
-        # The inputs of the last rebalancing that left nothing to do.
-        self._balanced: object = None
         self._isolated_since = inf
         # The time at which another member has last announced a change in the store.
         self._announced_at = -inf
@@ -98,6 +97,7 @@ class Host:
         self.owner = Owner(self.membership, self._deliver_reply)
         self.inbox = Inbox(self.owner, self.types)
         self.standing = Standing(self.membership)
+        self.placement = Placement(self.membership)
         self.to_claim: dict[str, None] = {}
         self.to_release: dict[str, None] = {}
         self.held: dict[str, None] = {}
@@ -241,7 +241,7 @@ class Host:
 
     def _answer(self, node: str, inquiry: protocol.Inquiry, now: float) -> None:
         membership = self.membership
-        if membership.version is not None:
+        if membership.has_snapshot:
             self._post(node, protocol.Answer(*inquiry, inquiry.member in membership.members))
         if (silence := now - self._committed_at) >= self.settings.disconnected_lease:
             # Both are in an outage, and the first to reconnect must not evict the other.
@@ -313,21 +313,24 @@ class Host:
         """Take over a snapshot: open the shards that this member has won, and rebalance."""
         membership = self.membership
         owner = self.owner
-        claims_before = membership.claims
+        won = [
+            (claim, membership.claims.get(claim.name))
+            for claim in snapshot.claims
+            if claim.owner == membership.me.id and claim.name not in self.held
+        ]
         pins_before = membership.pins
         membership.update(snapshot, now)
         if not membership.me.id:
             return
-        for claim in snapshot.claims or ():
-            is_new = claim.owner == membership.me.id and claim.name not in self.held
-            if is_new and claim.name.startswith("shard:"):
-                owner.open(claim.name, claim.epoch)
-                self.held[claim.name] = None
-                ENTITY_SHARD_MOVES.add(("acquired",))
-                self.inbox.scanner.restart()
-                released = claim._replace(owner=None, epoch=claim.epoch - 1, released=True)
-                if claim.epoch > 1 and claims_before.get(claim.name) != released:
-                    owner.quarantine.took_over(claim.name, now, wall)
+        self.placement.update(snapshot.claims, is_complete=snapshot.is_complete)
+        for claim, before in won:
+            owner.open(claim.name, claim.epoch)
+            self.held[claim.name] = None
+            ENTITY_SHARD_MOVES.add(("acquired",))
+            self.inbox.scanner.restart()
+            released = claim._replace(owner=None, epoch=claim.epoch - 1, released=True)
+            if claim.epoch > 1 and before != released:
+                owner.quarantine.took_over(claim.name, now, wall)
         if pins_before - membership.pins:
             owner.cache.unpin()
             self.inbox.scanner.restart()
@@ -371,28 +374,17 @@ class Host:
         if self.is_closed:
             owner.close(list(owner.epochs))
             return
-        # An idle member would otherwise go through all shards of all types at each heartbeat.
-        members = [
-            (member.id, member.node, member.types, member.leaving)
-            for member in (membership.me, *membership.others())
-        ]
-        inputs = (membership.version, membership.connections, membership.isolated, members)
-        if inputs == self._balanced:
-            return
-        claims = shards_to_claim(membership)
-        if not (claims or shards_to_release(membership, inf)):
-            self._balanced = inputs
         if membership.is_isolated:
             self.to_claim = {name: None for name in self.to_claim if not name.startswith("shard:")}
-        self.to_claim.update(dict.fromkeys(claims))
-        shards = [shard for shard in shards_to_release(membership, now) if shard in owner.epochs]
+        self.to_claim.update(dict.fromkeys(self.placement.shards_to_claim()))
+        shards = (shard for shard in self.placement.shards_to_release(now) if shard in owner.epochs)
         if membership.me.leaving or membership.is_isolated:
             owner.close(shards)
-        elif shards and not owner.closing:
+        elif not owner.closing and (first := list(islice(shards, SHARDING.handover))):
             self.wants_snapshot = True
             if now >= self._handover_at:
                 self._handover_at = now + _HANDOVER_INTERVAL
-                owner.close(shards[: SHARDING.handover])
+                owner.close(first)
 
     @property
     def commit_at(self) -> float:
@@ -449,10 +441,14 @@ class Host:
         ]
         # A claim must directly follow the known epoch. The member would otherwise not know
         # whether the owner in between has released it or has failed.
-        claims = self.membership.claims
+        membership = self.membership
         for name in claimable_shards:
             if name not in self.to_release:
-                batch.claim[name] = claims[name].epoch + 1 if name in claims else 1
+                claim = membership.claims.get(name) or membership.leases.get(name)
+                batch.claim[name] = 1 if claim is None else claim.epoch + 1
+        for name in batch.release:
+            # A snapshot does not read a lease that this member is known to own.
+            membership.leases.pop(name, None)
         self.to_claim = {n: None for n in self.to_claim if n in self.to_release or n in later}
         self.to_release = {name: None for name in self.to_release if name in later}
 

@@ -16,13 +16,12 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Sequence
-from typing import Final, Generic, NamedTuple, TypeVar
+from typing import Generic, NamedTuple, TypeVar
 
 from meshrt.entities.rules.host import Host
+from meshrt.store.interface import LEASE_PREFIX
 
 Contender = TypeVar("Contender")
-
-_PREFIX: Final = "lease:"
 
 
 class _Lease(Generic[Contender]):
@@ -72,6 +71,7 @@ class Leases(Generic[Contender]):
     def __init__(self, host: Host) -> None:
         self._host = host
         self._leases: dict[str, _Lease[Contender]] = {}
+        host.membership.wanted_leases = self._leases.keys()
 
     def expiry(self, confirmed_at: float) -> float:
         """Return the time at which holders stop, if the last commit began at `confirmed_at`."""
@@ -88,12 +88,12 @@ class Leases(Generic[Contender]):
         for name, lease in self._leases.items():
             if lease.holder is None and not lease.waiters:
                 continue
-            claim = membership.claims.get(name)
+            claim = membership.leases.get(name)
             owner = membership.members.get(claim.owner) if claim and claim.owner else None
             epoch = claim.epoch if claim else 0
             statuses.append(
                 LeaseStatus(
-                    name.removeprefix(_PREFIX),
+                    name.removeprefix(LEASE_PREFIX),
                     lease.holder,
                     lease.waiters,
                     None if owner is None else owner.node,
@@ -104,17 +104,17 @@ class Leases(Generic[Contender]):
 
     def request(self, name: str, contender: Contender) -> None:
         """Add a contender for `name`. It must eventually be passed to `withdraw`."""
-        self._leases.setdefault(_PREFIX + name, _Lease()).waiters.append(contender)
+        self._leases.setdefault(LEASE_PREFIX + name, _Lease()).waiters.append(contender)
         self._host.wants_snapshot = True
 
     def withdraw(self, name: str, contender: Contender) -> None:
         """Remove a waiter, or a holder that has stopped running."""
-        lease = self._leases[_PREFIX + name]
+        lease = self._leases[LEASE_PREFIX + name]
         if lease.holder is contender:
             lease.holder = None
             # After an eviction, only `advance` can tell whether a new claim may be released.
             if lease.is_spent:
-                self._host.to_release[_PREFIX + name] = None
+                self._host.to_release[LEASE_PREFIX + name] = None
         else:
             lease.waiters.remove(contender)
 
@@ -127,15 +127,18 @@ class Leases(Generic[Contender]):
         host = self._host
         granted = []
         for name, lease in list(self._leases.items()):
-            claim = host.membership.claims.get(name)
+            claim = host.membership.leases.get(name)
             is_wanted = may_grant and bool(lease.waiters)
             host.to_claim.pop(name, None)
+            if claim is None:
+                # The name was requested while the snapshot was read, and the next one has it.
+                continue
             is_held = lease.holder is not None
-            if claim is None or claim.owner != host.membership.me.id:
+            if claim.owner != host.membership.me.id:
                 lease.is_spent = False
-                if claim is not None and claim.released:
+                if claim.released:
                     lease.safe_epoch = claim.epoch + 1
-                if (is_wanted or is_held) and (claim is None or claim.owner is None):
+                if (is_wanted or is_held) and claim.owner is None:
                     host.to_claim[name] = None
                 elif not (lease.waiters or is_held):
                     del self._leases[name]

@@ -12,7 +12,7 @@ members are *isolated*.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from math import inf
 from typing import Final
 
@@ -30,7 +30,12 @@ class Membership:
     Attributes:
         me: This member's row, with the number of its last commit. The id is 0 until it has joined.
         members: The rows of the last snapshot, by id.
-        claims: The claims of the last snapshot, by name.
+        claims: The claims of all shards, by name. There are none until the member has joined.
+        version: A number that changes whenever a shard changes its owner.
+        wanted_leases: The names of the leases that this member holds or waits for.
+        leases: The claims of leases, by name. A name is missing until a snapshot has shown it.
+        known: The version after which the next snapshot reads the changes.
+        has_snapshot: Whether `members` comes from the store.
         controls: The operator's controls. Each change replaces the mapping.
         connections: For each connected node, the time at which the connection was opened.
         client_floors: The floors that clients have acknowledged.
@@ -48,6 +53,8 @@ class Membership:
         self.connections: Mapping[str, float] = {}
         self.client_floors = ClientFloors()
         self.controls: Mapping[str, int] = {}
+        self.version = 0
+        self.wanted_leases: Collection[str] = ()
         self.reset()
 
     def reset(self) -> None:
@@ -55,7 +62,9 @@ class Membership:
         self.me = self.me._replace(id=0, types=(), seq=0, age=0, unreachable=(), pins=())
         self.members: dict[int, Member] = {}
         self.claims: dict[str, Claim] = {}
-        self.version: Version | None = None
+        self.leases: dict[str, Claim] = {}
+        self.known = Version()
+        self.has_snapshot = False
         self.isolated: frozenset[int] = frozenset()
         self.pins: frozenset[int] = frozenset()
         self.has_seen_life = False
@@ -88,23 +97,44 @@ class Membership:
                 silence[member.id] = self._silence.get(member.id, 0.0) + elapsed
             else:
                 silence[member.id] = 0.0
-                self.has_seen_life |= self.version is not None
+                self.has_seen_life |= self.has_snapshot
                 if before is not None:
                     self._seen_alive.add(member.id)
         # A program that is refused has no connections, so their absence does not indicate a crash.
         self._seen_alive = set() if self.me.id else self._seen_alive & silence.keys()
         self._silence = silence
         self._viewed_at = now
-        self.version = snapshot.version
+        self.has_snapshot = True
         self._excused = {id_: until for id_, until in self._excused.items() if until > now}
         self.members = {member.id: member for member in snapshot.members}
-        if snapshot.claims is not None:
-            self.claims = {claim.name: claim for claim in snapshot.claims}
-        if snapshot.controls is not None and snapshot.controls != self.controls:
-            self.controls = snapshot.controls
+        self._apply_changes(snapshot)
         others = self.others()
         self.pins = frozenset(pin for member in others for pin in member.pins)
         self._update_reachability(others, now)
+
+    def _apply_changes(self, snapshot: MembershipSnapshot) -> None:
+        self.known = snapshot.version
+        if snapshot.is_complete:
+            self.claims = {}
+        self.version += bool(snapshot.claims)
+        self.claims.update((claim.name, claim) for claim in snapshot.claims)
+        if snapshot.leases is not None:
+            # Only its own release or its eviction takes a lease from this member.
+            own = self.leases.values() if self.me.id in self.members else ()
+            self.leases = {claim.name: claim for claim in own if claim.owner == self.me.id}
+            self.leases.update((claim.name, claim) for claim in snapshot.leases)
+        if snapshot.controls is not None and snapshot.controls != self.controls:
+            self.controls = snapshot.controls
+
+    def next_view(self) -> tuple[Version | None, list[str]]:
+        """Return the version and the names of the leases for the next `Store.view`."""
+        if not self.me.id:
+            # An import may still replace the claims.
+            return None, []
+        leases = self.leases
+        names = [n for n in self.wanted_leases if n not in leases or leases[n].owner != self.me.id]
+        is_known = all(name in leases for name in names)
+        return self.known if is_known else self.known._replace(leases=-1), names
 
     def _update_reachability(self, others: Sequence[Member], now: float) -> None:
         before = self._connected_at
@@ -167,7 +197,7 @@ def _isolated_members(members: Sequence[Member], claims: Mapping[str, Claim]) ->
     """Return the members outside of the largest group of connected members.
 
     Members with types count first, because the others may never be admitted. Among groups of equal
-    size, the one with the most claims wins, so that the choice is stable.
+    size, the one with the most shards wins, so that the choice is stable.
     """
     if not any(member.unreachable for member in members):
         return frozenset()

@@ -6,13 +6,13 @@ is only a preference. The claims in the store decide which member owns a shard.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from zlib import crc32
 
 from meshrt.entities.rules.membership import Membership
 from meshrt.node.placement import rank_nodes
-from meshrt.store.interface import Address
+from meshrt.store.interface import Address, Claim
 from meshrt.store.shards import shards_of
 
 
@@ -34,45 +34,81 @@ def _homes(type_name: str, nodes: tuple[str, ...]) -> tuple[str, ...]:
     return tuple(rank_nodes(shard, nodes)[0] for shard in shards_of(type_name))
 
 
-def _placement(membership: Membership, leaving: bool) -> Iterator[tuple[str, str]]:
-    """Yield each shard of this member's types with its node.
+class Placement:
+    """The differences between the placement and the claims that this member must resolve.
 
-    A type whose hosts are all leaving is placed among those if `leaving` is set, and is otherwise
-    skipped. Isolated members host nothing.
+    A changed claim costs constant time. Only a change of the hosts places all shards again.
     """
-    members = [membership.me, *membership.others()]
-    members = [member for member in members if member.id not in membership.isolated]
-    for name in membership.me.types:
-        hosts = [member for member in members if name in member.types]
-        staying = [member for member in hosts if not member.leaving]
-        if staying or (leaving and hosts):
-            nodes = tuple(sorted(member.node for member in staying or hosts))
-            yield from zip(shards_of(name), _homes(name, nodes), strict=True)
 
+    def __init__(self, membership: Membership) -> None:
+        self._membership = membership
+        # The members for which the attributes below hold, or None.
+        self._hosts: object = None
+        # The node of each shard of this member's types, and whether that node is leaving.
+        self._homes: dict[str, tuple[str, bool]] = {}
+        self._unclaimed: dict[str, None] = {}
+        # The shards of this member, by the other node on which they belong.
+        self._misplaced: dict[str, dict[str, None]] = {}
 
-def shards_to_claim(membership: Membership) -> list[str]:
-    """Return the shards without an owner that belong on this member.
+    def update(self, claims: Iterable[Claim], *, is_complete: bool) -> None:
+        """Take over the claims of a snapshot, which the membership has already."""
+        if is_complete:
+            self._hosts = None
+        for claim in claims:
+            if claim.name in self._homes:
+                self._compare(claim.name)
 
-    The last hosts of a type serve it while they leave, because their own shutdown may call it.
-    """
-    claims = membership.claims
-    local_node = membership.me.node
-    return [
-        shard
-        for shard, node in _placement(membership, leaving=True)
-        if node == local_node and (shard not in claims or claims[shard].owner is None)
-    ]
+    def shards_to_claim(self) -> Iterator[str]:
+        """Yield the shards without an owner that belong on this member.
 
+        The last hosts of a type serve it while they leave, because their own shutdown may call it.
+        """
+        self._follow_hosts()
+        yield from self._unclaimed
 
-def shards_to_release(membership: Membership, now: float) -> list[str]:
-    """Return the shards of this member that belong on another node that can take them now."""
-    claims = membership.claims
-    me = membership.me
-    return [
-        shard
-        for shard, node in _placement(membership, leaving=False)
-        if node != me.node
-        and shard in claims
-        and claims[shard].owner == me.id
-        and (me.leaving or membership.is_isolated or membership.is_settled(node, now))
-    ]
+    def shards_to_release(self, now: float) -> Iterator[str]:
+        """Yield the shards of this member that belong on another node that can take them now."""
+        self._follow_hosts()
+        membership = self._membership
+        for node, shards in self._misplaced.items():
+            if membership.me.leaving or membership.is_isolated or membership.is_settled(node, now):
+                yield from shards
+
+    def _follow_hosts(self) -> None:
+        """Place all shards again if the hosts have changed. Isolated members host nothing."""
+        membership = self._membership
+        members = [
+            member
+            for member in (membership.me, *membership.others())
+            if member.types and member.id not in membership.isolated
+        ]
+        hosts = [(member.id, member.node, member.types, member.leaving) for member in members]
+        if hosts == self._hosts:
+            return
+        self._hosts = hosts
+        self._homes = {}
+        self._unclaimed = {}
+        self._misplaced = {}
+        for name in membership.me.types:
+            candidates = [member for member in members if name in member.types]
+            staying = [member for member in candidates if not member.leaving]
+            if nodes := tuple(sorted(member.node for member in staying or candidates)):
+                for shard, node in zip(shards_of(name), _homes(name, nodes), strict=True):
+                    self._homes[shard] = node, not staying
+                    self._compare(shard)
+
+    def _compare(self, shard: str) -> None:
+        me = self._membership.me
+        claim = self._membership.claims.get(shard)
+        owner = None if claim is None else claim.owner
+        node, is_leaving = self._homes[shard]
+        if node == me.node:
+            pending = self._unclaimed
+            is_pending = owner is None
+        else:
+            pending = self._misplaced.setdefault(node, {})
+            is_pending = owner == me.id and not is_leaving
+        if is_pending:
+            pending[shard] = None
+        else:
+            pending.pop(shard, None)

@@ -71,7 +71,7 @@ _LONG_LOCK_TIMEOUT: Final = 2000
 
 _JOIN: Final = f"""
 WITH turn AS (
-    {tables.CHANGE_CLAIMS}
+    {tables.CHANGE_CLAIMS.format(shards=1, leases=0)}
     WHERE claims_version = (SELECT claims_version FROM _mesh_store) RETURNING 1
 ), joined AS ({tables.JOIN.format(guard="EXISTS (SELECT FROM turn)")})
 SELECT (SELECT life FROM joined) FROM turn"""
@@ -79,9 +79,15 @@ SELECT (SELECT life FROM joined) FROM turn"""
 # The number of times that a join starts again before it reports the contention.
 _JOIN_ATTEMPTS: Final = 20
 
+_STAMP: Final = tables.STAMP.format(name="name", counter="turn")
+_HAS_TURN: Final = "EXISTS (SELECT FROM turn)"
+
+# The statement's snapshot has all claims of the member, because it has the member's last commit.
 _EVICT: Final = f"""
-WITH evicted AS ({tables.EVICT.format(guard="true")})
-{tables.CHANGE_CLAIMS} WHERE EXISTS (SELECT FROM evicted)"""
+WITH evicted AS (DELETE {tables.EVICTED} RETURNING 1), turn AS (
+    {tables.CHANGE_CLAIMS.format(shards=1, leases=1)}
+    WHERE EXISTS (SELECT FROM evicted) RETURNING claims_version)
+{tables.DISOWN.format(stamp=_STAMP, guard=_HAS_TURN)}"""
 
 # Free space in its page lets an update be heap-only. LZ4 is several times as fast as the default
 # compression, but not every server has it.
@@ -266,6 +272,7 @@ class PostgresStore(SqlStore):
     NOW = _NOW
     POSITION = "strpos"
     CONTAINS = "position({part}::bytea IN {data}) > 0"
+    IS_LISTED = "{value} = ANY(ARRAY(SELECT json_array_elements_text({list}::json)))"
     SKIP_LOCKED = "FOR UPDATE SKIP LOCKED"
 
     def __init__(self, url: str, *, read_only: bool = False) -> None:
@@ -631,13 +638,11 @@ def _claim_changes(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     if not (commit.claim or commit.release):
         return {}
     claimed = f"{parameters.table((str, int), [*commit.claim.items()])} AS wanted (name, epoch)"
+    released = f"name = ANY({parameters.add((str, commit.release))}) AND {_HAS_TURN}"
     return {
-        "turn": f"{tables.CHANGE_CLAIMS} WHERE {_PASSED} RETURNING 1",
+        "turn": f"{tables.change_claims(commit)} WHERE {_PASSED} RETURNING claims_version",
         "claimed": tables.CLAIM.format(
-            rows=f"SELECT name, $1, epoch, 0 FROM {claimed} WHERE EXISTS (SELECT FROM turn)"
+            rows=f"SELECT name, $1, epoch, 0, {_STAMP} FROM {claimed} WHERE {_HAS_TURN}"
         ),
-        "released": f"""
-            UPDATE _mesh_store_claims SET owner = NULL, released = 1
-            WHERE name = ANY({parameters.add((str, commit.release))}) AND owner = $1
-            AND EXISTS (SELECT FROM turn)""",
+        "released": tables.RELEASE.format(stamp=_STAMP, guard=released),
     }

@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Final
 
 from meshrt.store import view_tables
-from meshrt.store.interface import StateRow, Version
+from meshrt.store.interface import StateRow
 from meshrt.store.queries import view_catalogue
 from meshrt.store.statements import Parameters, Statement
 from meshrt.store.tables import CLEARED_TABLES, LIFE, SqlStore
@@ -29,7 +29,7 @@ async def delete_entities(
     keys: Sequence[bytes],
     tombstones: Mapping[bytes, StateRow],
     age: int,
-    version: Version,
+    version: int,
 ) -> bool:
     """Delete the states, named timers, journals, run rows and view rows of some entities at once.
 
@@ -37,8 +37,8 @@ async def delete_entities(
         keys: Between one and a few hundred keys.
         tombstones: The rows that replace some of the states, by key.
         age: The `Member.age` at which the tombstones are written.
-        version: A `MembershipSnapshot.version`. If the claims have changed since, nothing is
-            deleted and the result is false.
+        version: A `Version.claims`. If the claims of shards have changed since, nothing is deleted
+            and the result is false.
     """
     statements = [_removal("messages", type, keys, "timer IS NOT NULL")]
     statements += [_removal(table, type, keys) for table in CLEARED_TABLES]
@@ -50,7 +50,7 @@ async def delete_entities(
         statements.append(_removal("states", type, rest))
     if tombstones:
         statements.append(_replacement(type, tombstones.values(), age))
-    return await store.write_if((_UNCHANGED_CLAIMS, [version.claims]), *statements)
+    return await store.write_if((_UNCHANGED_CLAIMS, [version]), *statements)
 
 
 async def delete_requests(store: SqlStore, type: str, keys: Sequence[bytes], limit: int) -> bool:

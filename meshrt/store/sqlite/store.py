@@ -107,6 +107,12 @@ DELETE FROM _mesh_store_journal WHERE type = ? AND key = ? AND stream = ? AND po
 _RETRY: Final = """
 UPDATE _mesh_store_messages SET due = $2, attempts = $3, error = $4, crashes = $5 WHERE id = $1"""
 
+_STAMP: Final = tables.STAMP.format(name="name", counter="_mesh_store")
+_CLAIM: Final = tables.CLAIM.format(
+    rows=f"VALUES ($2, $1, $3, 0, {tables.STAMP.format(name='$2', counter='_mesh_store')})"
+)
+_RELEASE: Final = tables.RELEASE.format(stamp=_STAMP, guard="name = $2")
+
 # The ids of the messages in a JSON array of ids and checksums that do not exist.
 _MISSING_MESSAGES: Final = """
 SELECT json_extract(value, '$[0]') FROM json_each({wanted}) WHERE NOT EXISTS (
@@ -131,6 +137,7 @@ class SqliteStore(SqlStore):
     NOW = _NOW
     POSITION = "instr"
     CONTAINS = "instr({data}, {part}) > 0"
+    IS_LISTED = "{value} IN (SELECT value FROM json_each({list}))"
 
     def __init__(
         self, path: str, *, read_only: bool = False, clock: Callable[[], int] | None = None
@@ -252,8 +259,14 @@ class SqliteStore(SqlStore):
 
     async def evict(self, member: int, seq: int) -> None:
         await self._verify()
-        eviction = tables.EVICT.format(guard="true")
-        await self._run(True, (eviction, [(member, seq)]), (tables.CHANGE_CLAIMS, [()]))
+        # The deletion comes last, because it clears the owner of the claims without a stamp.
+        turn = tables.CHANGE_CLAIMS.format(shards=1, leases=1)
+        await self._run(
+            True,
+            (f"{turn} WHERE EXISTS (SELECT 1 {tables.EVICTED}) RETURNING 1", [(member, seq)]),
+            (tables.DISOWN.format(stamp=_STAMP, guard="true"), [(member,)]),
+            (f"DELETE {tables.EVICTED}", [(member, seq)]),
+        )
 
     async def _apply(self, commit: Commit) -> Receipt | None:
         me = commit.member.id
@@ -305,14 +318,13 @@ class SqliteStore(SqlStore):
             (_WRITE_REQUESTS, _plain(commit.requests)),
             _insert(tables.WRITE_MESSAGES, [message[:-1] for message in commit.messages]),
             (_NEW_IDS, [(len(commit.messages),)] if commit.wants_ids else []),
-            _insert(tables.CLAIM, [(name, me, epoch, 0) for name, epoch in commit.claim.items()]),
-            (
-                "UPDATE _mesh_store_claims SET owner = NULL, released = 1 "
-                "WHERE name = ? AND owner = ?",
-                [(name, me) for name in commit.release],
-            ),
-            (tables.CHANGE_CLAIMS, [()] if commit.claim or commit.release else []),
         ]
+        if commit.claim or commit.release:
+            steps += [
+                (tables.change_claims(commit), [()]),
+                (_CLAIM, [(me, name, epoch) for name, epoch in commit.claim.items()]),
+                (_RELEASE, [(me, name) for name in commit.release]),
+            ]
         fence, *ids = await self._run(True, *steps, allowance=tables.allowance(commit))
         return Receipt([id for rows in ids for (id,) in rows]) if fence else None
 

@@ -22,7 +22,6 @@ from trio.testing import MockClock
 from meshrt import log
 from meshrt.crash.report import EXAMINE
 from meshrt.entities import driver, runtime
-from meshrt.entities.rules.placement import shards_to_claim, shards_to_release
 from meshrt.entities.rules.settings import Settings
 from meshrt.loading import loader
 from meshrt.process import Process, lifecycle
@@ -176,8 +175,8 @@ class Node:
             or self.driver.host.owner.uncommitted
             or self._dispatcher._process
             or self._dispatcher._has_work()
-            or shards_to_claim(membership)
-            or shards_to_release(membership, time.monotonic())
+            or any(self.driver.host.placement.shards_to_claim())
+            or any(self.driver.host.placement.shards_to_release(time.monotonic()))
         )
 
     def _request(self, function: Callable[..., Any], *arguments: object) -> None:

@@ -10,7 +10,7 @@ import pytest
 
 from meshrt.entities.backlog import Census, MessageTally
 from meshrt.entities.metrics import host_samples
-from meshrt.entities.rules import host
+from meshrt.entities.rules.placement import Placement
 from meshrt.entities.rules.protocol import OK, REFUSED, UNAVAILABLE
 from meshrt.entities.rules.turn import Turn
 from meshrt.observe import runtime_metrics as metrics
@@ -164,7 +164,7 @@ def test_idle_work_is_independent_of_the_number_of_types(
     nodes = [cluster.start("n1"), cluster.start("n2")]
     ask(nodes[0], "schedule", 10**6, None, 1)
     cluster.run(1.0)
-    monkeypatch.setattr(host, "shards_to_claim", pytest.fail)
+    monkeypatch.setattr(Placement, "_compare", pytest.fail)
     for node in nodes:
         node.store.operations.clear()
     cluster.run(0.5)

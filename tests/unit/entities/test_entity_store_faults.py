@@ -245,11 +245,12 @@ def test_claim_that_has_failed_is_committed_apart_from_turns(cluster: Cluster) -
 
 
 def test_failed_release_of_a_lease_is_repeated(cluster: Cluster, node: Node) -> None:
+    leases = "SELECT released FROM _mesh_store_claims WHERE name = 'lease:x'"
     node.host.to_claim["lease:x"] = None
-    cluster.until(lambda: "lease:x" in node.host.membership.claims)
+    cluster.until(lambda: cluster.select(leases) == [(0,)])
     node.store.reject("commit", first(1, lambda commit: commit.release))
     node.host.to_release["lease:x"] = None
-    cluster.until(lambda: node.host.membership.claims["lease:x"].released, 1)
+    cluster.until(lambda: cluster.select(leases) == [(1,)], 1)
     assert "lease:x" not in node.host.held
 
 

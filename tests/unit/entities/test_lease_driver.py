@@ -232,12 +232,12 @@ def test_thread_that_outlives_the_drain_keeps_the_lease_from_the_next_runtime(
         yield from me.trio(runtime.current_driver().leave)
         yield from views(me, 1)
         driver = runtime.current_driver()
-        claim = driver.host.membership.claims["lease:export"]
+        sql = "SELECT owner, released FROM _mesh_store_claims WHERE name = 'lease:export'"
+        (claim,) = yield from me.trio(driver._store.select, sql)
         # Remove the wait of the successor, so that only the thread can delay it.
         yield from me.trio(driver._store.select, "DELETE FROM _mesh_store_claims")
-        driver.host.membership.version = None
         yield from views(me, 1)
-        return claim.owner, claim.released, (yield from overlaps(me, call))
+        return *claim, (yield from overlaps(me, call))
 
     assert result_of(main) == (None, False, False)
 

@@ -132,7 +132,7 @@ def test_holder_stops_before_the_successor_of_its_evicted_node_starts() -> None:
     assert cluster.run(1) == [("a", 1)]
     a.reaches_store = False
     assert (
-        cluster.run(3.5) == [] and a.holder and b.host.membership.claims["lease:export"].epoch == 2
+        cluster.run(3.5) == [] and a.holder and b.host.membership.leases["lease:export"].epoch == 2
     )
     assert cluster.run(0.6) == [] and not a.holder
     assert cluster.run(1.5) == []
@@ -190,11 +190,8 @@ def test_contender_that_gives_up_does_not_shorten_the_wait_after_an_eviction() -
 
 def test_claim_of_a_contender_that_has_given_up_is_released() -> None:
     cluster = Cluster()
-    a, b, _ = cluster.nodes
-    a.leases.request("export", "a")
-    a.leases.advance(cluster.time, True)
-    a.host.wants_snapshot = False
-    a.leases.withdraw("export", "a")
+    a, b = about_to_claim(cluster.nodes[0]), cluster.nodes[1]
+    a.leases.withdraw("export", "slow")
     b.leases.request("export", "b")
     assert cluster.run(0.5) == [("b", 2)]
     b.finish()

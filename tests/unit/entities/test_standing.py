@@ -5,7 +5,7 @@ from __future__ import annotations
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.host import Host
 from meshrt.entities.rules.settings import Settings
-from meshrt.store.interface import Member, MembershipSnapshot
+from meshrt.store.interface import Member, MembershipSnapshot, Version
 
 MEMBERS = [Member(1, "a", ()), Member(2, "b", ()), Member(3, "c", ())]
 
@@ -24,7 +24,7 @@ class Outage:
         self.deliver("abc")
 
     def view(self, node: str, members: list[Member]) -> None:
-        self.hosts[node].membership.update(MembershipSnapshot(members, 1, []), self.now)
+        self.hosts[node].membership.update(MembershipSnapshot(members, Version()), self.now)
 
     def deliver(self, senders: str) -> None:
         for sender in senders:

@@ -18,6 +18,7 @@ from meshrt.store.interface import (
     RequestRow,
     RunRow,
     StateRow,
+    Version,
     ViewChanges,
     ViewDefinition,
 )
@@ -47,8 +48,10 @@ class Node:
             self.member = commit.member
         return receipt
 
-    async def claims(self) -> list[Claim]:
-        return sorted((await self.store.view(None)).claims or ())
+    async def claims(self, *leases: str) -> list[Claim]:
+        """Return the claims of all shards, and those of `leases`."""
+        view = await self.store.view(Version(), leases=leases)
+        return sorted([*view.claims, *(view.leases or ())])
 
     async def due(self, *keys: bytes, now: int = 1000, limit: int = 1000) -> list[Message]:
         """Return the casts and then the due timers of some carts in `SHARD`."""

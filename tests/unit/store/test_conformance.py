@@ -30,6 +30,7 @@ from meshrt.store.interface import (
     Scan,
     StateRow,
     StoreFailure,
+    Version,
     ViewDefinition,
     encode_key,
 )
@@ -264,9 +265,9 @@ async def test_durable_reads_change_nothing(nodes: Nodes) -> None:
     node = await nodes.join(1)
     node.member = node.member._replace(pins=(1,))
     await node.commit(states=[state(b"k")], claim={SHARD: 1})
-    plain = await node.store.view(None)
-    assert (await node.store.view(None, 1))[:3] == plain[:3]
-    assert (await node.store.view(plain.version, 1, True))[:3] == (*plain[:2], None)
+    plain = await node.store.view(Version())
+    assert (await node.store.view(Version(), 1))[:3] == plain[:3]
+    assert (await node.store.view(plain.version, 1, True))[:3] == (*plain[:2], ())
     assert await node.store.keys("Cart", None, 9, 1) == [b"k"]
     assert await node.commit()
 
@@ -276,7 +277,7 @@ async def test_view_has_the_controls_only_after_a_change(nodes: Nodes) -> None:
     operator = nodes.connect()
     await controls.write(operator, "pause é", 1)
     node = await nodes.join(1)
-    view = await node.store.view(None, 1)
+    view = await node.store.view(Version(), 1)
     assert view.controls == {"pause é": 1}
     await node.commit(claim={SHARD: 1})
     view = await node.store.view(view.version, 1)
@@ -470,13 +471,13 @@ async def test_requests_expire_by_the_clock_of_the_store(nodes: Nodes) -> None:
 @conformance
 async def test_claims_change_owner_only_through_release_or_eviction(nodes: Nodes) -> None:
     first, second = await nodes.join(1), await nodes.join(2)
-    versions = []
+    versions = [Version()]
 
     async def changed() -> list[Claim]:
-        view = await second.store.view(versions[-1] if versions else None)
-        assert view.claims is not None and (await second.store.view(view.version)).claims is None
+        view = await second.store.view(versions[-1])
+        assert view.is_complete == (len(versions) == 1)
         versions.append(view.version)
-        return sorted(view.claims)
+        return list(view.claims)
 
     assert await changed() == []
     await first.commit(claim={"a": 1, "b": 1})
@@ -485,14 +486,48 @@ async def test_claims_change_owner_only_through_release_or_eviction(nodes: Nodes
     assert await changed() == [Claim("a", 1, 1, False), Claim("b", 1, 1, False)]
     await first.commit(release=["a"])
     await second.store.evict(1, first.member.seq - 1)
-    assert await changed() == [Claim("a", None, 1, True), Claim("b", 1, 1, False)]
+    assert await changed() == [Claim("a", None, 1, True)]
     await second.store.evict(1, first.member.seq)
-    assert await changed() == [Claim("a", None, 1, True), Claim("b", None, 1, False)]
+    assert await changed() == [Claim("b", None, 1, False)]
     assert not await first.commit(claim={"a": 2})
     await second.commit(claim={"a": 1, "b": 3})
-    assert await changed() == [Claim("a", None, 1, True), Claim("b", None, 1, False)]
+    assert await changed() == []
     await second.commit(claim={"a": 2, "b": 2})
     assert await changed() == [Claim("a", 2, 2, False), Claim("b", 2, 2, False)]
+
+
+@conformance
+async def test_view_has_all_claims_after_their_counter_has_gone_back(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    await node.commit(claim={SHARD: 1, "lease:a": 1})
+    version = (await node.store.view(Version())).version
+    view = await node.store.view(version._replace(claims=version.claims + 1))
+    assert (view.is_complete, view.claims) == (True, [Claim(SHARD, 1, 1, False)])
+    assert not (await node.store.view(None)).claims
+
+
+@conformance
+async def test_view_has_only_the_requested_leases_and_only_after_a_change(nodes: Nodes) -> None:
+    node, other = await nodes.join(1), await nodes.join(2)
+    name, versions = 'lease:é "\\,{', [(await node.store.view(Version())).version]
+
+    async def changed() -> tuple[list[str], object]:
+        view = await node.store.view(versions[-1], 1, leases=[name, "lease:new"])
+        versions.append(view.version)
+        assert view.leases is None or view.leases[1] == Claim("lease:new", None, 0, False)
+        return [claim.name for claim in view.claims], view.leases and view.leases[0][1:]
+
+    await other.commit(claim={name: 1, "lease:other": 1})
+    assert await changed() == ([], (2, 1, False))
+    await other.commit(release=[name])
+    assert await changed() == ([], (None, 1, True))
+    assert len({version.claims for version in versions}) == 1
+    await other.commit(claim={SHARD: 1})
+    assert await changed() == ([SHARD], None)
+    await other.commit(claim={name: 2}, release=[SHARD])
+    assert await changed() == ([SHARD], (2, 2, False))
+    await node.store.evict(2, other.member.seq)
+    assert await changed() == ([], (None, 2, False))
 
 
 @conformance
@@ -505,9 +540,9 @@ async def test_either_a_commit_or_a_concurrent_eviction_takes_effect(nodes: Node
             partial(node.commit, claim={str(id): 1}), partial(rival.store.evict, id, 0)
         )
         committed = receipt is not None
-        view = await rival.store.view(None)
+        view = await rival.store.view(Version())
         assert (id in [member.id for member in view.members]) == committed
-        assert (Claim(str(id), id, 1, False) in (view.claims or ())) == committed
+        assert (Claim(str(id), id, 1, False) in view.claims) == committed
 
 
 @conformance

@@ -17,6 +17,7 @@ from meshrt.store.interface import (
     Member,
     Queue,
     Retry,
+    Version,
     ViewDefinition,
     encode_key,
 )
@@ -59,7 +60,7 @@ _READ = """
 SELECT sum(pg_stat_get_xact_blocks_fetched(oid))::bigint,
     sum(pg_stat_get_xact_tuples_returned(oid))::bigint
 FROM pg_class
-WHERE relname ~ '^_mesh_store_(mes|fai|sta|req|cas|due|tim|tom|exp|jou|tri|run|view_[0-9])'"""
+WHERE relname ~ '^_mesh_store_(cla|mes|fai|sta|req|cas|due|tim|tom|exp|jou|tri|run|view_[0-9])'"""
 
 
 @pytest.fixture(
@@ -385,6 +386,37 @@ def test_view_adds_no_round_trip_and_its_work_does_not_grow(
         requests.clear()
         await node.commit(states=[state(b"k")._replace(type="Plain")])
         assert len(requests) == 1 and "_mesh_store_view" not in str(requests)
+        return counts
+
+    assert_constant(*trio.run(main))
+
+
+@pytest.mark.parametrize("statistics", ["none", "current"])
+def test_work_on_claims_does_not_grow_with_shards_and_lease_names(
+    store: SqlStore, statistics: str
+) -> None:
+    async def main() -> list[dict[str, list[int]]]:
+        node, counts = await without_autovacuum(store), []
+        for size in 1000, 5000:
+            names = [f"lease:{size} {n}" for n in range(size)]
+            await node.commit(claim=dict.fromkeys(names, 1))
+            await node.commit(release=names, claim={f"shard:{size}:{n}": 1 for n in range(size)})
+            other = Node(store, Member(size, "b", ()))
+            await store.join(other.member)
+            await other.commit(claim={f"shard:Other:{size}": 1})
+            if statistics == "current":
+                await store.select("ANALYZE _mesh_store_claims")
+            version = (await store.view(Version())).version
+            counts.append({})
+            for name, operation in {
+                "claim": partial(node.commit, claim={names[0]: 2}),
+                "release": partial(node.commit, release=[names[0], f"shard:{size}:0"]),
+                "evict": partial(store.evict, size, 1),
+                "view": partial(store.view, version, 1, leases=names[:1]),
+            }.items():
+                async with counting(store) as counts[-1][name]:
+                    view = await operation()
+            assert (len(view.claims), len(view.leases)) == (2, 1)
         return counts
 
     assert_constant(*trio.run(main))

@@ -32,6 +32,7 @@ from meshrt.store.interface import (
     StoreError,
     StoreFailure,
     StoreUnavailable,
+    Version,
     encode_key,
 )
 from meshrt.store.opening import existing_store
@@ -105,11 +106,11 @@ def test_migration_keeps_every_row_usable(old: OldStore) -> None:
     assert (old.version(), old.contents(), len(migrations)) == (SCHEMA_VERSION, before, 1)
 
     async def main() -> None:
-        view = await store.view(None)
-        assert view.members == [] and {claim.owner for claim in view.claims or ()} == {None}
+        view = await store.view(Version())
+        assert view.members == [] and {claim.owner for claim in view.claims} == {None}
         node = Node(store, Member(1, "", (LEDGER,)))
         assert await store.join(node.member) == 1 and len(migrations) == 1
-        await node.commit(claim={claim.name: claim.epoch + 1 for claim in view.claims or ()})
+        await node.commit(claim={claim.name: claim.epoch + 1 for claim in view.claims})
         keys = [encode_key(name) for name in ("ann", "cy", "gone")]
         ids = [(LEDGER, keys[0], id) for id in (b"1", b"2")]
         states, requests, _ = await store.load([(LEDGER, key) for key in keys], ids)

@@ -19,6 +19,7 @@ from meshrt.store.interface import (
     StateRow,
     StoreFailure,
     StoreUnavailable,
+    Version,
 )
 from meshrt.store.postgres.store import PostgresStore
 from tests.support.free_ports import free_ports
@@ -99,12 +100,12 @@ def test_statements_that_wait_for_each_other(admin: Any, connect: Any, isolation
     # Neither a repetition nor an eviction succeeds.
     calls = partial(a.commit, COMMIT), partial(b.commit, COMMIT), partial(c.evict, 1, 0)
     assert race(admin, *calls) == [Receipt([]), None, None]
-    assert trio.run(a.view, None).claims == [Claim("s", 1, 1, False)]
+    assert trio.run(a.view, Version()).claims == [Claim("s", 1, 1, False)]
     # A claim that waits for an eviction is fenced, and such a join begins a new life.
     late = Commit(MEMBER._replace(seq=2), claim={"late": 1})
     calls = partial(c.evict, 1, 1), partial(a.commit, late), partial(b.join, Member(3, "b", ()))
     assert race(admin, *calls) == [None, None, 3]
-    assert trio.run(a.view, None).claims == [Claim("s", None, 1, False)]
+    assert trio.run(a.view, Version()).claims == [Claim("s", None, 1, False)]
 
 
 def test_commits_are_synchronous_although_the_server_is_not(

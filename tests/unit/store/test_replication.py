@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 import pytest
 import trio
 
-from meshrt.store.interface import Member, StoreUnavailable
+from meshrt.store.interface import Member, StoreUnavailable, Version
 from meshrt.store.postgres.store import PostgresStore
 from tests.support.conda_forge import Missing
 from tests.support.postgres import databases
@@ -94,10 +94,10 @@ def durable_operations(node: Node) -> list[Operation]:
     store = node.store
 
     async def view_without_claims() -> None:
-        await store.view((await store.view(None)).version, 1, is_durable=True)
+        await store.view((await store.view(Version())).version, 1, is_durable=True)
 
     return [
-        partial(store.view, None, 1),
+        partial(store.view, Version(), 1),
         view_without_claims,
         partial(store.keys, "Cart", None, 9, 1),
         partial(store.resolve, 1, 1),
