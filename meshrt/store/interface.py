@@ -295,6 +295,7 @@ class RunRow(NamedTuple):
         queue: The limiter or the role for which the run waits, or "".
         priority: The number that orders the runs of one queue before `since` does.
         failed: 1 if the run has completed with an error, and otherwise 0.
+        expiry: The time at which the owner of a finished run tries to delete it, or 0.
     """
 
     type: str
@@ -308,6 +309,7 @@ class RunRow(NamedTuple):
     queue: str = ""
     priority: int = DEFAULT_PRIORITY
     failed: int = 0
+    expiry: int = 0
 
 
 class Column(NamedTuple):

@@ -27,6 +27,7 @@ from meshrt.workflows import limiters, records
 from meshrt.workflows.admission import ReplayCheck
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.execution import EXECUTIONS
+from meshrt.workflows.expiry import current_expiry
 from meshrt.workflows.registry import WORKFLOWS, Step, Workflow
 from meshrt.workflows.registry import TailCall as TailCall
 from meshrt.workflows.rules import limits
@@ -127,6 +128,7 @@ def define_step(
 def _start_dispatcher() -> None:
     if WORKFLOWS:
         current_dispatcher()
+        current_expiry()
 
 
 ON_START.append(_start_dispatcher)

@@ -16,6 +16,7 @@ from meshrt.entities.interface.turns import Incompatible, Refusal, current_turn,
 from meshrt.observe.providers import PROVIDERS
 from meshrt.observe.runtime_metrics import WORKFLOW_RUNS, WORKFLOW_STEPS, WORKFLOW_UNREAD_SIGNALS
 from meshrt.process.core.process import Process
+from meshrt.store.shards import shard_of
 from meshrt.system.redaction import abbreviate
 from meshrt.system.settings import WORKFLOW_RETENTION_MS
 from meshrt.system.tracing_switch import is_tracing
@@ -23,6 +24,7 @@ from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows import client, logs
 from meshrt.workflows.attempt import Assignment
 from meshrt.workflows.dispatcher import current_dispatcher
+from meshrt.workflows.expiry import current_expiry
 from meshrt.workflows.instrument import INSTRUMENTS
 from meshrt.workflows.pages import read_page
 from meshrt.workflows.registry import WORKFLOWS, Workflow
@@ -81,6 +83,7 @@ class _Turn:
         driver = self._dispatcher.driver
         self.record = Record.from_term(state) if state else None
         self._indexed = self.record and (self.record.state, self.record.member)
+        self._expiry = self.record.expiry if self.record else 0
         type_, _ = turn.address
         self.address = Address(type_, str(turn.key))
         self.now = driver.clock.wall()
@@ -189,6 +192,10 @@ class _Turn:
             self._dispatcher.claim(self.address, self._slot)
         if record is None:
             return self._state
+        if record.expiry != self._expiry:
+            self._turn.index(*record.indexed)
+            shard = shard_of(*self._turn.address)
+            defer_effect(partial(current_expiry().expect, shard, record.expiry))
         if (record.state, record.member) != self._indexed:
             self._turn.index(*record.indexed)
             defer_effect(partial(self._on_committed, record))
@@ -419,6 +426,12 @@ def _notify_page(me: Process, state: Term, term: Term) -> Generator[Any, Any, Te
     turn = _Turn(state)
     turn.rules.notify_page(watchers, stop)
     return turn.finish()
+
+
+@_handles(requests.CheckExpiry)
+def _check_expiry(turn: _Turn, _request: requests.CheckExpiry) -> None:
+    if turn.record is not None:
+        turn.rules.check_expiry()
 
 
 @_handles(requests.Disown)

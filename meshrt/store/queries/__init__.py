@@ -7,6 +7,7 @@ message_table   selection, insertion, retry and removal of stored messages
 message_counts  the counts of the messages that are due or have failed
 entity_removal  the deletion of entities that have no owner
 run_index       the runs that a member executes or counts
+run_expiry      the finished runs that a member deletes
 run_lists       the runs that an operator selects
 run_queues      the depth of the queues in which runs wait
 schema_table    the recorded schemas of builds

@@ -586,7 +586,7 @@ class Lifecycle:
             record.signals = signals[:kept]
             record.omitted_signals = sum([signal.unread for signal in signals[kept:]])
         self._enter(CANCELLED if result is None else COMPLETED)
-        self._context.set_timer(self._context.retention)
+        self._postpone_expiry()
         if record.is_awaited and record.parent:
             self._context.cast(record.parent.address, requests.Notify())
         return STOPPED
@@ -810,20 +810,32 @@ class Lifecycle:
 
     def wake(self) -> None:
         """Handle the timer."""
+        if self._record.state in (WAITING, RETRYING):
+            self.activate()
+        else:
+            # Mesh 0.3.0 has stored a timer for each finished run.
+            self.check_expiry()
+
+    def check_expiry(self) -> None:
+        """Delete a finished run whose expiry has come, unless another run may still need it."""
         record = self._record
         context = self._context
-        if record.state in (WAITING, RETRYING):
-            self.activate()
-        elif record.state in FINISHED and record.stored_pages:
+        if record.state not in FINISHED or context.now < record.expiry:
+            return
+        if record.stored_pages:
             # Its deletion would leave these watchers waiting.
-            context.set_timer(max(context.retention, _PAGE_DELAY))
-        elif record.state in FINISHED and (parent := record.parent or record.starter):
+            self._postpone_expiry(_PAGE_DELAY)
+        elif parent := record.parent or record.starter:
             # The parent may still await the result, so it decides.
             request = requests.Disown(parent.uid, parent.base, context.address, record.uid)
             context.cast(parent.address, request)
-            context.set_timer(context.retention)
-        elif record.state in FINISHED:
+            self._postpone_expiry()
+        else:
             context.delete()
+
+    def _postpone_expiry(self, minimum: int = 1) -> None:
+        context = self._context
+        self._record.expiry = min(context.now + max(context.retention, minimum), NEVER)
 
     def may_await(self, uid: str, base: int) -> bool:
         """Return whether this run still has the journal that has started a child."""

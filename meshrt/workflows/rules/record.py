@@ -159,6 +159,7 @@ class Record(Positional, required=36):
         priority, queue: As in `RunRow`.
         is_failed: Whether the body of a completed run has returned `Err`.
         is_committed: Whether the run has passed `Workflow.commit`, also before a tail call.
+        expiry: As in `RunRow`. A run that has finished under Mesh 0.3.0 has a timer instead.
     """
 
     uid: str
@@ -217,6 +218,7 @@ class Record(Positional, required=36):
     queue: str = ""
     is_failed: bool = False
     is_committed: bool = False
+    expiry: int = 0
 
     @staticmethod
     def from_stored(state: object) -> Record:
@@ -231,13 +233,13 @@ class Record(Positional, required=36):
         return self.parent is not None and self.parent.uid == uid
 
     @property
-    def indexed(self) -> tuple[str, int, int, str, str, str, int, int]:
+    def indexed(self) -> tuple[str, int, int, str, str, str, int, int, int]:
         """The fields of the run's `RunRow`, from `state` on."""
         parent = self.parent.uid if self.parent and self.state not in FINISHED else ""
         # The row is not written for each step, so a run that executes has no cohort.
         is_at_rest = self.version and self.state not in (RUNNING, *SETTLED)
         cohort = f"{self.version} {self.path:x}" if is_at_rest else STRANDED * self.is_stranded
-        details = cohort, self.queue, self.priority, int(self.is_failed)
+        details = cohort, self.queue, self.priority, int(self.is_failed), self.expiry
         return self.state, self.since, self.member, parent, *details
 
     @property

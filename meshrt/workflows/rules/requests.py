@@ -178,6 +178,10 @@ class NotifyPage(Request[None], tag="notify_page"):
     stop: int
 
 
+class CheckExpiry(Request[None], tag="check_expiry"):
+    """Delete the run or postpone its expiry, if that has come."""
+
+
 class Disown(Request[None], tag="disown"):
     """Send `Expire` to a child, unless the run still has the journal `uid` and `base`."""
 

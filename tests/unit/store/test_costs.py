@@ -23,7 +23,7 @@ from meshrt.store.interface import (
 )
 from meshrt.store.opening import memory_store
 from meshrt.store.postgres.store import PostgresStore
-from meshrt.store.queries import message_counts, view_catalogue
+from meshrt.store.queries import message_counts, run_expiry, view_catalogue
 from meshrt.store.queries.view_catalogue import Cursor
 from meshrt.store.shards import shards_of
 from meshrt.store.sqlite.store import SqliteStore
@@ -320,6 +320,35 @@ def test_work_does_not_grow_with_journals_and_runs(store: SqlStore, statistics: 
         # With these statistics, any purge through a pooler scans the requests.
         del small["renew held"]
     assert_constant(small, large)
+
+
+@pytest.mark.parametrize("statistics", ["none", "current"])
+def test_search_for_expired_runs_reads_only_the_due_ones_of_its_shards(
+    store: SqlStore, statistics: str
+) -> None:
+    async def main() -> list[dict[str, list[int]]]:
+        node = await without_autovacuum(store)
+        await node.commit(runs=[run_row()._replace(shard=SHARD, expiry=5)])
+        counts: list[dict[str, list[int]]] = []
+        for numbers in range(200), range(200, 2000):
+            await node.commit(
+                runs=[
+                    run_row(b"%d %d" % (n, expiry))._replace(shard=shard, expiry=expiry)
+                    for n in numbers
+                    for shard, expiry in ((SHARD, 0), (SHARD, 2000), (OTHER_SHARD, 5))
+                ]
+            )
+            if statistics == "current":
+                await store.select("ANALYZE _mesh_store_runs")
+            counts.append({})
+            async with counting(store) as counts[-1]["due"]:
+                runs, rest = await run_expiry.due_runs(store, run_expiry.start_of([SHARD]), 1000)
+            async with counting(store) as counts[-1]["first"]:
+                assert await run_expiry.first_runs(store, [SHARD, "none"]) == runs
+            assert ([run.key for run in runs], rest) == ([b"k"], {})
+        return counts
+
+    assert_constant(*trio.run(main))
 
 
 def test_trim_and_read_skip_the_rows_of_earlier_trims(store: SqlStore) -> None:

@@ -120,6 +120,7 @@ MESSAGES = [
     requests.Subscribe(RUN),
     requests.Notify(),
     requests.NotifyPage(1),
+    requests.CheckExpiry(),
     requests.Disown(uid="uid", base=1, child=RUN, child_uid="c"),
     requests.Expire("uid"),
     requests.ForgetCrashes(),

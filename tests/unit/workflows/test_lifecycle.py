@@ -91,6 +91,7 @@ def test_event_changes_a_run_only_in_its_states(event: str) -> None:
     apply, states = EVENTS[event]
     for state, path in PATHS.items():
         owner = after(*path)
+        owner.now = owner.record.expiry or owner.now
         before = replace(owner.record)
         apply(owner.rules)
         assert (before.state, owner.record != before) == (state, state in states)
@@ -276,8 +277,9 @@ def test_expiry_is_postponed_while_a_page_of_watchers_is_left() -> None:
     owner.rules.wake()
     assert (owner.timer, owner.record.watchers) == (None, ())
     owner.advance(FINISH)
-    owner.rules.wake()
-    assert owner.timer == 1000
+    owner.now = 1
+    owner.rules.check_expiry()
+    assert (owner.record.expiry, owner.is_deleted) == (1001, False)
 
 
 def test_stale_timer_does_not_expire_an_unfinished_child() -> None:

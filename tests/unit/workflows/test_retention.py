@@ -53,6 +53,7 @@ def test_late_messages_to_an_expired_run_are_ignored(program: Program) -> None:
     run = program.handle(program.workflow(receive))
     for message in [
         ("wake",),
+        ("check_expiry",),
         ("notify",),
         ("notify_page", 1),
         ("forget_crashes",),
