@@ -36,7 +36,7 @@ from meshc.types.dictionaries.passing import parameters as dictionary_parameters
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.expressions.request_options import entity_options
 from meshc.types.terms.print import show
-from meshc.types.terms.term import STRING, Scheme, TCon, TFun, Type, map_of
+from meshc.types.terms.term import BOOL, INT, STRING, Scheme, TCon, TFun, Type, map_of
 from meshc.types.typed import Actor, Function, Service, Struct, Sum
 
 # Only an entity's own handlers can use `timer`.
@@ -120,10 +120,39 @@ class Definitions:
         handle = module.runtime("meshrt.workflows.api", "handle")
         body = routine.call(run, handle, [*routine.arguments(), workflow])
         methods.append(routine.definition("handle", result, body, self.hidden))
+        methods += self._searches(function.name, workflow, run)
 
         base = module.runtime(WORKFLOWS, "WorkflowClient")
         lines = (f"@staticmethod\n{ast.unparse(method)}" for method in methods)
         return self._named_class(f"{module.public(module.typed.name, key)}({base})", lines)
+
+    def _searches(self, name: str, workflow: str, run: TCon) -> list[ast.stmt]:
+        """Return the methods `runs` and `count` of a workflow's class."""
+        module = self.module
+        types = {"tags": map_of(STRING, STRING), "state": TCon("RunState"), "failed": BOOL}
+        filters = [(option, hint(module, type_, "given")) for option, type_ in types.items()]
+
+        def keywords(routine: FunctionBuilder) -> str:
+            return ", ".join(f"{option}={value}" for value, (option, _) in routine.options.items())
+
+        routine = FunctionBuilder(module, name, [], options=[*filters, ("after_id", "str")])
+        value = routine.f.names.claim("value")
+        to_handle = f"lambda {value}: {routine.exchange.to_python(run, value)}"
+        iterate = module.runtime(WORKFLOWS, "iterate_runs" + "_async" * module.awaits)
+        body = f"return {iterate}({workflow}, {to_handle}, {keywords(routine)})"
+        iterator = module.runtime("collections.abc", "Async" * module.awaits + "Iterator")
+        result = f"{iterator}[{module.runtime(WORKFLOWS, 'ListedRun')}[{hint(module, run, 'got')}]]"
+        doc = "Iterate over the matching runs, in the order of their ids."
+        runs = routine.definition("runs", result, body, self.hidden, doc)
+
+        routine = FunctionBuilder(
+            module, name, [], crosses_threads=True, is_request=True, options=filters
+        )
+        count = module.runtime("meshrt.workflows.listing", "count")
+        called = f"{module.runtime(WORKFLOWS, 'with_options')}({count}, {keywords(routine)})"
+        body = routine.call(INT, called, [workflow])
+        doc = "Return the number of the matching runs."
+        return [runs, routine.definition("count", "int", body, self.hidden, doc)]
 
     def _routine(
         self, name: str, parameters: Parameters, *, first: str = "", crosses_threads: bool = False

@@ -204,7 +204,7 @@ ENTITY_TURN_TIMEOUTS = _counter(
 )
 WORKFLOW_RUNS = _counter(
     "mesh_workflow_runs_total",
-    "Runs that have started, completed, or were cancelled or blocked.",
+    "Runs that have started, completed or failed, or were cancelled or blocked.",
     "workflow",
     "event",
 )

@@ -71,7 +71,7 @@ def status(me: Process, run: Run) -> Generator[Any, Any, Any]:
 
     The field `state` is `Queued`, `Running`, `Waiting`, `Blocked`, `Completed` or `Cancelled`.
     `operation` names the current operation, `attempts` counts its attempts, and `error` is the last
-    error or `""`.
+    error or `""`. `failed` is `true` if the run has completed with `Err`.
 
     Example: Workflow.status(Workflow.handle("no such order", checkout)) == Err(NotFound)
     """
@@ -144,6 +144,62 @@ def try_cancel(me: Process, run: Run) -> Generator[Any, Any, bool]:
     from meshrt.workflows import api
 
     return (yield from api.try_cancel(me, run))
+
+
+@mesh("Workflow.resume", "(Run<T>) -> ()", suspends=True)
+def resume(me: Process, run: Run) -> Generator[Any, Any, None]:
+    """Continue a blocked run, and give its step all retries again.
+
+    The call does not wait for the outcome. It has no effect on a run that is not blocked. Panics if
+    the run does not exist.
+
+    Example: Workflow.resume(Workflow.start("review-4", review)) == ()
+    """
+    from meshrt.workflows import api
+
+    yield from api.resume(me, run)
+
+
+@mesh("Workflow.runs", "(F, Int) -> List<(String, RunStatus)>", suspends=True)
+def runs(
+    me: Process,
+    workflow: Any,
+    limit: int,
+    *,
+    tags: Any = None,
+    state: Any = None,
+    failed: bool | None = None,
+    after_id: str | None = None,
+) -> Generator[Any, Any, Any]:
+    """Return the ids and statuses of the first `limit` runs of a workflow, in the order of the ids.
+
+    The options `tags:`, `state:` and `failed:` select the runs that have all these tags, this
+    `RunState`, and this value of the flag `failed`. For the next page, pass the last id as
+    `after_id:`. A shorter page is the last one. A run that matches during all calls appears exactly
+    once.
+
+    Example: Workflow.runs(checkout, 100, tags: %{"tenant" => "nobody"}, failed: true) == []
+    """
+    from meshrt.workflows import listing
+
+    filters = {"tags": tags, "state": state, "failed": failed}
+    return (yield from listing.runs(me, workflow, limit, after_id=after_id, **filters))
+
+
+@mesh("Workflow.count", "(F) -> Int", suspends=True)
+def count(
+    me: Process, workflow: Any, *, tags: Any = None, state: Any = None, failed: bool | None = None
+) -> Generator[Any, Any, Any]:
+    """Return the number of runs of a workflow.
+
+    The options `tags:`, `state:` and `failed:` select runs as for `Workflow.runs`. The call takes
+    time in proportion to the result.
+
+    Example: Workflow.count(checkout, state: Blocked) == 0
+    """
+    from meshrt.workflows import listing
+
+    return (yield from listing.count(me, workflow, tags=tags, state=state, failed=failed))
 
 
 @mesh("Workflow.receive", "(Signal<T>, Int) -> T?", suspends=True)

@@ -48,6 +48,9 @@ ID_LIFETIME: Final = 24 * 3600 * 1000
 DEFAULT_PRIORITY: Final = 5
 """The priority of a run that was started without one. Lower numbers go first."""
 
+TAG_PREFIX: Final = "#"
+"""The start of the streams that are indexed by name. Each has one empty row, for a run's tag."""
+
 READ_BYTES: Final = 2 << 20
 """The bytes of one kind of rows after which a read leaves out further rows of that kind."""
 
@@ -279,6 +282,11 @@ class JournalRange(NamedTuple):
     stream: str
     start: int
     limit: int
+
+
+def tag_stream(name: str, value: str) -> str:
+    """Return the stream of a run's tag, whose name has no `=`."""
+    return f"{TAG_PREFIX}{name}={value}"
 
 
 class RunRow(NamedTuple):

@@ -148,6 +148,9 @@ ALTER TABLE _mesh_store_runs ADD expiry bigint NOT NULL DEFAULT 0;
 CREATE INDEX _mesh_store_runs_by_expiry ON _mesh_store_runs (shard, expiry, key) WHERE expiry <> 0;
 CREATE INDEX _mesh_store_due_by_shard ON _mesh_store_messages (shard, due, key, id) WHERE due <> 0;
 CREATE INDEX _mesh_store_failed ON _mesh_store_messages (type, shard, key, id) WHERE attempts > 0;
+CREATE INDEX _mesh_store_runs_by_key ON _mesh_store_runs (state, failed, type, key);
+CREATE INDEX _mesh_store_journal_by_tag ON _mesh_store_journal (stream, type, key)
+    WHERE substr(stream, 1, 1) = '#';
 CREATE INDEX _mesh_store_journal_by_uid ON _mesh_store_journal (stream, position)
     WHERE length(stream) = 32"""
 

@@ -7,6 +7,7 @@
     python       the handles through which Python code uses runs and signals
     client       requests to runs, from any process
     gateway      the same requests from the clients of a cluster, through a node
+    listing      the lists and counts of runs that programs request
     outcomes     the results of `Workflow.await` and `Workflow.status`
     execution    one pass through a body: replay, cancellation and compensation
     attempt      the operations that follow the replay, and their commits

@@ -34,7 +34,14 @@ from meshrt.workflows.registry import Workflow
 from meshrt.workflows.rules.journal import ANY_ARGUMENTS, MAX_VALUE, encode_duration
 from meshrt.workflows.rules.options import set_options
 from meshrt.workflows.rules.record import RETRYING, WAITING, Address, signal_name
-from meshrt.workflows.rules.requests import CancelRun, Change, ReadStatus, SignalRun, StartRun
+from meshrt.workflows.rules.requests import (
+    CancelRun,
+    Change,
+    ReadStatus,
+    ResumeRun,
+    SignalRun,
+    StartRun,
+)
 
 Later = Generator[Any, Any, Any]
 
@@ -129,6 +136,11 @@ def cancel(me: Process, run: Run, *, seconds: float = client.TIMEOUT) -> Later:
     if (execution := EXECUTIONS.get(me)) is not None:
         return execution.cancel(me, _address(run))
     return _send(me, _address(run), CancelRun(), seconds)
+
+
+def resume(me: Process, run: Run) -> Later:
+    """Implement `Workflow.resume`."""
+    return _send(me, _address(run), ResumeRun(), client.TIMEOUT)
 
 
 def _send(

@@ -730,10 +730,12 @@ class Attempt:
         yield from self.cancel_children(me)
         yield from self.finish(me, None)
 
-    def finish(self, me: Process, result: bytes | None) -> Generator[Any, Any, None]:
+    def finish(
+        self, me: Process, result: bytes | None, is_failed: bool = False
+    ) -> Generator[Any, Any, None]:
         """Complete the run with a serialized result, or without one as cancelled."""
         yield from self._make_room(me, len(result or b""))
-        yield from self._advance(me, commands.Finish(result))
+        yield from self._advance(me, commands.Finish(result, is_failed))
 
     # Children.
 

@@ -24,6 +24,7 @@ from meshrt.schema.versions import Version
 from meshrt.store.tables import SqlStore
 from meshrt.workflows import gateway as _gateway  # noqa: F401 - it registers the clients' operations
 from meshrt.workflows import limiters, records
+from meshrt.workflows import listing as _listing  # noqa: F401 - so does this module
 from meshrt.workflows.admission import ReplayCheck
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.execution import EXECUTIONS
@@ -49,15 +50,16 @@ def _add_sources() -> None:
     add_sources()
 
 
-async def _log_nested_keys(store: SqlStore) -> None:
-    from meshrt.workflows.upgrade import log_nested_keys
+async def _log_old_runs(store: SqlStore) -> None:
+    from meshrt.workflows.upgrade import log_nested_keys, log_unflagged_runs
 
     await log_nested_keys(store, _STEPS_WITH_NESTED_KEYS)
+    await log_unflagged_runs(store)
 
 
 CODE_CHECKS.append(ReplayCheck)
 BEFORE_SEARCH.append(_add_sources)
-BEFORE_MIGRATION.append(_log_nested_keys)
+BEFORE_MIGRATION.append(_log_old_runs)
 
 
 def define_workflow(

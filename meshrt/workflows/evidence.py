@@ -18,6 +18,7 @@ from meshrt.store.interface import (
     BODY_ID_PREFIX,
     NEVER,
     STEP_UID,
+    TAG_PREFIX,
     JournalRow,
     Message,
     RequestRow,
@@ -57,7 +58,7 @@ def _read_record(row: StateRow) -> Contents:
 
 def _read_journal(row: JournalRow) -> Contents:
     # See `Record.signal_stream`.
-    if " " in row.stream:
+    if " " in row.stream and not row.stream.startswith(TAG_PREFIX):
         return [], [row.data]
     try:
         entry = Entry.decode(row.data)

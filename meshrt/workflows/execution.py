@@ -166,7 +166,10 @@ class Execution:
             except Blocked as failure:
                 yield from self._live.fail(me, str(failure))
             self._replay.finish()
-            yield from self._live.finish(me, None if result is None else result.data)
+            if result is None:
+                yield from self._live.finish(me, None)
+            else:
+                yield from self._live.finish(me, result.data, result.is_error)
         except Stopped:
             pass
         finally:

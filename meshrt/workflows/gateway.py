@@ -27,7 +27,14 @@ from meshrt.values.panic import Panic
 from meshrt.workflows import client
 from meshrt.workflows.rules.options import set_options
 from meshrt.workflows.rules.record import TYPE_PREFIX, Address, Record, split_signal_name
-from meshrt.workflows.rules.requests import CancelRun, Change, ReadStatus, SignalRun, StartRun
+from meshrt.workflows.rules.requests import (
+    CancelRun,
+    Change,
+    ReadStatus,
+    ResumeRun,
+    SignalRun,
+    StartRun,
+)
 
 if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection
@@ -104,12 +111,15 @@ def _change(me: Process, _connection: Connection, request: ClientRequest) -> Ste
     # A record stores these values unchecked. Only a run or an operator may use the other forms.
     match handler, arguments:
         case StartRun.TAG, tuple((str(), str(), bytes(), tuple(()), *options)):
-            change: Change = StartRun.from_term(arguments[:4])
-            _set_options(request, change, options)
+            start = StartRun.from_term(arguments[:4])
+            _set_options(request, start, options)
+            change: Change = start
         case SignalRun.TAG, tuple((str(), bytes())):
             change = SignalRun.from_term(arguments)
         case CancelRun.TAG, tuple((False, "")):
             change = CancelRun()
+        case ResumeRun.TAG, tuple(()):
+            change = ResumeRun()
         case _:
             raise malformed(request)
     driver = yield from checked_driver(me, request, type_, deadline)
@@ -125,7 +135,7 @@ def _change(me: Process, _connection: Connection, request: ClientRequest) -> Ste
 def _set_options(request: ClientRequest, start: StartRun, fields: list[object]) -> None:
     """Check the optional fields of a start, and assign them. Raises `RequestFailed`."""
     match *fields, *((), None, 0, ())[len(fields) :]:
-        case tuple(()), int() | None as priority, int(delay), tags if _are_tags(tags):
+        case tuple(()), int() | None as priority, int(delay), tags if are_tags(tags):
             if bool in (priority.__class__, delay.__class__):
                 raise malformed(request)
         case _:
@@ -136,7 +146,8 @@ def _set_options(request: ClientRequest, start: StartRun, fields: list[object]) 
         raise RequestFailed(statuses.REFUSED, failure.message) from None
 
 
-def _are_tags(term: object) -> TypeGuard[tuple[tuple[str, str], ...]]:
+def are_tags(term: object) -> TypeGuard[tuple[tuple[str, str], ...]]:
+    """Return whether a part of a request consists of pairs of strings."""
     return type(term) is tuple and all(
         type(tag) is tuple and [*map(type, tag)] == [str, str] for tag in term
     )

@@ -71,5 +71,5 @@ class RunTally:
             # `increase` would miss the first event of a series that does not start at zero.
             yield metrics.WORKFLOW_MISMATCHES, (name,), 0
             yield metrics.WORKFLOW_UNREAD_SIGNALS, (name,), 0
-            for event in ("started", *SETTLED):
+            for event in ("started", "failed", *SETTLED):
                 yield metrics.WORKFLOW_RUNS, (name, event), 0

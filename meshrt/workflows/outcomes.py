@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, Final
 
 from meshrt.terms.stored import UnreadableState, decode_term
-from meshrt.values import Err, Ok, workflow_error, workflow_state
+from meshrt.values import Err, Ok, Variant, workflow_error, workflow_state
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run, RunStatus
 from meshrt.workflows.rules import record as states
@@ -15,7 +15,7 @@ TIMED_OUT: Final = Err(workflow_error.Timeout)
 
 _NOT_FOUND: Final = Err(workflow_error.NotFound)
 
-_STATES: Final = {
+STATES: Final[dict[str, Variant]] = {
     states.QUEUED: workflow_state.Queued,
     states.RUNNING: workflow_state.Running,
     states.WAITING: workflow_state.Waiting,
@@ -23,6 +23,7 @@ _STATES: Final = {
     states.COMPLETED: workflow_state.Completed,
     states.CANCELLED: workflow_state.Cancelled,
 }
+"""The `RunState` for each value of `PUBLIC_STATES`."""
 
 
 def result_of(run: Run, record: Record | None) -> Any:
@@ -45,6 +46,6 @@ def status_of(record: Record | None) -> Any:
     """Return the status of a run."""
     if record is None:
         return _NOT_FOUND
-    state = _STATES[PUBLIC_STATES[record.state]]
+    state = STATES[PUBLIC_STATES[record.state]]
     operation = str(record.shown_operation or "")
-    return Ok(RunStatus(state, operation, record.error, record.attempts))
+    return Ok(RunStatus(state, operation, record.error, record.attempts, record.has_error_result))

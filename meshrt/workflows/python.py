@@ -9,11 +9,12 @@ The bindings of a project create the handles. All of them can be used from any t
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from dataclasses import dataclass
-from datetime import timedelta
+from collections.abc import AsyncIterator, Callable, Iterator
+from dataclasses import astuple, dataclass
+from datetime import datetime, timedelta
 from enum import StrEnum
 from functools import partial
+from itertools import chain
 from typing import Any, Final, Generic, Never, NoReturn, Self, TypeVar
 
 from meshrt.entities.interface.runtime import EntityCallFailed
@@ -21,7 +22,15 @@ from meshrt.node.wire.statuses import cause_of_timeout
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.cluster_calls import in_cluster, in_cluster_async
-from meshrt.python.convert import to_int, to_plain_map, to_str, to_typed_name, wrong
+from meshrt.python.convert import (
+    from_datetime,
+    to_bool,
+    to_int,
+    to_plain_map,
+    to_str,
+    to_typed_name,
+    wrong,
+)
 from meshrt.python.errors import (
     Mismatch,
     RunBlocked,
@@ -33,8 +42,9 @@ from meshrt.python.errors import (
 from meshrt.python.timeouts import to_timeout
 from meshrt.values import Ok, Variant, workflow_error, workflow_state
 from meshrt.values.structs import workflows as values
-from meshrt.workflows import api
+from meshrt.workflows import api, listing
 from meshrt.workflows.client import is_not_found
+from meshrt.workflows.registry import Workflow
 
 S = TypeVar("S")
 T_co = TypeVar("T_co", covariant=True)
@@ -58,16 +68,20 @@ class RunState(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class RunStatus:
-    """The state of a run, its current operation, its last error or "", and its attempts."""
+    """The state of a run, its current operation, its last error or "", and its attempts.
+
+    `failed` means that the run has completed with `Err`.
+    """
 
     state: RunState
     operation: str
     error: str
     attempts: int
+    failed: bool = False
 
 
 class WorkflowClient:
-    """The base class of the Python client for a workflow, which has `start` and `handle`."""
+    """The base class of the Python client for a workflow, with `start`, `handle` and more."""
 
     def __init__(self, use_start_instead: Never) -> None:
         """Make type checkers reject a call, as `__new__` does at run time."""
@@ -145,6 +159,9 @@ class _Handle(Generic[T_co]):
     def _cancel(self) -> _Request[bool]:
         return bool, Suspending(_change), api.try_cancel, self.run
 
+    def _resume(self) -> _Request[None]:
+        return lambda _reply: None, Suspending(_change), api.resume, self.run
+
 
 class RunHandle(_Handle[T_co]):
     """A reference to a run, whose methods block the calling thread."""
@@ -189,6 +206,10 @@ class RunHandle(_Handle[T_co]):
         """
         return in_cluster(*self._cancel())
 
+    def resume(self) -> None:
+        """Continue the run if it is blocked. Raises `RunNotFound` or `MeshCallError`."""
+        in_cluster(*self._resume())
+
 
 class AsyncRunHandle(_Handle[T_co]):
     """A reference to a run, for asyncio and Trio. Cancelling a wait does not cancel the run."""
@@ -215,6 +236,73 @@ class AsyncRunHandle(_Handle[T_co]):
         """Request the cancellation of the run, like `RunHandle.cancel`."""
         return await in_cluster_async(*self._cancel())
 
+    async def resume(self) -> None:
+        """Continue the run if it is blocked, like `RunHandle.resume`."""
+        await in_cluster_async(*self._resume())
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ListedRun(RunStatus, Generic[T_co]):
+    """A result of a workflow's `runs`: the status of a run, its id, its handle and its start."""
+
+    id: str
+    handle: T_co
+    started: datetime
+
+
+def iterate_runs(
+    workflow: Workflow, to_handle: Callable[[values.Run], S], **options: object
+) -> Iterator[ListedRun[S]]:
+    """Implement a workflow's `runs`. Each page is read when the iteration reaches it."""
+    pages = _Pages(workflow, to_handle, options)
+    return chain.from_iterable(in_cluster(*request) for request in pages.requests())
+
+
+def iterate_runs_async(
+    workflow: Workflow, to_handle: Callable[[values.Run], S], **options: object
+) -> AsyncIterator[ListedRun[S]]:
+    """Like `iterate_runs`, but wait in asyncio or Trio."""
+    pages = _Pages(workflow, to_handle, options)
+
+    async def iterate() -> AsyncIterator[ListedRun[S]]:
+        for request in pages.requests():
+            for run in await in_cluster_async(*request):
+                yield run
+
+    return iterate()
+
+
+class _Pages(Generic[S]):
+    """The position of an iteration over runs. The constructor raises `Mismatch`."""
+
+    def __init__(
+        self, workflow: Workflow, to_handle: Callable[[values.Run], S], options: dict[str, object]
+    ) -> None:
+        self._workflow = workflow
+        self._to_handle = to_handle
+        self._options = _converted(options)
+        self._has_more = True
+
+    def requests(self) -> Iterator[_Request[list[ListedRun[S]]]]:
+        while self._has_more:
+            find = Suspending(partial(listing.find, **self._options))
+            yield self._convert, find, self._workflow, listing.PAGE_SIZE
+
+    def _convert(self, page: list[listing.Listed]) -> list[ListedRun[S]]:
+        runs = [
+            ListedRun(
+                *astuple(from_run_status(status)),
+                id=id_,
+                handle=self._to_handle(api.handle(id_, self._workflow)),
+                started=from_datetime(started),
+            )
+            for id_, status, started in page
+        ]
+        self._has_more = len(runs) == listing.PAGE_SIZE
+        if runs:
+            self._options["after_id"] = runs[-1].id
+        return runs
+
 
 def _raise_timeout(failure: EntityCallFailed) -> NoReturn:
     raise RunTimeout(failure.text)
@@ -231,7 +319,7 @@ def _no_result(reason: str, ms: int) -> RunTimeout:
 
 
 def _change(me: Process, request: Callable[..., api.Later], *arguments: Any) -> api.Later:
-    """Signal or cancel a run. Raises `RunNotFound`, where Mesh code would panic."""
+    """Change a run. Raises `RunNotFound`, where Mesh code would panic."""
     try:
         return (yield from request(me, *arguments))
     except EntityCallFailed as failure:
@@ -248,11 +336,18 @@ _OPTIONS: Final[dict[str, Callable[[Any], object]]] = {
     "priority": to_int,
     "delay": partial(to_timeout, name="delay"),
     "tags": partial(to_plain_map, key=str, item=str),
+    "state": lambda state: to_run_state(state),
+    "failed": to_bool,
+    "after_id": to_str,
 }
 
 
 def with_options(function: Callable[..., api.Later], **options: object) -> Suspending:
-    """Return a function of `api` with the options that are not None. Raises `Mismatch`."""
+    """Return a suspending function with the options that are not None. Raises `Mismatch`."""
+    return Suspending(partial(function, **_converted(options)))
+
+
+def _converted(options: dict[str, object]) -> dict[str, Any]:
     converted = {}
     for name, value in options.items():
         try:
@@ -260,7 +355,7 @@ def with_options(function: Callable[..., api.Later], **options: object) -> Suspe
                 converted[name] = _OPTIONS[name](value)
         except Mismatch as error:
             raise Mismatch(f"in the option `{name}`: {error}") from None
-    return Suspending(partial(function, **converted))
+    return converted
 
 
 def unwrap_outcome(outcome: Any) -> Any:
@@ -282,7 +377,8 @@ def from_run_state(state: Variant) -> RunState:
 
 def from_run_status(status: values.RunStatus) -> RunStatus:
     """Convert Mesh's `RunStatus` to the data class."""
-    return RunStatus(from_run_state(status.state), status.operation, status.error, status.attempts)
+    state = from_run_state(status.state)
+    return RunStatus(state, status.operation, status.error, status.attempts, status.failed)
 
 
 def to_workflow_error(value: Any) -> Any:
@@ -307,7 +403,8 @@ def to_run_status(value: Any) -> values.RunStatus:
     if not isinstance(value, RunStatus):
         wrong(value, "RunStatus")
     texts = to_str(value.operation), to_str(value.error)
-    return values.RunStatus(to_run_state(value.state), *texts, to_int(value.attempts))
+    state = to_run_state(value.state)
+    return values.RunStatus(state, *texts, to_int(value.attempts), to_bool(value.failed))
 
 
 def to_run(value: Any, result_type: str | None) -> Any:

@@ -216,6 +216,8 @@ class _Turn:
             WORKFLOW_RUNS.add((name, "started"))
         if record.state in SETTLED:
             WORKFLOW_RUNS.add((name, record.state))
+            if record.is_failed:
+                WORKFLOW_RUNS.add((name, "failed"))
             for instrument in INSTRUMENTS:
                 instrument.run_settled(address, record)
         if record.state == BLOCKED and WORKFLOWS[self.address.type].on_settled is None:

@@ -35,7 +35,7 @@ MAX_PASSES: Final = MAX_HOPS // 2
 """The hops after which a tail call starts a new trace. The last pass has the others for itself."""
 
 # The other requests to a record are the runtime's own, or are long polls.
-_PROGRAM_REQUESTS: Final = ("start", "signal", "cancel", "status")
+_PROGRAM_REQUESTS: Final = ("start", "signal", "cancel", "resume", "status")
 
 # The spans of the running steps, by executor.
 _steps: Final[dict[Process, Span]] = per_run({})
@@ -78,6 +78,8 @@ class _Tracer(WorkflowInstrument):
             # The run may be resumed, so its own span stays open.
             span = Span(span, "blocked")
             span.fail(record.error)
+        elif record.is_failed:
+            span.fail("the workflow returned `Err`")
         _describe(span, address, record.state)
         span.finish()
 

@@ -56,6 +56,9 @@ def _add_list(action: Parser) -> None:
     _add_workflow(action, "?")
     _add_filters(action, _STATUSES)
     action.add_argument(
+        "--failed", action="store_true", help="select the runs that have completed with Err"
+    )
+    action.add_argument(
         "--count", action="store_true", help="count the runs by workflow and status instead"
     )
     _add_limit(action, 100, "show at most N runs")
@@ -165,6 +168,13 @@ def _add_filters(action: Parser, statuses: tuple[str, ...]) -> None:
         action="append",
         help="select the runs with this status (can be repeated)",
     )
+    action.add_argument(
+        "--tag",
+        type=_tag,
+        action="append",
+        metavar="NAME=VALUE",
+        help="select the runs with this tag (can be repeated)",
+    )
     for option, convert, metavar, text in (
         ("--prefix", non_empty_text, "TEXT", "whose ids start with TEXT"),
         ("--error", non_empty_text, "TEXT", "whose last error contains TEXT"),
@@ -186,6 +196,13 @@ def _add_timeout(
     action.add_argument("--timeout-ms", type=_POSITIVE, default=default, metavar="N", help=help)
 
 
+def _tag(text: str) -> tuple[str, str]:
+    name, separator, value = unicode_text(text).partition("=")
+    if not separator:
+        raise argparse.ArgumentTypeError(f"not a tag such as tenant=ann: '{text}'")
+    return name, value
+
+
 def _age(text: str) -> int:
     """Convert an age to milliseconds."""
     if not re.fullmatch(r"[0-9]{1,9}[smhd]", text):
@@ -202,7 +219,7 @@ def execute(options: argparse.Namespace) -> int:
             raise UsageError("pass either a limit, such as --concurrency N, or --reset")
     if options.action in ("cancel", "resume"):
         ages = options.older_than, options.newer_than
-        filters = options.status, options.prefix, options.error, *ages
+        filters = options.status, options.tag, options.prefix, options.error, *ages
         is_bulk = options.all or any(value is not None for value in filters)
         if options.id is not None and is_bulk:
             raise UsageError("ID cannot be combined with a filter or --all")

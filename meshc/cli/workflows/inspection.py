@@ -79,6 +79,7 @@ def run_row(run: StoredRun) -> Report:
         "workflow": run.workflow,
         "id": run.id,
         "status": run.status,
+        "failed": run.is_failed,
         "since": instant_text(run.since),
         "operation": pending and str(pending),
         "attempts": (run.record and run.record.attempts) or None,
@@ -120,6 +121,7 @@ def _summary(stored: details.Details, record: Record) -> Report:
     is_completed, has_due = record.state == COMPLETED, record.state in (WAITING, RETRYING)
     return {
         "status": stored.run.status,
+        "failed": stored.run.is_failed,
         "since": instant_text(record.since),
         "started": instant_text(record.created),
         "version": record.version or None,
@@ -157,6 +159,7 @@ def _tables(stored: details.Details, record: Record) -> Report:
         name, type_ = split_signal_name(unread.name)
         signals.append({"name": name, "type": type_, "value": _typed(unread.data, type_)})
     return {
+        "tags": [{"name": name, "value": value} for name, value in stored.tags],
         "journal_length": stored.length,
         "journal": [_entry_row(number, entry) for number, entry in stored.entries.items()],
         "signal_count": record.unread_signals,

@@ -6,8 +6,9 @@ import argparse
 from collections.abc import Iterable
 
 from meshc.cli.output.reports import Rejected
+from meshrt.library.run_options import tags_problem
 from meshrt.store.interface import Address
-from meshrt.store.queries import header
+from meshrt.store.queries import header, run_lists
 from meshrt.store.tables import SqlStore
 from meshrt.workflows.admin import details, runs
 from meshrt.workflows.admin.runs import StoredRun
@@ -65,6 +66,12 @@ def missing(workflow: str, id: str) -> Rejected:
 
 async def run_filter(store: SqlStore, options: argparse.Namespace) -> runs.Filter:
     """Return the filter that the options of `list`, `cancel` or `resume` describe."""
+    tags = options.tag or ()
+    if problem := tags_problem(tags):
+        raise Rejected(f"--tag is invalid: {problem}")
+    is_failed = options.action == "list" and options.failed
+    if is_failed and store.version < run_lists.FIRST_SCHEMA_WITH_FAILURES:
+        raise Rejected("--failed needs a newer store. Run a program of this release to migrate it")
     now = await header.current_time(store)
     return runs.Filter(
         workflow=await stored_name(store, options.workflow) if options.workflow else "",
@@ -73,4 +80,6 @@ async def run_filter(store: SqlStore, options: argparse.Namespace) -> runs.Filte
         before=None if options.older_than is None else now - options.older_than,
         after=None if options.newer_than is None else now - options.newer_than,
         error=options.error or "",
+        tags=tags,
+        failed=is_failed or None,
     )

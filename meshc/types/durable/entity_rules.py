@@ -28,6 +28,7 @@ _EFFECTS = {
     "Workflow.start": "starts a run",
     "Workflow.signal": "sends a signal",
     "Workflow.cancel": "cancels a run",
+    "Workflow.resume": "resumes a run",
 }
 _BRANCHES = (tree.If, tree.Case, tree.For, tree.While, tree.Try, tree.Closure, tree.FunctionDef)
 

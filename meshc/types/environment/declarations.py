@@ -554,7 +554,13 @@ _STRUCT_FIELDS: dict[str, dict[str, Type]] = {
         "content_type": STRING,
         "body": TCon("Bytes"),
     },
-    "RunStatus": {"state": TCon("RunState"), "operation": STRING, "error": STRING, "attempts": INT},
+    "RunStatus": {
+        "state": TCon("RunState"),
+        "operation": STRING,
+        "error": STRING,
+        "attempts": INT,
+        "failed": BOOL,
+    },
     "ContinuityAuthorityStatus": {
         "cluster_role": STRING,
         "promotion_epoch": INT,

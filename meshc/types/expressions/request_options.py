@@ -19,7 +19,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.environment.refs import ClientRef, LibraryRef, library_name
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.arguments import TIMEOUT_HELP, Argument
-from meshc.types.terms.term import INT, STRING, TFun, Type, built_in_name, map_of, prune
+from meshc.types.terms.term import BOOL, INT, STRING, TCon, TFun, Type, built_in_name, map_of, prune
 from meshrt.library.run_options import RANGES, number_problem, tags_problem
 
 _OPTIONS: dict[str, tuple[Type, str]] = {
@@ -29,6 +29,9 @@ _OPTIONS: dict[str, tuple[Type, str]] = {
     "timer": (STRING, "the name of a timer must be a string"),
     "priority": (INT, "a priority must be an integer, and lower numbers go first"),
     "delay": (INT, "a delay must be a number of milliseconds"),
+    "state": (TCon("RunState"), "a state is a variant of `RunState`, such as `Blocked`"),
+    "failed": (BOOL, "`failed:` must be `true` or `false`"),
+    "after_id": (STRING, "pass the last id of the previous page"),
     "tags": (
         map_of(STRING, STRING),
         'tags are a map of strings, such as `%{"tenant" => name}`',
@@ -120,7 +123,7 @@ def _take(
 
 def entity_options(handler: tree.Handler) -> tuple[str, ...]:
     """Return the names of the options that requests for an entity's handler can have."""
-    return ("id", "timeout") if handler.kind == "call" else tuple(_OPTIONS)
+    return ("id", "timeout") if handler.kind == "call" else ("id", "timeout", "after", "timer")
 
 
 def _ends_with_map(client: Type) -> bool:

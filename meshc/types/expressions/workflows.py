@@ -1,4 +1,4 @@
-"""Typing rules for `Workflow.start`, `Workflow.handle` and `Test.stub`.
+"""Typing rules for the functions that name a workflow or a step, such as `Workflow.start`.
 
 The runtime identifies a workflow or a step by its definition, so these functions take its name and
 not a function value. Their other parameters depend on that definition, as with `spawn`.
@@ -24,10 +24,13 @@ from meshc.types.resolution.arguments import (
 )
 from meshc.types.resolution.names import definition_named, use
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ERROR, STRING, UNIT, TCon, TFun, Type, prune
+from meshc.types.terms.term import ERROR, INT, STRING, UNIT, TCon, TFun, TTuple, Type, prune
 
 START = "Workflow.start"
 _STUB = "Test.stub"
+_RUNS = "Workflow.runs"
+_COUNT = "Workflow.count"
+_FILTERS = ("tags", "state", "failed")
 
 
 class _Form(NamedTuple):
@@ -42,6 +45,8 @@ class _Form(NamedTuple):
 _FORMS = {
     START: _Form("workflow", 1, '"id", workflow, arguments…', ("priority", "delay", "tags")),
     "Workflow.handle": _Form("workflow", 1, '"id", workflow'),
+    _RUNS: _Form("workflow", 0, "workflow, limit", (*_FILTERS, "after_id")),
+    _COUNT: _Form("workflow", 0, "workflow", _FILTERS),
     _STUB: _Form("step", 0, "step, fake"),
 }
 
@@ -56,6 +61,8 @@ def check_durable_operation(
     cx: Context, env: Env, callee: tree.Expr, name: str, arguments: Sequence[Argument]
 ) -> Type:
     """Check a call of the library function `name`, and return its result type."""
+    if name in (_RUNS, _COUNT):
+        return _check_search(cx, env, callee, name, arguments)
     form = _FORMS[name]
     if len(arguments) < 2 or (len(arguments) > 2 and name != START):
         _report_count(cx, env, callee, name, arguments)
@@ -81,6 +88,24 @@ def check_durable_operation(
         check_arguments(cx, env, target.node, signature, arguments[2:])
     cx.types[callee] = type_ = TFun((STRING, signature, *params), TCon("Run", (signature.result,)))
     return type_.result
+
+
+def _check_search(
+    cx: Context, env: Env, callee: tree.Expr, name: str, arguments: Sequence[Argument]
+) -> Type:
+    params = (INT,) if name == _RUNS else ()
+    result = TCon("List", (TTuple((STRING, TCon("RunStatus"))),)) if name == _RUNS else INT
+    arguments = take_library_options(cx, env, callee, arguments, 1, _FORMS[name].options)
+    if len(arguments) != 1 + len(params):
+        _infer_invalid(cx, env, arguments)
+        label = "wrong number of arguments"
+        cx.wrong_arity(1 + len(params), len(arguments), callee.span, label, [_usage(name)])
+        return result
+    signature = _check_target(cx, env, name, arguments[0])
+    if params:
+        check_argument(cx, env, callee, 1, arguments[1], INT)
+    cx.types[callee] = TFun((signature or ERROR, *params), result)
+    return result
 
 
 def _overloads(cx: Context, env: Env, argument: Argument) -> list[Overload]:

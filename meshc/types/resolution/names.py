@@ -97,7 +97,9 @@ _OPERATIONS = frozenset({*(f"{t}.{t.lower()}" for t in ARITHMETIC.values()), "Ne
 _ONLY_CALLED = frozenset(f"Node.{operation}" for operation in get_args(RemoteOperation))
 
 # A call of one of these functions has its own typing rule (`meshc.types.expressions.workflows`).
-_NEVER_VALUES = frozenset({"Workflow.start", "Workflow.handle", "Test.stub"})
+_NEVER_VALUES = frozenset(
+    {"Workflow.start", "Workflow.handle", "Workflow.runs", "Workflow.count", "Test.stub"}
+)
 
 _BYTES = TCon("Bytes")
 

@@ -1,17 +1,23 @@
-"""The queries with which an operator selects runs. They also accept a schema without runs."""
+"""The queries that list and count runs. They also accept a schema without runs."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from meshrt.store.interface import Address
+from meshrt.store.interface import TAG_PREFIX, Address, tag_stream
 from meshrt.store.statements import Parameters, literals
 from meshrt.store.tables import SqlStore
 
 # The first schema that has runs. A command also reads the earlier ones.
 _FIRST_SCHEMA: Final = 3
 _FIRST_SCHEMA_WITH_COHORTS: Final = 5
+
+FIRST_SCHEMA_WITH_FAILURES: Final = 5
+"""The first schema that supports `RunFilter.failed`."""
+
+# A query must repeat the condition of a partial index.
+_IS_TAG: Final = f"substr(stream, 1, 1) = '{TAG_PREFIX}'"
 
 _SELECT: Final = "SELECT since, type, key, state FROM _mesh_store_runs AS run"
 
@@ -40,6 +46,7 @@ class RunFilter(NamedTuple):
         prefix: The start of an encoded string key.
         before, after: Bounds of `since`. Only `after` is inclusive.
         content: A string that occurs in the serialized state of the run's entity.
+        tags: The names and values of tags that the run has.
     """
 
     type: str = ""
@@ -48,6 +55,15 @@ class RunFilter(NamedTuple):
     before: int | None = None
     after: int | None = None
     content: str = ""
+    tags: Sequence[tuple[str, str]] = ()
+    failed: bool | None = None
+
+
+class KeyPage(NamedTuple):
+    """The keys of some matching runs, and the key after which to continue, or None at the end."""
+
+    keys: list[bytes]
+    end: bytes | None
 
 
 def has_run_index(store: SqlStore) -> bool:
@@ -95,6 +111,83 @@ async def by_address(
     parameters = Parameters(after)
     sql = f"{_SELECT} WHERE (type, key) > ($1, $2) AND {_condition(store, criteria, parameters)}"
     return await _select(store, f"{sql} ORDER BY type, key LIMIT {limit}", *parameters)
+
+
+async def matching_keys(store: SqlStore, criteria: RunFilter, after: bytes, size: int) -> KeyPage:
+    """Examine the next `size` candidates of one type by key, and return those that match.
+
+    The candidates come from the index of one condition: a tag, or the states. It is the one that
+    skips the most keys, so a search costs as much as its rarest condition. `failed` needs `states`.
+    """
+    indexes = [*criteria.tags] + [None] * (criteria.states is not None or not criteria.tags)
+    best = indexes[0]
+    furthest = b""
+    for tag in indexes if len(indexes) > 1 else ():
+        parameters = Parameters([criteria.type, after])
+        sql = f"{_candidates(criteria, tag, size, parameters)} LIMIT 1 OFFSET {size - 1}"
+        rows = await store.select(sql, *parameters)
+        if not rows or rows[0][0] > furthest:
+            best = tag
+            if not rows:
+                break
+            furthest = rows[0][0]
+    parameters = Parameters([criteria.type, after])
+    conditions = [_condition(store, criteria._replace(tags=()), parameters)]
+    conditions += [
+        f"""EXISTS (SELECT 1 FROM _mesh_store_journal
+        WHERE type = $1 AND key = run.key AND stream = {parameters.add(tag_stream(*tag))})"""
+        for tag in criteria.tags
+        if tag is not best
+    ]
+    # As a result column, the conditions cannot make the planner choose another index.
+    sql = f"""
+        SELECT key, (SELECT {" AND ".join(conditions)} FROM _mesh_store_runs AS run
+            WHERE type = $1 AND run.key = candidate.key)
+        FROM ({_candidates(criteria, best, size, parameters)} LIMIT {size}) AS candidate
+        ORDER BY key"""
+    rows = await store.select(sql, *parameters)
+    return KeyPage(
+        [key for key, matches in rows if matches], rows[-1][0] if rows[size - 1 :] else None
+    )
+
+
+def _candidates(
+    criteria: RunFilter, tag: tuple[str, str] | None, size: int, parameters: Parameters
+) -> str:
+    """Return a query for the keys of type `$1` after `$2` that have `tag`, or else the states."""
+    source = "_mesh_store_runs WHERE"
+    if tag is not None:
+        source = f"_mesh_store_journal WHERE {_IS_TAG} AND"
+        stream = parameters.add(tag_stream(*tag))
+        ranges = [("stream, type", f"{stream}, $1")]
+    elif criteria.states is None:
+        ranges = [("type", "$1")]
+    else:
+        ranges = [
+            ("state, failed, type", f"{state!r}, {failed:d}, $1")
+            for state in criteria.states
+            for failed in (False, True)
+            if criteria.failed in (None, failed)
+        ]
+    # Only the intended index has this order. With equalities, the primary key would have it too.
+    # With an upper bound, a planner without statistics would expect few rows, and sort them.
+    parts = (
+        f"""SELECT key FROM (
+            SELECT {columns}, key FROM {source} ({columns}, key) > ({values}, $2)
+            ORDER BY {columns}, key LIMIT {size}
+        ) AS part WHERE ({columns}) = ({values})"""
+        for columns, values in ranges
+    )
+    return f"SELECT key FROM ({' UNION ALL '.join(parts)}) AS parts ORDER BY key"
+
+
+async def tags_of(store: SqlStore, address: Address) -> tuple[tuple[str, str], ...]:
+    """Return the names and values of a run's tags. This reads the index of all its streams."""
+    # With `_IS_TAG`, the planner might read the tags of all runs.
+    is_tag = f"stream LIKE '{TAG_PREFIX}%'"
+    sql = f"SELECT stream FROM _mesh_store_journal WHERE type = $1 AND key = $2 AND {is_tag}"
+    streams = [stream.removeprefix(TAG_PREFIX) for (stream,) in await store.select(sql, *address)]
+    return tuple(sorted(stream.partition("=")[::2] for stream in streams))
 
 
 async def of_type(store: SqlStore, type: str, after: bytes, limit: int) -> list[ListedRun]:
@@ -146,6 +239,13 @@ def _condition(store: SqlStore, criteria: RunFilter, parameters: Parameters) -> 
         parts.append(f"since < {add(criteria.before)}")
     if criteria.after is not None:
         parts.append(f"since >= {add(criteria.after)}")
+    if criteria.failed is not None:
+        parts.append(f"failed = {criteria.failed:d}")
+    parts += [
+        f"""(type, key) IN (SELECT type, key FROM _mesh_store_journal
+        WHERE {_IS_TAG} AND stream = {add(tag_stream(*tag))})"""
+        for tag in criteria.tags
+    ]
     if criteria.content:
         has_text = store.CONTAINS.format(data="entity.state", part=add(criteria.content.encode()))
         parts.append(

@@ -6,6 +6,10 @@ from meshrt.values.adt import Struct, Variant
 from meshrt.values.structs.typed_names import show_typed_name
 from meshrt.values.to_string import inspect
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import ClassVar
+
 _DERIVES = frozenset({"Eq", "Hash", "Display", "Debug"})
 
 
@@ -46,15 +50,25 @@ class Signal(Struct):
 
 
 class RunStatus(Struct):
-    """The `RunState` of a run, with its current operation, its last error and its attempts."""
+    """The `RunState` of a run, with its current operation, its last error and its attempts.
 
-    __slots__ = ("state", "operation", "error", "attempts")  # noqa: RUF023 - the order of the fields
+    `failed` means that the run has completed with `Err`.
+    """
+
+    __slots__ = ("state", "operation", "error", "attempts", "failed")  # noqa: RUF023 - their order
 
     mesh_type = mesh_name = "RunStatus"
     mesh_derives = _DERIVES
 
-    def __init__(self, state: Variant, operation: str, error: str, attempts: int) -> None:
+    # The values that Mesh 0.3.0 has stored lack this field.
+    mesh_optional: ClassVar = {"failed": "Bool"}
+    mesh_defaults: ClassVar = {"failed": bool}
+
+    def __init__(
+        self, state: Variant, operation: str, error: str, attempts: int, failed: bool = False
+    ) -> None:
         self.state = state
         self.operation = operation
         self.error = error
         self.attempts = attempts
+        self.failed = failed

@@ -207,7 +207,7 @@ def _summary(run: StoredRun) -> Reply:
         "operation": str((record and record.shown_operation) or ""),
         "error": run.error,
         "tags": [],
-        "is_failed": record is not None and record.is_failed,
+        "is_failed": run.is_failed,
     }
 
 

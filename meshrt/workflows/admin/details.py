@@ -6,7 +6,7 @@ from contextlib import suppress
 from typing import Final, NamedTuple
 
 from meshrt.store.interface import Address, JournalRow, Message, StoreUnavailable
-from meshrt.store.queries import message_table, run_index
+from meshrt.store.queries import message_table, run_index, run_lists
 from meshrt.store.queries.message_table import Pending
 from meshrt.store.shards import shard_of
 from meshrt.store.tables import SqlStore
@@ -42,6 +42,7 @@ class Details(NamedTuple):
         length: The number of operations in the whole journal.
         signals: The oldest unread signals. `Record.signals` counts all of them.
         children: The first unfinished runs that this one has started, by workflow and id.
+        tags: The names and values of its tags.
     """
 
     run: StoredRun
@@ -51,6 +52,7 @@ class Details(NamedTuple):
     signals: list[UnreadSignal]
     children: list[run_index.IndexedRun]
     has_more_children: bool = False
+    tags: tuple[tuple[str, str], ...] = ()
 
 
 async def read_details(
@@ -77,7 +79,8 @@ async def read_details(
         signals = await unread_signals(store, address, record, limit)
         children = await _children(store, record, limit + 1)
         has_more = len(children) > limit
-        return Details(run, input, entries, length, signals, children[:limit], has_more)
+        tags = await run_lists.tags_of(store, address) if record.tag_count else ()
+        return Details(run, input, entries, length, signals, children[:limit], has_more, tags)
     raise StoreUnavailable("the run restarts faster than its journal can be read. Try again")
 
 

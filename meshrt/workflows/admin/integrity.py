@@ -9,7 +9,7 @@ from operator import attrgetter
 
 from meshrt.entities.interface.verification import Finding, StoredEntity, Verifier, term_problem
 from meshrt.store.bulk.contents import JOURNAL, MESSAGES, RUNS, STATES
-from meshrt.store.interface import Address, JournalRow, Message
+from meshrt.store.interface import TAG_PREFIX, Address, JournalRow, Message
 from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.journal import Entry
@@ -91,6 +91,7 @@ def _check_streams(entity: StoredEntity, record: Record, decodes: bool) -> Itera
     positions = range(record.base, record.position)
     signals = {record.signal_stream(name): (name, count) for name, count in record.signals}
     has_journal = has_pages = False
+    tag_count = 0
     for stream, rows in groupby(entity.journal, attrgetter("stream")):
         if stream == record.uid:
             has_journal = True
@@ -99,11 +100,17 @@ def _check_streams(entity: StoredEntity, record: Record, decodes: bool) -> Itera
         elif stream == record.watcher_stream:
             has_pages = True
             yield from _check_positions(address, stream, record.stored_pages, rows)
+        elif stream.startswith(TAG_PREFIX):
+            tag_count += 1
+            yield from _check_positions(address, stream, range(1), rows)
         elif stream in signals:
             yield from _check_signals(address, stream, *signals.pop(stream), rows, decodes)
         elif not (record.state in FINISHED and stream.startswith(record.signal_stream(""))):
             # A finished run may have no room for the names of all unread signals.
             yield _finding(address, stream, "the record of the run does not have this stream")
+    if tag_count != record.tag_count:
+        reason = f"it has {tag_count} tags, but the record of the run has {record.tag_count}"
+        yield Finding(JOURNAL.name, address, "", reason)
     if not has_journal:
         yield from _check_positions(address, record.uid, positions, ())
     if not has_pages:

@@ -19,7 +19,7 @@ from meshrt.store.pace import BATCH, PAGE
 from meshrt.store.queries import header, run_lists
 from meshrt.store.tables import SqlStore
 from meshrt.terms.stored import UnreadableState, decode_term
-from meshrt.workflows.rules.record import FINISHED, PUBLIC_STATES, TYPE_PREFIX, Record
+from meshrt.workflows.rules.record import COMPLETED, FINISHED, PUBLIC_STATES, TYPE_PREFIX, Record
 
 STATUSES: Final = ("queued", "running", "waiting", "blocked", "completed", "cancelled")
 """The values of `PUBLIC_STATES`, in the order in which a run passes them."""
@@ -91,6 +91,11 @@ class StoredRun(NamedTuple):
         return PUBLIC_STATES.get(self.state, self.state)
 
     @property
+    def is_failed(self) -> bool:
+        """Whether the run has completed with `Err`."""
+        return self.record is not None and self.record.has_error_result
+
+    @property
     def address(self) -> Address:
         """The entity that is the run's record."""
         return self.type, self.key
@@ -111,6 +116,9 @@ class Filter(NamedTuple):
         before, after: Bounds of the time at which the run has entered its state, in milliseconds
             since the Unix epoch. Only `after` is inclusive.
         error: A part of the last error.
+        tags: The names and values of some of its tags, without a `run_options.tags_problem`.
+        failed: Whether it has completed with `Err`. The runs that Mesh 0.3.0 has completed are
+            indexed as if they had not.
     """
 
     workflow: str = ""
@@ -119,21 +127,30 @@ class Filter(NamedTuple):
     before: int | None = None
     after: int | None = None
     error: str = ""
+    tags: Sequence[tuple[str, str]] = ()
+    failed: bool | None = None
 
     def for_index(self) -> run_lists.RunFilter:
         """Return the conditions that select the candidates."""
-        states = [state for state, status in PUBLIC_STATES.items() if status in self.statuses]
+        # `failed` is indexed only together with the state.
+        implied = {None: (), True: (COMPLETED,), False: STATUSES}[self.failed]
+        statuses = self.statuses or implied
+        states = [state for state, status in PUBLIC_STATES.items() if status in statuses]
         return run_lists.RunFilter(
             type=TYPE_PREFIX + self.workflow if self.workflow else "",
-            states=states if self.statuses else None,
+            states=states if statuses else None,
             prefix=encode_key(self.prefix) if self.prefix else b"",
             before=self.before,
             after=self.after,
             content=self.error,
+            tags=self.tags,
+            failed=self.failed,
         )
 
     def accepts(self, run: StoredRun) -> bool:
         """Return whether a candidate matches, now that its record has been read."""
+        if run.record is not None and self.failed not in (None, run.is_failed):
+            return False
         return self.error in run.error and (not self.statuses or run.status in self.statuses)
 
 
@@ -206,6 +223,20 @@ async def scan(store: SqlStore, criteria: Filter) -> AsyncGenerator[list[StoredR
         if len(rows) < size:
             return
         after = rows[-1].type, rows[-1].key
+
+
+async def next_runs(
+    store: SqlStore, criteria: Filter, after: bytes, limit: int
+) -> tuple[list[StoredRun], bytes | None]:
+    """Return 0 to `limit` matching runs of one workflow by key, at a bounded cost.
+
+    Also return the next call's `after`, or None at the end.
+    """
+    index = criteria.for_index()
+    keys, end = await run_lists.matching_keys(store, index, after, BATCH)
+    found = await find_runs(store, [(index.type, key) for key in keys[:limit]])
+    page = sorted(filter(criteria.accepts, found), key=lambda run: run.key)
+    return page, keys[limit - 1] if len(keys) > limit else end
 
 
 async def find_run(store: SqlStore, address: Address) -> StoredRun | None:

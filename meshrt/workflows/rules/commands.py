@@ -114,10 +114,11 @@ class Restart(Positional, tag="restart"):
     arguments: bytes
 
 
-class Finish(Positional, tag="finish"):
+class Finish(Positional, tag="finish", required=1):
     """Complete the run with a serialized result, or without one as cancelled."""
 
     result: bytes | None
+    is_failed: bool = False
 
 
 Command = (

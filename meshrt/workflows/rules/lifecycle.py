@@ -21,6 +21,7 @@ from typing import Final, Protocol, assert_never
 
 from meshrt.entities.interface.turns import Refusal
 from meshrt.node.wire.statuses import REUSED_RUN_ID
+from meshrt.store.interface import tag_stream
 from meshrt.terms.digest import content_digest, is_same_content
 from meshrt.terms.stored import encode_term
 from meshrt.workflows.rules import commands, journal, limits, requests
@@ -187,6 +188,9 @@ def start(
     record = Record(uid, *types, digest, parent, trace, now, since=now, starter=request.starter)
     if request.priority is not None:
         record.priority = request.priority
+    record.tag_count = len(request.tags)
+    for tag in request.tags:
+        context.append(tag_stream(tag.name, tag.value), 0, b"")
     _begin_journal(context, record, request.arguments)
     Lifecycle(record, context).activate()
     return record
@@ -398,6 +402,7 @@ class Lifecycle:
             case commands.Restart():
                 return self._restart(command.arguments)
             case commands.Finish():
+                self._record.is_failed = command.is_failed
                 return self._finish(command.result)
         assert_never(command)
 

@@ -160,6 +160,7 @@ class Record(Positional, required=36):
         is_failed: Whether the body of a completed run has returned `Err`.
         is_committed: Whether the run has passed `Workflow.commit`, also before a tail call.
         expiry: As in `RunRow`. A run that has finished under Mesh 0.3.0 has a timer instead.
+        tag_count: The number of the run's tags, each of which is a stream.
     """
 
     uid: str
@@ -219,6 +220,7 @@ class Record(Positional, required=36):
     is_failed: bool = False
     is_committed: bool = False
     expiry: int = 0
+    tag_count: int = 0
 
     @staticmethod
     def from_stored(state: object) -> Record:
@@ -241,6 +243,11 @@ class Record(Positional, required=36):
         cohort = f"{self.version} {self.path:x}" if is_at_rest else STRANDED * self.is_stranded
         details = cohort, self.queue, self.priority, int(self.is_failed), self.expiry
         return self.state, self.since, self.member, parent, *details
+
+    @property
+    def has_error_result(self) -> bool:
+        """`is_failed`, also for a run of Mesh 0.3.0, which has completed without that flag."""
+        return self.is_failed or (self.state == COMPLETED and self.is_compensating)
 
     @property
     def is_stranded(self) -> bool:

@@ -201,12 +201,15 @@ class ForgetCrashes(Request[None], tag="forget_crashes"):
     """Reset the count of crashes."""
 
 
-Change = StartRun | SignalRun | CancelRun
+Change = StartRun | SignalRun | CancelRun | ResumeRun
 """The requests with which a program changes a run."""
 
 
 def decode_change(handler: str, data: bytes) -> Change | None:
-    """Return the request in a stored message, or None if it is damaged or is not a `Change`."""
+    """Return the request in a stored message, or None if it is damaged or is not a `Change`.
+
+    A resumption has no fields, so the result for it is None too.
+    """
     with suppress(UnreadableState, TypeError):
         match handler, decode_term(data):
             case StartRun.TAG, ((str(), str(), bytes(), *_) as term,):

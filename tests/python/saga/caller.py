@@ -3,7 +3,7 @@
 import asyncio
 import pickle
 from collections.abc import Callable
-from datetime import timedelta
+from datetime import UTC, timedelta
 from typing import TypeVar, assert_type
 
 import saga
@@ -74,7 +74,18 @@ text, status, state, same = saga.describe(blocked.status(), RunState.QUEUED, err
 assert text.startswith("Blocked Queued Blocked(") and same.args == error.args
 assert (status, state) == (blocked.status(), RunState.QUEUED)
 assert repr(blocked) == 'Run<Int>(Old.broken, "c")'
+blocked.resume()
+assert failure(WorkflowError, lambda: blocked.result(LONG)).kind == "Blocked"
 assert blocked.cancel() is True
+
+(listed,) = saga.checkout.runs(failed=True)
+assert assert_type(listed.handle, RunHandle[list[str]]) == refused and refused.status().failed
+assert (listed.id, listed.state, listed.started.tzinfo) == ("b", RunState.COMPLETED, UTC)
+assert [each.handle.result(LONG) for each in saga.ranked.runs(tags={"a": "b"})] == [-7]
+assert assert_type(saga.checkout.count(state=RunState.COMPLETED), int) == 2
+assert "`state`" in str(failure(Mismatch, lambda: saga.checkout.runs(state="done")))  # type: ignore[arg-type]
+ids = [saga.ranked.start(f"s{number:03}", number).id for number in range(101)]
+assert [each.id for each in saga.ranked.runs(after_id="r")] == ids
 assert run.cancel() is False
 
 assert "found Run<Int>" in str(failure(Mismatch, lambda: saga.wait(blocked)))  # type: ignore[arg-type]
@@ -94,6 +105,11 @@ async def use(name: str) -> None:
     assert (await aio.checkout.handle(name).status()).state is RunState.COMPLETED
     assert await run.try_signal(aio.approval(), [True]) is False
     assert await aio.charge(1) == 2
+    await run.resume()
+    assert [each.id async for each in aio.ranked.runs(after_id="r")] == ids
+    async for each in aio.checkout.runs(failed=True):
+        assert (await assert_type(each.handle, AsyncRunHandle[list[str]]).status()).failed
+    assert await aio.ranked.count(tags={"a": "b"}) == 1
     cancelled = await aio.checkout.start(f"{name} 2", "tea", [])
     await cancelled.cancel()
     try:

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
-from contextlib import asynccontextmanager
+from collections.abc import Awaitable, Callable, Iterator
 from functools import partial
 from typing import Any
 
@@ -29,6 +28,7 @@ from meshrt.store.shards import shards_of
 from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import CLEARED_TABLES, SqlStore
 from tests.support.postgres.pooler import pgbouncer
+from tests.unit.store.costs import MEMBER, assert_constant, counting, without_autovacuum
 from tests.unit.store.rows import (
     OTHER_SHARD,
     SHARD,
@@ -42,8 +42,6 @@ from tests.unit.store.rows import (
     state,
 )
 
-MEMBER = Member(1, "a", ("Cart",))
-
 # The key, shard, due time and timer name of message number `n`. `{n}` is `n` as bytes.
 BACKLOGS = {
     "casts of one entity": ("$3", SHARD, "0", "NULL"),
@@ -54,13 +52,6 @@ BACKLOGS = {
     "timers of another member": ("{n}", OTHER_SHARD, "5", "$3"),
     "distant timers": ("{n}", SHARD, "2000 + n", "$3"),
 }
-
-# The numbers of buffers and of tuples that the session has read from the store's relations.
-_READ = """
-SELECT sum(pg_stat_get_xact_blocks_fetched(oid))::bigint,
-    sum(pg_stat_get_xact_tuples_returned(oid))::bigint
-FROM pg_class
-WHERE relname ~ '^_mesh_store_(cla|mes|fai|sta|req|cas|due|tim|tom|exp|jou|tri|run|view_[0-9])'"""
 
 
 @pytest.fixture(
@@ -79,30 +70,6 @@ def store(request: pytest.FixtureRequest) -> Iterator[SqlStore]:
         with pgbouncer(request.getfixturevalue("postgres"), "transaction") as url:
             yield (store := PostgresStore(url))
     trio.run(store.aclose)
-
-
-@asynccontextmanager
-async def counting(store: SqlStore) -> AsyncIterator[list[int]]:
-    """Count SQLite's instructions in tens, or PostgreSQL's buffers and tuples."""
-    counts = [0]
-    if isinstance(store, SqliteStore):
-
-        def count() -> None:
-            counts[0] += 1
-
-        connection = store._database._connection
-        assert connection is not None
-        connection.set_progress_handler(count, 10)
-        yield counts
-        connection.set_progress_handler(None, 0)
-    else:
-        # The server resets its counters only between transactions.
-        await store.select("BEGIN")
-        (before,) = await store.select(_READ)
-        yield counts
-        (after,) = await store.select(_READ)
-        counts[:] = [end - start for start, end in zip(before, after, strict=True)]
-        await store.select("COMMIT")
 
 
 async def add_backlog(store: SqlStore, kind: str, first: int, last: int) -> None:
@@ -234,15 +201,6 @@ def test_member_reads_only_its_own_due_messages(
     assert_constant(*trio.run(main))
 
 
-def assert_constant(small: dict[str, list[int]], large: dict[str, list[int]]) -> None:
-    grown = {
-        name: (small[name], large[name])
-        for name in small
-        if any(more > 1.5 * less + 20 for less, more in zip(small[name], large[name], strict=True))
-    }
-    assert not grown, grown
-
-
 UID = "a" * 32
 
 
@@ -288,15 +246,6 @@ async def journal_costs(node: Node, first: int, last: int) -> dict[str, list[int
         async with counting(store) as counts[name]:
             assert await operation() is not None
     return counts
-
-
-async def without_autovacuum(store: SqlStore) -> Node:
-    store.timeout = 60
-    await store.join(MEMBER)
-    if isinstance(store, PostgresStore):
-        for table in (*CLEARED_TABLES, "requests"):
-            await store.select(f"ALTER TABLE _mesh_store_{table} SET (autovacuum_enabled = off)")
-    return Node(store, MEMBER)
 
 
 @pytest.mark.parametrize("statistics", ["none", "of one run", "current"])

@@ -30,6 +30,7 @@ from meshrt.system.muting import MUTED
 from meshrt.system.wall_clock import wall_clock
 from meshrt.terms.stored import decode_term
 from meshrt.values import Err, Panic, workflow_error
+from meshrt.values.collections.map import Map
 from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import api, client, executor, steps
 from meshrt.workflows.definition import define_step, define_workflow
@@ -67,6 +68,13 @@ pause = Suspending(Process.sleep)
 def receive(ms: int = 2**62) -> Any:
     """Wait for the signal `GO`."""
     return Suspending(api.receive)(GO, ms)
+
+
+def start_with(**options: Any) -> Suspending:
+    """Return `Workflow.start` with options. The tags are a dict."""
+    if "tags" in options:
+        options["tags"] = Map(options["tags"])
+    return Suspending(partial(api.start, **options))
 
 
 def panic() -> None:

@@ -10,15 +10,12 @@ import pytest
 from meshrt.entities import runtime
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.node.client.requests import Delivery, Request
-from meshrt.node.client_operations import OPERATIONS, RequestFailed
 from meshrt.node.wire import statuses
-from meshrt.node.wire.messages import ClientRequest
-from meshrt.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.terms.stored import encode_term
 from meshrt.values import Ok, Some, workflow_state
 from meshrt.workflows import api, client, gateway
-from tests.unit.entities.driving import Steps
+from tests.unit.workflows.fake_gateway import Gateway
 from tests.unit.workflows.program import (
     CANCELLED,
     GO,
@@ -33,35 +30,6 @@ from tests.unit.workflows.program import (
     status,
     try_signal,
 )
-
-
-class Gateway:
-    """Makes `main` a client of its own program.
-
-    Attributes:
-        copies: The number of times that each request arrives.
-        elapsed_ms: The part of each timeout that has passed when a request arrives.
-    """
-
-    def __init__(self) -> None:
-        self.requests: list[Request] = []
-        self.copies = 1
-        self.elapsed_ms = 0
-
-    def exchange(self, me: Process, _cluster: object, request: Request) -> Steps:
-        self.requests.append(request)
-        number = len(self.requests)
-        ms = round(request.timeout * 1000) - self.elapsed_ms
-        try:
-            for copy in range(self.copies):
-                age = 0 if copy else None
-                message = ClientRequest(
-                    number, request.operation, request.arguments, ms, 9, number, age, ()
-                )
-                reply = yield from OPERATIONS[request.operation](me, None, message)
-        except RequestFailed as failure:
-            return failure.status, failure.text
-        return statuses.OK, reply
 
 
 @pytest.fixture(autouse=True)
@@ -203,3 +171,9 @@ def test_node_checks_the_options_of_a_start(
     assert run.result == NOT_FOUND
     assert start((), 1, 0, (("a", "b"),)) == statuses.OK
     assert run.record.priority == 1
+
+
+def test_client_resumes_a_run(program: Program) -> None:
+    run = program.run(program.step("pay", failures=1, retries=0))
+    program.do(Suspending(api.resume), run.run)
+    assert run.result == Ok(None)

@@ -8,18 +8,8 @@ from typing import Any
 import pytest
 
 from meshrt.node.wire import statuses
-from meshrt.process.core.suspending import Suspending
 from meshrt.values import Ok, Panic
-from meshrt.values.collections.map import Map
-from meshrt.workflows import api
-from tests.unit.workflows.program import HOUR, Program, receive
-
-
-def start_with(**options: Any) -> Suspending:
-    """Return `Workflow.start` with options. The tags are a dict."""
-    if "tags" in options:
-        options["tags"] = Map(options["tags"])
-    return Suspending(partial(api.start, **options))
+from tests.unit.workflows.program import HOUR, Program, receive, start_with
 
 
 @pytest.mark.parametrize(

@@ -508,3 +508,65 @@ test("keyword arguments are options only after all arguments of the workflow") d
     |> Workflow.start(configured, %{}, tags: %{"tenant" => "ann"}, priority: 1)
   assert_eq(result_of(options), Ok(%{}))
 end
+
+@step(retries: 0) fn repaired() = if not Trail.events().contains("repaired") do
+  Workflow.retry("broken")
+end
+
+@workflow fn tenant_job(number :: Int) -> Int ! String do
+  if number == 2 do
+    repaired()
+  end
+  if number == 1 do
+    Err("no")
+  else
+    Ok(number)
+  end
+end
+
+@step fn blocked_jobs() = Workflow.count(tenant_job, state: Blocked)
+
+@workflow fn tenant_jobs() do
+  for number in 0..3 do
+    Workflow.start("${number}", tenant_job, number, tags: %{"tenant" => "ann"})
+      |> Workflow.await(1000)
+  end
+  blocked_jobs()
+end
+
+@entity service Janitor do
+  fn init() = ()
+
+  call Resume() :: Int do |state|
+    let blocked = Workflow.runs(tenant_job, 10, state: Blocked)
+    for (id, _) in blocked do
+      Workflow.resume(Workflow.handle(id, tenant_job))
+    end
+    (state, blocked.length())
+  end
+end
+
+test("a program lists, counts and resumes runs") do
+  let ann = %{"tenant" => "ann"}
+  Workflow.start("other", tenant_job, 1)
+  assert_eq(result_of(Workflow.start("a", tenant_jobs)), Ok(1))
+  let failed = tenant_job
+    |> Workflow.runs(10, tags: ann, failed: true)
+  assert_eq(
+    for (id, status) in failed do
+      (id, status.state, status.failed)
+    end,
+    [("1", Completed, true)]
+  )
+  assert_eq(
+    for (id, _) in Workflow.runs(tenant_job, 2, after_id: "1") do
+      id
+    end,
+    ["2", "other"]
+  )
+  Trail.add("repaired")
+  assert_eq(Janitor.resume(), 1)
+  Entity.advance(0)
+  assert_eq(Workflow.count(tenant_job, tags: ann, state: Completed), 3)
+  assert_eq(Workflow.count(tenant_job), 4)
+end

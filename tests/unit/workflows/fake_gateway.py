@@ -1,0 +1,39 @@
+"""A client's connection to its own program."""
+
+from __future__ import annotations
+
+from meshrt.node.client.requests import Request
+from meshrt.node.client_operations import OPERATIONS, RequestFailed
+from meshrt.node.wire import statuses
+from meshrt.node.wire.messages import ClientRequest
+from meshrt.process import Process
+from tests.unit.entities.driving import Steps
+
+
+class Gateway:
+    """Makes `main` a client of its own program.
+
+    Attributes:
+        copies: The number of times that each request arrives.
+        elapsed_ms: The part of each timeout that has passed when a request arrives.
+    """
+
+    def __init__(self) -> None:
+        self.requests: list[Request] = []
+        self.copies = 1
+        self.elapsed_ms = 0
+
+    def exchange(self, me: Process, _cluster: object, request: Request) -> Steps:
+        self.requests.append(request)
+        number = len(self.requests)
+        ms = round(request.timeout * 1000) - self.elapsed_ms
+        try:
+            for copy in range(self.copies):
+                age = 0 if copy else None
+                message = ClientRequest(
+                    number, request.operation, request.arguments, ms, 9, number, age, ()
+                )
+                reply = yield from OPERATIONS[request.operation](me, None, message)
+        except RequestFailed as failure:
+            return failure.status, failure.text
+        return statuses.OK, reply
