@@ -146,6 +146,8 @@ CREATE INDEX _mesh_store_claims_by_owner ON _mesh_store_claims (owner);
 CREATE TABLE _mesh_store_controls (name text PRIMARY KEY, value bigint NOT NULL);
 ALTER TABLE _mesh_store_runs ADD expiry bigint NOT NULL DEFAULT 0;
 CREATE INDEX _mesh_store_runs_by_expiry ON _mesh_store_runs (shard, expiry, key) WHERE expiry <> 0;
+CREATE INDEX _mesh_store_runs_by_shard ON _mesh_store_runs (shard, (state || ''), key)
+    WHERE expiry = 0;
 CREATE INDEX _mesh_store_due_by_shard ON _mesh_store_messages (shard, due, key, id) WHERE due <> 0;
 CREATE INDEX _mesh_store_failed ON _mesh_store_messages (type, shard, key, id) WHERE attempts > 0;
 CREATE INDEX _mesh_store_runs_by_key ON _mesh_store_runs (state, failed, type, key);

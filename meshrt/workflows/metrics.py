@@ -7,10 +7,11 @@ from collections.abc import Callable, Iterator
 from math import inf
 from typing import Final
 
+from meshrt.entities.interface.runtime import current_driver
 from meshrt.observe import runtime_metrics as metrics
 from meshrt.store.interface import Store
-from meshrt.store.queries import run_index
 from meshrt.store.tables import SqlStore
+from meshrt.workflows.census import RunCensus
 from meshrt.workflows.registry import WORKFLOWS
 from meshrt.workflows.rules.record import (
     FINISHED,
@@ -21,43 +22,32 @@ from meshrt.workflows.rules.record import (
 )
 from meshrt.workflows.rules.slots import Slots
 
-_STATES: Final = [state for state in PUBLIC_STATES if state not in FINISHED]
-_STATUSES: Final = [*dict.fromkeys(PUBLIC_STATES[state] for state in _STATES)]
+_STATUSES: Final = [
+    status for status in dict.fromkeys(PUBLIC_STATES.values()) if status not in FINISHED
+]
 
 
 class RunTally:
-    """The `Tally` of the unfinished runs. It never reads the many finished ones."""
+    """The `Tally` of the unfinished runs, for the current driver."""
 
     def __init__(self, slots: Slots) -> None:
         self._slots = slots
+        self._census = RunCensus(current_driver())
         # The runs by entity type and status, and the time of the oldest queued run of each type.
         self._runs: Counter[tuple[str, str]] = Counter()
         self._oldest: dict[str, float] = {}
-        self._rewind()
-
-    def _rewind(self) -> None:
-        self._partial_runs: Counter[tuple[str, str]] = Counter()
-        self._partial_oldest: dict[str, float] = {}
-        self._states = list(_STATES)
-        self._after: run_index.Position | None = None
 
     async def count_page(self, store: Store, should_count: Callable[[str], bool]) -> bool:
         assert isinstance(store, SqlStore)
-        status = PUBLIC_STATES[self._states[-1]]
-        oldest = self._partial_oldest
-        counts, self._after = await run_index.count_page(store, self._states[-1], self._after)
-        for type_, shard, runs, since in counts:
-            if should_count(shard):
-                self._partial_runs[type_, status] += runs
-                if status == QUEUED:
-                    oldest[type_] = min(oldest.get(type_, inf), since)
-        if self._after is None:
-            self._states.pop()
-        if self._states:
+        if not await self._census.count_page(store, should_count):
             return False
-        self._runs = self._partial_runs
-        self._oldest = oldest
-        self._rewind()
+        self._runs = Counter()
+        self._oldest = {}
+        for (type_, state), runs in self._census.runs.items():
+            self._runs[type_, PUBLIC_STATES[state]] += runs
+        for count in self._census.counts:
+            if PUBLIC_STATES[count.state] == QUEUED:
+                self._oldest[count.type] = min(self._oldest.get(count.type, inf), count.since)
         return True
 
     def samples(self, age: Callable[[float], float]) -> Iterator[metrics.Sample]:

@@ -21,7 +21,7 @@ from meshrt.system.redaction import abbreviate
 from meshrt.system.settings import WORKFLOW_RETENTION_MS
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.terms.stored import UnreadableState, decode_term
-from meshrt.workflows import client, logs
+from meshrt.workflows import census, client, logs
 from meshrt.workflows.attempt import Assignment
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.expiry import current_expiry
@@ -41,6 +41,7 @@ from meshrt.workflows.rules.record import (
     RUNNING,
     SETTLED,
     STATE_TYPE,
+    WAITING,
     Address,
     LaneState,
     Record,
@@ -84,6 +85,7 @@ class _Turn:
         self.record = Record.from_term(state) if state else None
         self._indexed = self.record and (self.record.state, self.record.member)
         self._expiry = self.record.expiry if self.record else 0
+        self._was_waiting = has_state((WAITING,), state)
         type_, _ = turn.address
         self.address = Address(type_, str(turn.key))
         self.now = driver.clock.wall()
@@ -192,6 +194,8 @@ class _Turn:
             self._dispatcher.claim(self.address, self._slot)
         if record is None:
             return self._state
+        if change := (record.state == WAITING) - self._was_waiting:
+            defer_effect(partial(census.note_wait, self._turn.address, change))
         if record.expiry != self._expiry:
             self._turn.index(*record.indexed)
             shard = shard_of(*self._turn.address)
@@ -479,6 +483,7 @@ def host(workflow: Workflow) -> EntityType:
     # A run that waits must not use memory.
     records.stays_active = partial(has_state, (RUNNING,))
     records.incarnation_of = uid_of
+    records.on_deleted = census.note_deletion
     records.compared_arguments = without_options
     for tag, handler in _HANDLERS.items():
         records.call(tag, handler, inline=True, guard=_GUARDS.get(tag))

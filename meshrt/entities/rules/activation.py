@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable
+from functools import partial
 from operator import attrgetter
 from typing import Any, Final
 
@@ -167,6 +168,8 @@ class Activation:
                 return False
             turn.handler = _DELETION
             turn.deletes = True
+            if (on_deleted := self.behaviour.on_deleted) is not None:
+                turn.effects = [partial(on_deleted, self.address)]
             return True
         if not self.has_valid_key:
             turn.fail_as_incompatible(

@@ -104,6 +104,8 @@ class Behaviour:
             exist. If it returns False, the entity is passivated as soon as it has no turns.
         incarnation_of: None, or a function that returns a random identifier in an existing state.
             An `id:` then does not apply to a later entity with the same key.
+        on_deleted: None, or a function that is called with the address when the deletion of an
+            entity by an operator has been committed.
         compared_arguments: None, or a function of a handler's name and its serialized arguments.
             It returns the part of them that the requests with one `id:` must share.
     """
@@ -127,6 +129,7 @@ class Behaviour:
         self.is_idempotent = False
         self.stays_active: Callable[[Any], bool] | None = None
         self.incarnation_of: Callable[[Any], str] | None = None
+        self.on_deleted: Callable[[Address], None] | None = None
         self.compared_arguments: Callable[[str, bytes], bytes] | None = None
 
 

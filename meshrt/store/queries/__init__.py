@@ -6,7 +6,8 @@ state_table     counts and lists of states
 message_table   selection, insertion, retry and removal of stored messages
 message_counts  the counts of the messages that are due or have failed
 entity_removal  the deletion of entities that have no owner
-run_index       the runs that a member executes or counts
+run_index       the runs that a member executes
+run_counts      the counts of the unfinished runs in a member's shards
 run_expiry      the finished runs that a member deletes
 run_lists       the runs that an operator selects
 run_queues      the depth of the queues in which runs wait

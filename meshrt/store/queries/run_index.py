@@ -1,4 +1,4 @@
-"""The queries with which a member finds and counts runs. A state is a `RunRow.state`."""
+"""The queries with which a member finds runs. A state is a `RunRow.state`."""
 
 from __future__ import annotations
 
@@ -10,9 +10,6 @@ from meshrt.store.tables import SqlStore
 
 PAGE_SIZE: Final = 256
 """The maximum number of runs that a paged query returns."""
-
-# The number of rows of the index that one query counts.
-_COUNT_PAGE_SIZE: Final = 2000
 
 
 _SELECT: Final = "SELECT type, key, since, member FROM _mesh_store_runs"
@@ -27,23 +24,6 @@ class IndexedRun(NamedTuple):
     key: bytes
     since: int
     member: int
-
-
-class RunCount(NamedTuple):
-    """The number of runs in a shard, and their earliest `since`."""
-
-    type: str
-    shard: str
-    runs: int
-    since: int
-
-
-class Position(NamedTuple):
-    """The fields of `RunRow` by which the runs with one state are ordered."""
-
-    type: str
-    since: int
-    key: bytes
 
 
 class Lane(NamedTuple):
@@ -125,23 +105,6 @@ async def owns_run(store: SqlStore, member: int, states: Sequence[str]) -> bool:
     """Return whether the member's shards have a run in one of `states`."""
     sql = f"SELECT 1 FROM _mesh_store_runs WHERE {_one_of(states)} AND {_IS_OWNER} LIMIT 1"
     return bool(await store.select(sql, member))
-
-
-async def count_page(
-    store: SqlStore, state: str, after: Position | None
-) -> tuple[list[RunCount], Position | None]:
-    """Count a page of the runs in a state. Also return the next page's `after`, or None."""
-    order = "ORDER BY type, since, key"
-    rest = f"WHERE state = $1 AND (type, since, key) > ($2, $3, $4) {order}"
-    parameters = state, *(after or ("", 0, b""))
-    page = f"SELECT type, shard, since FROM _mesh_store_runs {rest} LIMIT {_COUNT_PAGE_SIZE}"
-    sql = f"SELECT type, shard, count(*), min(since) FROM ({page}) AS page GROUP BY type, shard"
-    counts = store.records(RunCount, await store.select(sql, *parameters))
-    if sum(count.runs for count in counts) < _COUNT_PAGE_SIZE:
-        return counts, None
-    sql = f"{_SELECT} {rest} LIMIT 1 OFFSET {_COUNT_PAGE_SIZE - 1}"
-    last = await store.select_records(IndexedRun, sql, *parameters)
-    return counts, next((Position(run.type, run.since, run.key) for run in last), None)
 
 
 async def children(store: SqlStore, uid: str, after: tuple[str, bytes]) -> list[IndexedRun]:

@@ -22,7 +22,7 @@ from meshrt.store.interface import (
 )
 from meshrt.store.opening import memory_store
 from meshrt.store.postgres.store import PostgresStore
-from meshrt.store.queries import message_counts, run_expiry, view_catalogue
+from meshrt.store.queries import message_counts, run_counts, run_expiry, view_catalogue
 from meshrt.store.queries.view_catalogue import Cursor
 from meshrt.store.shards import shards_of
 from meshrt.store.sqlite.store import SqliteStore
@@ -295,6 +295,36 @@ def test_search_for_expired_runs_reads_only_the_due_ones_of_its_shards(
             async with counting(store) as counts[-1]["first"]:
                 assert await run_expiry.first_runs(store, [SHARD, "none"]) == runs
             assert ([run.key for run in runs], rest) == ([b"k"], {})
+        return counts
+
+    assert_constant(*trio.run(main))
+
+
+@pytest.mark.parametrize("statistics", ["none", "of one run", "current"])
+def test_count_of_runs_reads_only_one_state_of_its_shards(store: SqlStore, statistics: str) -> None:
+    async def main() -> list[dict[str, list[int]]]:
+        node = await without_autovacuum(store)
+        await node.commit(runs=[run_row(state="queued")._replace(shard=SHARD, since=3)])
+        if statistics == "of one run" and isinstance(store, PostgresStore):
+            await store.select("ANALYZE _mesh_store_runs")
+        counts: list[dict[str, list[int]]] = []
+        for numbers in range(200), range(200, 2000):
+            await node.commit(
+                runs=[
+                    run_row(f"{n} {state}".encode(), state=state)._replace(shard=shard)
+                    for n in numbers
+                    for shard, state in ((SHARD, "waiting"), (OTHER_SHARD, "queued"))
+                ]
+            )
+            if statistics == "current":
+                await store.select("ANALYZE _mesh_store_runs")
+            counts.append({})
+            async with counting(store) as counts[-1]["groups"]:
+                groups = await run_counts.groups(store, ["queued", "blocked"])
+            async with counting(store) as counts[-1]["count"]:
+                page = await run_counts.count_page(store, {SHARD: ("queued", b"")})
+            assert groups == [("Cart", "queued")]
+            assert page == ([(SHARD, "queued", b"k", "Cart", 1, 3)], {})
         return counts
 
     assert_constant(*trio.run(main))

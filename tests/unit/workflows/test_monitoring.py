@@ -21,7 +21,6 @@ from meshrt.observe.tracing.spans import CLIENT, CURRENT, FINISHED, Span, parse_
 from meshrt.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.std import entity
-from meshrt.store.queries import run_index
 from meshrt.values import Err, Panic
 from meshrt.values.structs.workflows import Signal
 from meshrt.workflows import api, instrument, logs, spans
@@ -178,7 +177,7 @@ def test_metrics_count_runs_steps_and_mismatches(monkeypatch: pytest.MonkeyPatch
         while not await census._tally.count_page(runtime.sandbox().store, census._should_count):
             pass
 
-    monkeypatch.setattr(run_index, "_COUNT_PAGE_SIZE", 2)
+    monkeypatch.setattr("meshrt.store.queries.run_counts._PAGE_SIZE", 2)
     mailing = workflow("mailing", step("mail", lambda _me: None, rate=1))
     failing = workflow("failing", step("crash", crash, retries=0))
     waiting = workflow("waiting", lambda me: api.receive(me, GO, DAY))

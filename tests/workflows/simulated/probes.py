@@ -353,3 +353,25 @@ def install(removed: str, has_faults: bool) -> None:
     Lifecycle._survives_crash = count_crash
     SqliteStore.commit = lambda self, commit: _commit(perform, self, commit)
     Caller.start, Lifecycle.advance, Lifecycle._block = start_call, advance_run, block_run
+
+
+_journal_reads = [0]
+
+
+def count_journal_reads() -> None:
+    """Count the calling machine's statements that read journals or signals, from zero."""
+    from meshrt.store.sqlite.store import SqliteStore
+
+    find = SqliteStore._find_journals
+    _journal_reads[0] = 0
+
+    def counting(store: Any, ranges: Any) -> Any:
+        _journal_reads[0] += 1
+        return find(store, ranges)
+
+    SqliteStore._find_journals = counting
+
+
+def journal_reads() -> int:
+    """Return the result of `count_journal_reads`."""
+    return _journal_reads[0]
