@@ -117,3 +117,30 @@ class MessageTally:
             yield metrics.ENTITY_BACKLOG_AGE, (name,), age(self._oldest.get(name, inf))
             yield metrics.ENTITY_FAILING, (name,), self._failing[name]
             yield metrics.ENTITY_SET_ASIDE, (name,), self._set_aside[name]
+
+
+class SnapshotTally:
+    """The `Tally` of the age of the database's oldest snapshot.
+
+    The database may hide when a snapshot was taken. Its age is then the time since this member
+    first saw it.
+    """
+
+    def __init__(self, clock: Clock) -> None:
+        self._clock = clock
+        self._horizon = ""
+        self._seen_at = 0.0
+        self._age: float | None = None
+
+    async def count_page(self, store: Store, should_count: Callable[[str], bool]) -> bool:
+        if snapshot := await cast("SqlStore", store).oldest_snapshot():
+            now = self._clock.now()
+            if snapshot.horizon != self._horizon:
+                self._horizon = snapshot.horizon
+                self._seen_at = now
+            self._age = max(snapshot.age / 1000, now - self._seen_at)
+        return True
+
+    def samples(self, age: Callable[[float], float]) -> Iterator[metrics.Sample]:
+        if self._age is not None:
+            yield metrics.STORE_SNAPSHOT_AGE, (), self._age

@@ -19,7 +19,7 @@ import trio
 from meshrt import log
 from meshrt.crash.report import report
 from meshrt.entities.admission import Admission, Step
-from meshrt.entities.backlog import Census, MessageTally, Tally
+from meshrt.entities.backlog import Census, MessageTally, SnapshotTally, Tally
 from meshrt.entities.query_batches import BatchFunction, Item, QueryBatch, Shared
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.caller import MAX_LOST_OWNERS, Call
@@ -125,6 +125,7 @@ class Driver:
         )
         self.views = ViewHosting(self.host, self.writer, store, clock)
         self.censuses: list[Census] = []
+        self.add_census(SnapshotTally(clock))
         self.add_census(MessageTally(self.membership, clock))
         self.started_at = time.monotonic()
         self.before_drain: list[Callable[[], Awaitable[object]]] = []

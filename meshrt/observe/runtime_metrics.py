@@ -280,6 +280,9 @@ STORE_COMMIT_AGE = _optional_gauge(
 STORE_CLOCK_OFFSET = _optional_gauge(
     "mesh_store_clock_offset_seconds", "Time by which this node's clock is ahead of the store's."
 )
+STORE_SNAPSHOT_AGE = _optional_gauge(
+    "mesh_store_oldest_snapshot_age_seconds", "Age of the oldest snapshot in PostgreSQL."
+)
 
 OUTPUT_DROPPED = _counter(
     "mesh_output_dropped_bytes_total", "Bytes of standard output and error that were dropped."

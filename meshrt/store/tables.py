@@ -280,6 +280,18 @@ class _TimerRow(NamedTuple):
         return self.due, self.key
 
 
+class OldestSnapshot(NamedTuple):
+    """The snapshots and transactions that keep a database from removing deleted rows.
+
+    Attributes:
+        horizon: An identifier of the oldest one, which changes when it ends.
+        age: The milliseconds since the start of the oldest transaction whose time is visible.
+    """
+
+    horizon: str
+    age: int
+
+
 class SqlStore(Store, ABC):
     """The base class of the stores. Only `meshrt.store` may call the methods that take SQL.
 
@@ -394,6 +406,10 @@ class SqlStore(Store, ABC):
     def files(self, *, follows_links: bool = False) -> list[str]:
         """Return the paths of the files that may hold the data. A database server has none."""
         return []
+
+    async def oldest_snapshot(self) -> OldestSnapshot | None:
+        """Return the oldest snapshot, or None if the database needs no vacuum."""
+        return None
 
     async def select_records(self, kind: type[Record], sql: str, *parameters: Any) -> list[Record]:
         """Return the rows of a query whose columns are named like the fields of `kind`."""

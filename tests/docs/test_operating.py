@@ -78,6 +78,7 @@ ALERTS = [
     ("StoreUnavailable", "mesh_store_last_commit_age_seconds", "", "0x9 20", "0.2x9 4"),
     ("StoreErrors", "mesh_store_errors_total", 'operation="commit"', "0+1x10", "0x7 3x2"),
     ("StoreClockOffset", "mesh_store_clock_offset_seconds", "", "-30x10", "0.1x10"),
+    ("StoreSnapshotOld", "mesh_store_oldest_snapshot_age_seconds", "", "0+60x10", "0x9 60"),
     ("EntityNodeUnreachable", "mesh_entity_node_unreachable", "", "0x7 1x2", "0x9 1"),
     ("EntityBacklogOld", "mesh_entity_backlog_age_seconds", 'entity="A"', "0+60x10", "1x9 90"),
     ("EntityMessagesFailing", "mesh_entity_failing_messages", 'entity="A"', "1x10", "1x5 0x4"),

@@ -45,7 +45,7 @@ from meshrt.store.interface import (
     StoreUnavailable,
 )
 from meshrt.store.statements import Row, Statement
-from meshrt.store.tables import Record, SqlStore
+from meshrt.store.tables import OldestSnapshot, Record, SqlStore
 
 if TYPE_CHECKING:
     from meshrt.store.postgres.connection import Connection
@@ -205,6 +205,18 @@ SELECT found.id FROM {wanted} AS wanted (id, checksum), LATERAL (
     SELECT id FROM _mesh_store_messages WHERE id = wanted.id AND checksum = wanted.checksum {lock}
     LIMIT 1) AS found"""
 
+# The sessions include this one, and the standbys that send feedback. A vacuum delays no other one.
+# Without the role `pg_read_all_stats`, the sessions of other roles have no `xact_start`.
+_OLDEST_SNAPSHOT: Final = f"""
+SELECT (array_agg(held::text ORDER BY age(held) DESC))[1],
+    greatest({_NOW} - (extract(epoch FROM min(since)) * 1000)::bigint, 0)
+FROM (
+    SELECT coalesce(backend_xmin, backend_xid) AS held, xact_start AS since FROM pg_stat_activity
+    WHERE coalesce(datname, current_database()) = current_database()
+    AND pid NOT IN (SELECT pid FROM pg_stat_progress_vacuum)
+    UNION ALL SELECT xmin, NULL FROM pg_replication_slots
+) AS holders WHERE held IS NOT NULL"""
+
 _FENCE: Final = tables.FENCE.format(guard="true")
 _PASSED: Final = "EXISTS (SELECT FROM fence)"
 
@@ -348,6 +360,9 @@ class PostgresStore(SqlStore):
 
     async def _query(self, sql: str, *parameters: Any) -> list[Row]:
         return await self._run(sql, parameters)
+
+    async def oldest_snapshot(self) -> OldestSnapshot:
+        return (await self.select_records(OldestSnapshot, _OLDEST_SNAPSHOT))[0]
 
     def view_dialect(self) -> Dialect:
         from meshrt.store.postgres.views import POSTGRES
