@@ -119,6 +119,7 @@ class Driver:
         self.settings = settings
         self.membership = self.host.membership
         self.on_snapshot = self.host.on_snapshot
+        self.on_hint = self.host.on_hint
         self.admission = Admission(self.host, steps, revision)
         self.writer = Writer(
             self.host, store, clock, lambda: secrets.randbits(63) or 1, self.admission
@@ -195,6 +196,12 @@ class Driver:
 
     def serves(self, address: Address) -> bool:
         return self.host.owner.serves(address)
+
+    def hint(self, node: str, data: bytes) -> None:
+        self.host.hint(node, data)
+        if not self._is_posted:
+            self._is_posted = True
+            scheduler.post(self._continue)
 
     def add_census(self, tally: Tally) -> None:
         self.censuses.append(Census(tally, self.membership, self.writer, self.clock))

@@ -304,6 +304,7 @@ class RunRow(NamedTuple):
         priority: The number that orders the runs of one queue before `since` does.
         failed: 1 if the run has completed with an error, and otherwise 0.
         expiry: The time at which the owner of a finished run tries to delete it, or 0.
+        ticket: The number that orders the runs of one queue within a millisecond.
     """
 
     type: str
@@ -318,6 +319,7 @@ class RunRow(NamedTuple):
     priority: int = DEFAULT_PRIORITY
     failed: int = 0
     expiry: int = 0
+    ticket: int = 0
 
 
 class Column(NamedTuple):

@@ -145,6 +145,12 @@ CREATE INDEX _mesh_store_claims_by_version ON _mesh_store_claims (version);
 CREATE INDEX _mesh_store_claims_by_owner ON _mesh_store_claims (owner);
 CREATE TABLE _mesh_store_controls (name text PRIMARY KEY, value bigint NOT NULL);
 ALTER TABLE _mesh_store_runs ADD expiry bigint NOT NULL DEFAULT 0;
+ALTER TABLE _mesh_store_runs ADD ticket bigint NOT NULL DEFAULT 0;
+CREATE INDEX _mesh_store_runs_by_lane
+    ON _mesh_store_runs (type, state, queue, priority, since, ticket, key)
+    WHERE state IN ('ready', 'suspect', 'isolated');
+CREATE INDEX _mesh_store_runs_by_limiter ON _mesh_store_runs (queue, priority, since, ticket, key)
+    WHERE state = 'queued';
 CREATE INDEX _mesh_store_runs_by_expiry ON _mesh_store_runs (shard, expiry, key) WHERE expiry <> 0;
 CREATE INDEX _mesh_store_runs_by_shard ON _mesh_store_runs (shard, (state || ''), key)
     WHERE expiry = 0;

@@ -150,7 +150,7 @@ ON CONFLICT (type, key) DO UPDATE SET
     shard = excluded.shard, state = excluded.state, since = excluded.since,
     member = excluded.member, parent = excluded.parent, cohort = excluded.cohort,
     queue = excluded.queue, priority = excluded.priority, failed = excluded.failed,
-    expiry = excluded.expiry"""
+    expiry = excluded.expiry, ticket = excluded.ticket"""
 WRITE_MESSAGES: Final = f"INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS}) {{rows}}"
 CLAIM: Final = """
 INSERT INTO _mesh_store_claims AS claim {rows}

@@ -114,10 +114,10 @@ class Choice(Setting):
 
 
 class Switch(Choice):
-    """A feature that is enabled by default."""
+    """A feature that is enabled or disabled."""
 
-    def __init__(self, name: str) -> None:
-        super().__init__(name, "0", "1", "false", "true", default="1")
+    def __init__(self, name: str, default: str = "1") -> None:
+        super().__init__(name, "0", "1", "false", "true", default=default)
 
     def is_enabled(self) -> bool:
         """Return whether the feature is enabled. Raises `InvalidSetting`."""
@@ -313,6 +313,7 @@ NODE_NAME = Text("MESH_NODE_NAME")
 NODE_HOST = Text("MESH_NODE_HOST")
 NODE_BIND = Text("MESH_NODE_BIND")
 NODE_ROLES = Words("MESH_NODE_ROLES")
+NODE_ROLES_ONLY = Switch("MESH_NODE_ROLES_ONLY", default="0")
 TLS_CA = Verbatim("MESH_TLS_CA")
 TLS_CERT = Verbatim("MESH_TLS_CERT")
 TLS_KEY = Verbatim("MESH_TLS_KEY")

@@ -17,10 +17,11 @@
     live_steps   the attempts that execute on this node, also after their processes have exited
     executor     the process that runs the attempts of one run
     dispatcher   the choice of the runs that this node executes
+    roles        the steps that this node may run
     hosts        the members that have a workflow, and the workflows that are absent
     records      the entity types that store runs
     limiters     the entity type that enforces the limits of steps
-    pages        the rows of a list that is too long for the state of a limiter or a run
+    pages        the rows of a list that is too long for the state of a run
     schedules    the entity type that starts the runs of cron schedules
     queries      the searches for runs, and the reading of journals
     evidence     the rows of runs, for the check of a build against the store

@@ -57,6 +57,7 @@ from meshrt.workflows.rules.commands import (
     Progress,
     Verdict,
 )
+from meshrt.workflows.rules.controls import PAUSE, control_name
 from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Operation, Outcome
 from meshrt.workflows.rules.lifecycle import CHANGED_KEYS, REUSED_CHILD_ID
 from meshrt.workflows.rules.record import (
@@ -332,16 +333,23 @@ class Attempt:
         return self._append(Entry(operation, journal.RETURNED, encode_term(value), now, now))
 
     def _begin(
-        self, me: Process, operation: Operation, step: Step | None = None
+        self,
+        me: Process,
+        operation: Operation,
+        step: Step | None = None,
+        arguments: tuple[object, ...] = (),
     ) -> Generator[Any, Any, bool]:
         """Wait until the operation may have an effect. Return False if it is cancelled."""
-        if step is None:
-            command = commands.Begin(operation)
-        else:
-            command = commands.Begin(operation, step.concurrency, step.rate, step.interruptible)
         verdict: Verdict = SUSPENDED
         while verdict == SUSPENDED:
-            command.must_yield = self._must_yield
+            command = commands.Begin(operation)
+            if step is not None:
+                controls = self._driver.membership.controls
+                command.limits = step.limits(arguments, controls)
+                command.role = step.on
+                command.is_interruptible = step.interruptible
+                command.is_paused = control_name(PAUSE, step.name) in controls
+            command.must_yield = self._must_yield or not self._slot.serves(command.role)
             verdict = yield from self._advance(me, self._postponement(step) or command)
         self._has_begun = True
         self._is_spinning = False
@@ -375,7 +383,7 @@ class Attempt:
     ) -> Operating:
         """Run a step until it has returned or has used up its retries. Raises `Blocked`."""
         self.last_step = step
-        while (yield from self._begin(me, operation, step)):
+        while (yield from self._begin(me, operation, step, arguments)):
             outcome = yield from self._run_step(me, step, arguments)
             if self.is_forced:
                 self._conclude(operation, journal.CANCELLED)

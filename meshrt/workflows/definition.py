@@ -29,7 +29,7 @@ from meshrt.workflows.admission import ReplayCheck
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.execution import EXECUTIONS
 from meshrt.workflows.expiry import current_expiry
-from meshrt.workflows.registry import WORKFLOWS, Step, Workflow
+from meshrt.workflows.registry import STEP_ROLES, WORKFLOWS, Step, Workflow
 from meshrt.workflows.registry import TailCall as TailCall
 from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.record import TYPE_PREFIX
@@ -116,6 +116,8 @@ def define_step(
     if may_have_nested_keys:
         _STEPS_WITH_NESTED_KEYS.add(name)
     step = Step(name, function, f"{parameters} -> {result_type}", **options)
+    if step.on:
+        STEP_ROLES.add(step.on)
 
     def call(me: Process, *arguments: Any) -> Generator[Any, Any, Any]:
         execution = EXECUTIONS.get(me)

@@ -3,8 +3,8 @@
 A run that becomes ready takes a slot in the same turn, if there is one. Any other run waits in the
 store, where the dispatcher finds it through the index of runs:
 
-* It reads a page of a lane when there is room, and only if it knows that the lane has runs. It
-  learns that from its own commits, and from a *survey* when it has acquired shards.
+* It keeps the first runs of each lane in a backlog. It learns of them from its own commits, from a
+  *survey* when it has acquired shards, and from the nodes that have no room (`rules.lanes`).
 * A survey also finds the runs whose executors were evicted. Such a run gets a new attempt when its
   step has been killed (`meshrt.entities.rules.standing`).
 * A survey makes the limiters of this node look for the runs of absent workflows.
@@ -15,8 +15,9 @@ The cost of all this is independent of the number of runs that wait for anything
 
 from __future__ import annotations
 
+import itertools
 from collections import Counter
-from collections.abc import Callable, Generator, Iterable
+from collections.abc import Callable, Generator, Iterable, Mapping
 from contextlib import suppress
 from functools import partial
 from math import inf
@@ -37,6 +38,7 @@ from meshrt.store.interface import decode_key
 from meshrt.store.queries import run_index
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CLUSTER_DRAIN_MS, WORKFLOW_SLOTS
+from meshrt.terms.stored import encode_term
 from meshrt.workflows import client, hosts, queries
 from meshrt.workflows.attempt import WATCH_DELAY, Assignment
 from meshrt.workflows.client import Stopped
@@ -44,8 +46,21 @@ from meshrt.workflows.executor import Executor
 from meshrt.workflows.metrics import RunTally
 from meshrt.workflows.registry import WORKFLOWS, Step
 from meshrt.workflows.revisits import Revisits
+from meshrt.workflows.roles import Roles
 from meshrt.workflows.rules import limits
-from meshrt.workflows.rules.record import LANES, READY, Address, is_clustered_work
+from meshrt.workflows.rules.backlog import Waiter, waiter_of
+from meshrt.workflows.rules.controls import PAUSE, control_name
+from meshrt.workflows.rules.lanes import Demand, Lanes, Supply, parse_hint
+from meshrt.workflows.rules.record import (
+    LANES,
+    QUEUED,
+    READY,
+    TYPE_PREFIX,
+    Address,
+    Record,
+    is_clustered_work,
+    short_name,
+)
 from meshrt.workflows.rules.requests import Claim, Lose, NoteOutage, Request, Revisit
 from meshrt.workflows.rules.slots import Lane, Slot, Slots
 
@@ -63,32 +78,31 @@ _REPORT_TIMEOUT: Final = 10.0
 _LOG_DELAY: Final = 1.0
 
 
-class _Backlog:
-    """The runs that wait in one lane.
+class Dispatcher:
+    """The executors of `driver`, and the runs that wait for them.
 
     Attributes:
-        ids: The next runs, in order.
-        cursor: The `since` and the key after which the store may have further runs, or None.
+        tickets: The values of `Record.sequence`.
     """
-
-    def __init__(self) -> None:
-        self.ids: dict[str, None] = {}
-        self.cursor: tuple[int, bytes] | None = None
-
-    def rewind(self, cursor: tuple[int, bytes]) -> None:
-        self.cursor = cursor if self.cursor is None else min(self.cursor, cursor)
-
-
-class Dispatcher:
-    """The executors of `driver`, and the runs that wait for them."""
 
     def __init__(self, driver: Driver) -> None:
         self.driver = driver
         self._drain_time = CLUSTER_DRAIN_MS.seconds()
-        self._backlogs: dict[Lane, _Backlog] = {}
+        self.tickets = itertools.count(1)
+        self._roles = Roles()
+        self._lanes = Lanes(self._send)
         self._slots = Slots(
-            WORKFLOW_SLOTS.get(), WORKFLOWS, self._backlogs, self._on_release, _is_limited
+            WORKFLOW_SLOTS.get(),
+            WORKFLOWS,
+            self._lanes.waiting,
+            self._on_release,
+            _is_limited,
+            self._serves,
         )
+        self._held_back: set[str] = set()
+        self._controls: Mapping[str, int] = {}
+        # The steps whose values' limiters must apply changed limits.
+        self._changed_steps: dict[str, None] = {}
         self._executors: dict[Address, Executor] = {}
         self._process: Process | None = None
         self._survey_at = self._offers_at = self._watch_at = 0.0
@@ -110,6 +124,7 @@ class Dispatcher:
         self.revisits = Revisits(driver)
         driver.on_snapshot.append(self._on_view)
         driver.on_snapshot.append(self._watch_executors)
+        driver.on_hint.append(self._on_hint)
         driver.idle_checks.append(self._is_idle)
         driver.add_census(RunTally(self._slots))
         driver.before_leave.append(self._finish_steps)
@@ -117,12 +132,33 @@ class Dispatcher:
 
     def pause(self, types: Iterable[str]) -> None:
         """Let the runs of the workflows with these entity types wait until `unpause`."""
-        self._slots.paused.update(types)
+        self._held_back.update(types)
 
     def unpause(self) -> None:
         """Undo `pause`."""
-        self._slots.paused.clear()
+        self._held_back.clear()
         self._wake()
+
+    def is_paused(self, type: str) -> bool:
+        """Return whether an operator has paused the workflow or step with this type or name."""
+        controls = self.driver.membership.controls
+        return bool(controls) and control_name(PAUSE, type.removeprefix(TYPE_PREFIX)) in controls
+
+    def obstacle(self, type: str, record: Record) -> str:
+        """Return the reason why a run waits until an operator acts, or ""."""
+        if record.state != QUEUED and record.state not in LANES:
+            return ""
+        for name in (type, *[limit.limiter for limit in record.limits]):
+            if self.is_paused(name):
+                name = short_name(name)
+                return f"`{name}` is paused. Run `meshc workflows unpause {name}`"
+        return self._roles.problem(record.needed_role) if _is_limited(type) else ""
+
+    def _serves(self, lane: Lane) -> bool:
+        if lane.type in self._held_back or self.is_paused(lane.type):
+            return False
+        # Clustered work has a placement of its own.
+        return self._roles.serves(lane.role) or not _is_limited(lane.type)
 
     # Runs that become ready.
 
@@ -147,7 +183,7 @@ class Dispatcher:
         record = None
         try:
             with suppress(Stopped):
-                claim = Claim(member.id, member.node, slot.attempt)
+                claim = Claim(member.id, member.node, slot.attempt, slot.state)
                 record = yield from client.deliver(me, self.driver, address, claim)
         finally:
             if record is not None:
@@ -155,17 +191,13 @@ class Dispatcher:
             else:
                 slot.release()
 
-    def on_indexed(self, type: str, state: str, since: int) -> None:
+    def on_indexed(self, address: Address, record: Record) -> None:
         """Record that the change of a run's state has been committed."""
         self._has_active_runs = None
-        if state in LANES:
-            self._backlog(Lane(type, state)).rewind((since, b""))
+        if record.state in LANES:
+            lane = Lane(address.type, record.state, record.queue)
+            self._lanes.add(lane, waiter_of(address, record))
             self._wake()
-
-    def _backlog(self, lane: Lane) -> _Backlog:
-        if lane not in self._backlogs:
-            self._backlogs[lane] = _Backlog()
-        return self._backlogs[lane]
 
     def _watch_executors(self) -> None:
         # A timer for each attempt would slow down the short ones.
@@ -174,6 +206,32 @@ class Dispatcher:
             for address, executor in self._executors.items():
                 if not is_clustered_work(address.type):
                     executor.watch()
+
+    # Other nodes.
+
+    def _is_surplus(self, lane: Lane) -> bool:
+        """Return whether other nodes should take runs of a lane."""
+        is_movable = _is_limited(lane.type) and not self.is_paused(lane.type)
+        if not is_movable or self._slots.has_room(lane):
+            return False
+        if problem := self._roles.problem(lane.role):
+            self.driver.warn(f"runs of {short_name(lane.type)} are queued, because {problem}")
+        return True
+
+    def _send(self, node: str | None, message: Supply | Demand) -> None:
+        for member in self.driver.membership.others():
+            if node in (None, member.node) and message.lane.type in member.types:
+                self.driver.hint(member.node, encode_term((message.TAG, message.to_term())))
+
+    def _on_hint(self, node: str, data: bytes) -> None:
+        message = parse_hint(data)
+        if message is None or message.lane.type not in WORKFLOWS:
+            return
+        if isinstance(message, Demand):
+            self._lanes.on_demand(node, message)
+        elif message.runs or self._serves(message.lane):
+            self._lanes.on_supply(node, message, monotonic())
+        self._wake()
 
     # The search for runs.
 
@@ -194,7 +252,6 @@ class Dispatcher:
         ]
         if members != self._members:
             self._members = members
-            self._offers = set()
             self._survey_now()
         if membership.version != self._version:
             shards = self._shards
@@ -206,6 +263,12 @@ class Dispatcher:
             # The previous owner of a shard has committed the last turn of a run.
             self._survey_now()
         self._pins = membership.pins
+        if membership.controls != self._controls:
+            for name, _ in sorted(membership.controls.items() ^ self._controls.items()):
+                self._changed_steps[name.partition(" ")[2]] = None
+            self._controls = membership.controls
+            self._survey_at = 0.0
+        self._lanes.expire(monotonic())
         self._wake()
 
     def _survey_now(self) -> None:
@@ -213,7 +276,7 @@ class Dispatcher:
         self.revisits.restart()
 
     def _on_release(self) -> None:
-        if self._backlogs:
+        if self._lanes.waiting:
             self._wake()
         if not self._slots.used or TEST_MODE.is_active:
             self.driver.notify()
@@ -221,11 +284,17 @@ class Dispatcher:
 
     def _has_work(self) -> bool:
         is_due = monotonic() >= min(self._survey_at, self._offers_at, self.revisits.due)
-        return self.driver.is_open and bool(is_due or self._wants_census or self._slots.next_lane())
+        return self.driver.is_open and bool(is_due or self._wants_census or self._next_lane())
+
+    def _next_lane(self) -> Lane | None:
+        """Return a lane that must be read, or else one of whose runs should get a slot."""
+        return next(self._lanes.unread(), None) or self._slots.next_lane(self._lanes.is_ready)
 
     def _wake(self) -> None:
         if self._process is None and self._has_work():
             self._process = spawn(self._dispatch)
+        elif self.driver.is_open:
+            self._lanes.advertise(self._is_surplus, monotonic())
 
     def _dispatch(self, me: Process) -> Generator[Any, Any, None]:
         try:
@@ -239,29 +308,36 @@ class Dispatcher:
                         for run in (yield from self.revisits.next_page(me)):
                             request = Revisit(WORKFLOWS[run.type].version.digest)
                             spawn(self._tell, Address(run.type, _id_of(run)), request)
-                    elif (lane := self._slots.next_lane()) is not None:
+                    elif (lane := self._next_lane()) is not None:
                         yield from self._take_next(me, lane)
                     else:
                         yield from self._count_active_runs(me)
+                    self._wake()
         finally:
             self._process = None
             self.driver.notify()
 
     def _take_next(self, me: Process, lane: Lane) -> Generator[Any, Any, None]:
-        backlog = self._backlogs[lane]
-        if backlog.ids:
-            del backlog.ids[id_ := next(iter(backlog.ids))]
-            self.claim(Address(lane.type, id_), self._slots.take(lane))
-        elif (after := backlog.cursor) is not None:
-            backlog.cursor = None
+        backlog = self._lanes.backlog(lane)
+        if backlog.cursor and not backlog.head:
             member = self.driver.membership.me.id
-            find = partial(run_index.waiting_runs, member=member, lane=lane, after=after)
-            runs = yield from client.query(me, self.driver, find)
-            backlog.ids.update(dict.fromkeys(map(_id_of, runs)))
-            if len(runs) == run_index.PAGE_SIZE:
-                backlog.rewind((runs[-1].since, runs[-1].key))
-        if not backlog.ids and backlog.cursor is None:
-            del self._backlogs[lane]
+            read = partial(queries.read_lane, member=member, lane=lane, backlog=backlog)
+            yield from client.query(me, self.driver, read)
+            self._lanes.settle(lane)
+        elif waiter := self._lanes.take(lane, self._slots.room(lane), monotonic()):
+            self.claim(waiter.address, self._slots.take(lane))
+
+    def _tick_limiters(self, me: Process, after: str, before: str) -> Generator[Any, Any, None]:
+        """Give a turn to each limiter of this node whose key is between the two."""
+        while True:
+            find = partial(queries.limiter_keys, after=after, before=before)
+            keys = yield from client.query(me, self.driver, find)
+            for key in keys:
+                after = str(decode_key(key))
+                if self.driver.serves((limits.TYPE, key)):
+                    spawn(self._tell, Address(limits.TYPE, after), limits.Tick())
+            if len(keys) < run_index.PAGE_SIZE:
+                return
 
     def _survey(self, me: Process) -> Generator[Any, Any, None]:
         driver = self.driver
@@ -269,12 +345,15 @@ class Dispatcher:
         self._survey_at = monotonic() + _SURVEY_LEASES * lease
         self._offers_at = 0.0
         self._has_active_runs = None
-        for lane in (yield from client.query(me, driver, queries.waiting_lanes)):
+        self._offers = set()
+        lane = None
+        while lane := (yield from client.query(me, driver, partial(queries.next_lane, after=lane))):
             if lane.type in WORKFLOWS:
-                self._backlog(lane).rewind((-1, b""))
-        for key in (yield from client.query(me, driver, queries.limiter_keys)):
-            if driver.serves((limits.TYPE, key)):
-                spawn(self._tell, Address(limits.TYPE, str(decode_key(key))), limits.Tick())
+                self._lanes.rewind(lane)
+        yield from self._tick_limiters(me, "", limits.VALUE_PREFIX)
+        while self._changed_steps:
+            prefix = limits.VALUE_PREFIX + self._changed_steps.popitem()[0]
+            yield from self._tick_limiters(me, prefix, f"{prefix}!")
         runs = yield from client.query(me, driver, queries.lost_runs)
         # Until a snapshot shows the eviction, this node tells the member to continue its steps.
         runs = [run for run in runs if run.member not in driver.membership.members]
@@ -308,8 +387,10 @@ class Dispatcher:
         tried = self._offers
         self._offers = set(runs)
         for run in runs:
-            if run not in tried and run.type in WORKFLOWS:
-                self._backlog(Lane(run.type, READY)).ids[_id_of(run)] = None
+            lane = Lane(run.type, READY, run.queue)
+            if run not in tried and run.type in WORKFLOWS and self._serves(lane):
+                waiter = Waiter(run.priority, run.since, 0, run.key, run.type)
+                self._lanes.backlog(lane).insert([waiter])
         pause = self.driver.settings.heartbeat * (1 if runs else _OFFER_HEARTBEATS)
         self._offers_at = monotonic() + pause if runs or self.driver.membership.others() else inf
 

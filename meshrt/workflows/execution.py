@@ -20,6 +20,7 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
 from meshrt.schema.versions import ADD_PATCH, PatchHistory
+from meshrt.store.interface import DEFAULT_PRIORITY
 from meshrt.system.muting import MUTED
 from meshrt.terms.codec import without_unknown_fields
 from meshrt.terms.digest import LEGACY_SIZE, content_digest, field_hashes
@@ -342,6 +343,8 @@ class Execution:
     def start(self, me: Process, address: Address, request: StartRun) -> Later:
         """Start a child run. The journal ignores its options, so a build may change them."""
         request.parent = Parent(self._workflow.type, self.id, self._record.uid, self._base)
+        if request.priority is None and self._record.priority != DEFAULT_PRIORITY:
+            request.priority = self._record.priority
         types = f"{request.parameters} -> {request.result_type}"
         operation = _operation(journal.START, address, types, request.arguments)
         fields = client.fields_of(address, request)

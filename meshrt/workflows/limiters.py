@@ -2,88 +2,122 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
-from typing import Any, assert_never, get_args
+from collections.abc import Callable, Generator, Mapping
+from functools import partial
+from typing import Any, Final
 
 from meshrt.entities.interface.runtime import EntityType, current_driver
-from meshrt.entities.interface.turns import current_turn
+from meshrt.entities.interface.turns import Refusal, current_turn
 from meshrt.process.core.process import Process
-from meshrt.terms.stored import encode_term
-from meshrt.workflows import client
+from meshrt.store.interface import NEVER, StoreError
+from meshrt.workflows import client, queries
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.hosts import hosts_of
-from meshrt.workflows.pages import read_page
 from meshrt.workflows.rules import limits
-from meshrt.workflows.rules.limits import Limiter, LimiterState, Waiter
-from meshrt.workflows.rules.positional import Term, encode_parts
-from meshrt.workflows.rules.record import Address
-from meshrt.workflows.rules.requests import Dismiss, Grant
+from meshrt.workflows.rules.backlog import Waiter
+from meshrt.workflows.rules.limits import Limiter, LimiterState
+from meshrt.workflows.rules.positional import Term
+from meshrt.workflows.rules.record import Address, Permit
+from meshrt.workflows.rules.requests import CheckPermit, Dismiss, Grant, Request
 
-_InlineRequest = limits.Acquire | limits.Renew | limits.Start | limits.Release | limits.Tick
+_METHODS: Final[dict[type[Request[None]], Callable[[Limiter, Any], None]]] = {
+    limits.Enqueue: Limiter.enqueue,
+    limits.UsePermit: Limiter.use,
+    limits.ReturnPermit: Limiter.take_back,
+    limits.Audit: Limiter.audit,
+    limits.NoteMissing: Limiter.note_missing,
+    limits.Rewind: Limiter.rewind,
+    limits.Tick: Limiter.tick,
+}
+
+# The messages that Mesh 0.3.0 may have stored, and the stream in which it has kept a queue.
+_OLD_HANDLERS: Final = ("acquire", "renew", "start", "release", "refill")
+_OLD_STREAM: Final = "queue"
 
 
-class _Effects:
-    """The `limits.Effects` of the running turn."""
+class _Turn:
+    """The `limits.Effects` of the running turn, whose entity has the state `state`."""
 
-    def __init__(self) -> None:
-        self._turn = current_turn("Workflow")
-        self._address = Address(limits.TYPE, str(self._turn.key))
+    def __init__(self, state: Term) -> None:
+        self._turn = turn = current_turn("Workflow")
+        self._driver = current_driver()
+        self._state = state
+        self.address = Address(limits.TYPE, str(turn.key))
+        self.delete = turn.delete
+        if limits.is_old_state(state):
+            # No step outlasts the upgrade, so the permits are void.
+            turn.trim(_OLD_STREAM, NEVER)
+            self.dismiss_old_waiters()
+            state = LimiterState().to_term()
+        now = self._driver.clock.wall()
+        self.limiter = Limiter(self.address.id, LimiterState.from_term(state), now, self)
 
-    def grant(self, waiter: Waiter) -> None:
-        run = Address(waiter.type, waiter.id)
-        hosts = hosts_of(current_driver(), waiter.type)
-        client.cast(self._turn, run, Grant(self._address.id, waiter.ticket, hosts))
+    def dismiss_old_waiters(self) -> None:
+        """Make the runs of Mesh 0.3.0 queue again. Their rows name no limiter."""
+        client.cast(self._turn, Address(limits.TYPE, ""), limits.Rewind())
+
+    @property
+    def controls(self) -> Mapping[str, int]:
+        return self._driver.membership.controls
 
     def is_absent(self, type: str) -> bool:
         return current_dispatcher().is_absent(type)
 
+    def grant(self, waiter: Waiter, number: int) -> None:
+        permit = Permit(self.address.id, number, hosts_of(self._driver, waiter.type))
+        client.cast(self._turn, waiter.address, Grant(permit))
+
     def dismiss(self, waiter: Waiter) -> None:
-        client.cast(self._turn, Address(waiter.type, waiter.id), Dismiss(waiter.ticket))
+        client.cast(self._turn, waiter.address, Dismiss(self.address.id))
 
-    def write_page(self, number: int, waiters: tuple[Waiter, ...]) -> None:
-        self._turn.append(limits.STREAM, number, encode_term(encode_parts(waiters)))
+    def check(self, holder: Waiter, number: int) -> None:
+        client.cast(self._turn, holder.address, CheckPermit(self.address.id, number))
 
-    def request_page(self, number: int) -> None:
-        # A stored message runs after the commit that has written the page.
-        client.cast(self._turn, self._address, limits.Refill(number))
+    def request_page(self) -> None:
+        client.cast(self._turn, self.address, limits.ReadPage())
 
-    def set_timer(self, ms: int) -> None:
-        self._turn.cast(client.message_to(self._address, limits.Tick(), b"tick"), ms)
+    def set_timer(self, request: limits.Audit | limits.Tick, ms: int) -> None:
+        name = str(request.number) if isinstance(request, limits.Audit) else request.TAG
+        self._turn.cast(client.message_to(self.address, request, name.encode()), ms)
+
+    def cancel_audit(self, number: int) -> None:
+        self._turn.cancel(str(number))
+
+    def finish(self) -> Term:
+        """Return the new state."""
+        state = self.limiter.finish().to_term()
+        return self._state if state == self._state else state
 
 
-def _limiter(state: Term) -> Limiter:
-    return Limiter(LimiterState.from_term(state), current_driver().clock.wall(), _Effects())
-
-
-def _handler(cls: type[_InlineRequest]) -> Callable[[object, Term, Term], Term]:
+def _handler(cls: type[Request[None]]) -> Callable[[object, Term, Term], Term]:
     def handle(_me: object, state: Term, term: Term) -> Term:
-        limiter = _limiter(state)
-        match request := cls.from_term(term):
-            case limits.Acquire():
-                limiter.acquire(request.waiter, request.concurrency, request.rate)
-            case limits.Renew():
-                limiter.renew(request.ticket, request.waiter)
-            case limits.Start():
-                limiter.start(request.ticket, request.concurrency, request.rate)
-            case limits.Release():
-                limiter.release(request.ticket)
-            case limits.Tick():
-                limiter.tick()
-            case _:
-                assert_never(request)
-        return limiter.finish().to_term()
+        turn = _Turn(state)
+        _METHODS[cls](turn.limiter, cls.from_term(term))
+        return turn.finish()
 
     return handle
 
 
-def _refill(me: Process, state: Term, term: Term) -> Generator[Any, Any, Term]:
-    turn = current_turn("Workflow")
-    page = limits.Refill.from_term(term).page
-    waiters = yield from read_page(me, Waiter, limits.STREAM, page, "the queue")
-    turn.trim(limits.STREAM, page + 1)
-    limiter = _limiter(state)
-    limiter.refill(waiters)
-    return limiter.finish().to_term()
+def _handle_old(_me: object, state: Term, _term: Term) -> Term:
+    turn = _Turn(state)
+    turn.dismiss_old_waiters()
+    return turn.finish()
+
+
+def _read_page(me: Process, state: Term, _term: Term) -> Generator[Any, Any, Term]:
+    turn = _Turn(state)
+    limiter = turn.limiter
+    size = limiter.page_size
+    page = []
+    if (start := limiter.backlog.cursor) is not None:
+        find = partial(queries.queued_runs, limiter=turn.address.id, start=start, size=size)
+        try:
+            page = yield from current_driver().query(me, find, client.TIMEOUT)
+        except StoreError as error:
+            raise Refusal(f"the queue cannot be read: {error}") from None
+    turn = _Turn(state)
+    turn.limiter.take_page(page, size)
+    return turn.finish()
 
 
 def host() -> None:
@@ -92,6 +126,8 @@ def host() -> None:
     limiters = EntityType(
         limits.TYPE, lambda _me, _key: empty, key_type="String", state_type="StepLimiter"
     )
-    for cls in get_args(_InlineRequest):
+    for cls in _METHODS:
         limiters.cast(cls.TAG, _handler(cls), inline=True)
-    limiters.cast(limits.Refill.TAG, _refill, suspends=True)
+    for tag in _OLD_HANDLERS:
+        limiters.cast(tag, _handle_old, inline=True)
+    limiters.cast(limits.ReadPage.TAG, _read_page, suspends=True)

@@ -1,4 +1,4 @@
-"""Pages: the rows in which a limiter or a run keeps a list that is too long for its state."""
+"""Pages: the rows in which a run keeps a list that is too long for its state."""
 
 from __future__ import annotations
 

@@ -6,11 +6,13 @@ A query about runs only selects candidates. The turn of a run's record makes eac
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Final, cast
+from typing import cast
 
-from meshrt.store.queries import run_index, state_table
+from meshrt.store.interface import encode_key
+from meshrt.store.queries import queue_pages, run_index, state_table
 from meshrt.store.tables import SqlStore
 from meshrt.workflows.rules import limits
+from meshrt.workflows.rules.backlog import Backlog, Rank, Waiter
 from meshrt.workflows.rules.record import (
     LANES,
     OFFERED,
@@ -21,14 +23,27 @@ from meshrt.workflows.rules.record import (
 )
 from meshrt.workflows.rules.slots import Lane
 
-# There is one limiter for each step with a limit.
-_MAX_LIMITERS: Final = 10_000
+
+async def next_lane(store: SqlStore, after: Lane | None) -> Lane | None:
+    """Return the lane after `after`, or the first one, that has a run on any member."""
+    row = await queue_pages.next_lane(store, after or ("", "", ""))
+    return row and Lane(row.type, cast(LaneState, row.state), row.queue)
 
 
-async def waiting_lanes(store: SqlStore) -> list[Lane]:
-    """Return the lanes that have a run, on any member."""
-    rows = await run_index.lanes(store, LANES)
-    return [Lane(row.type, cast(LaneState, row.state)) for row in rows]
+async def read_lane(store: SqlStore, member: int, lane: Lane, backlog: Backlog) -> None:
+    """Add the next page of a lane in the member's shards to its backlog.
+
+    That is a part of the query, so that the member commits nothing in between.
+    """
+    if (start := backlog.cursor) is not None:
+        size = run_index.PAGE_SIZE + 1
+        rows = await queue_pages.in_lane(store, member, lane, start, size)
+        backlog.extend([Waiter(*row) for row in rows], size)
+
+
+async def queued_runs(store: SqlStore, limiter: str, start: Rank, size: int) -> list[Waiter]:
+    """Return a page of the runs that wait for a limiter."""
+    return [Waiter(*row) for row in await queue_pages.at_limiter(store, limiter, start, size)]
 
 
 async def offered_runs(store: SqlStore, types: Sequence[str]) -> list[run_index.IndexedRun]:
@@ -36,10 +51,10 @@ async def offered_runs(store: SqlStore, types: Sequence[str]) -> list[run_index.
     return await run_index.first_runs(store, OFFERED, types) if types else []
 
 
-async def limiter_keys(store: SqlStore) -> list[bytes]:
-    """Return the keys of all limiters."""
-    rows = await state_table.list_entities(store, limits.TYPE, b"", _MAX_LIMITERS, (), b"")
-    return [row.key for row in rows]
+async def limiter_keys(store: SqlStore, after: str, before: str) -> list[bytes]:
+    """Return a page of the encoded keys of the limiters between two keys."""
+    bounds = encode_key(after), encode_key(before)
+    return await state_table.keys_between(store, limits.TYPE, *bounds, run_index.PAGE_SIZE)
 
 
 async def lost_runs(store: SqlStore) -> list[run_index.IndexedRun]:

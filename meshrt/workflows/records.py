@@ -83,7 +83,7 @@ class _Turn:
         self._slot: Slot | None = None
         driver = self._dispatcher.driver
         self.record = Record.from_term(state) if state else None
-        self._indexed = self.record and (self.record.state, self.record.member)
+        self._indexed = self.record and _place_of(self.record)
         self._expiry = self.record.expiry if self.record else 0
         self._was_waiting = has_state((WAITING,), state)
         type_, _ = turn.address
@@ -92,6 +92,7 @@ class _Turn:
         self.arrival = min(turn.message.sent, self.now) if turn.message else self.now
         self.member = driver.membership.me.id
         self.node = driver.membership.me.node
+        self.new_ticket = self._dispatcher.tickets.__next__
         self.append = turn.append
         self.trim = turn.trim
         self.delete = turn.delete
@@ -104,6 +105,15 @@ class _Turn:
     @property
     def may_compensate(self) -> bool:
         return WORKFLOWS[self.address.type].may_compensate
+
+    @property
+    def is_paused(self) -> bool:
+        return self._dispatcher.is_paused(self.address.type)
+
+    @property
+    def obstacle(self) -> str:
+        """The reason why the run waits until an operator acts, or ""."""
+        return self._dispatcher.obstacle(self.address.type, self.existing)
 
     @property
     def existing(self) -> Record:
@@ -144,8 +154,8 @@ class _Turn:
     def new_uid(self) -> str:
         return secrets.token_hex(16)
 
-    def admit(self, lane: LaneState) -> int:
-        self._slot = self._dispatcher.admit(Lane(self.address.type, lane))
+    def admit(self, lane: LaneState, role: str) -> int:
+        self._slot = self._dispatcher.admit(Lane(self.address.type, lane, role))
         return 0 if self._slot is None else self._slot.attempt
 
     def cast(self, address: Address, request: requests.Request[object]) -> None:
@@ -200,7 +210,7 @@ class _Turn:
             self._turn.index(*record.indexed)
             shard = shard_of(*self._turn.address)
             defer_effect(partial(current_expiry().expect, shard, record.expiry))
-        if (record.state, record.member) != self._indexed:
+        if _place_of(record) != self._indexed:
             self._turn.index(*record.indexed)
             defer_effect(partial(self._on_committed, record))
             if record.state in SETTLED and (on_settled := WORKFLOWS[self.address.type].on_settled):
@@ -210,7 +220,7 @@ class _Turn:
         return self._state if state == self._state else state
 
     def _on_committed(self, record: Record) -> None:
-        self._dispatcher.on_indexed(self.address.type, record.state, record.since)
+        self._dispatcher.on_indexed(self.address, record)
         if record.is_stranded and set(self.hosts()).difference(record.refused):
             # A host has joined during the commit.
             self._dispatcher.revisits.restart()
@@ -233,6 +243,11 @@ class _Turn:
                 f"`meshc workflows cancel {name} ID{' --force' * record.is_committed}`"
             )
             logs.write_failure("error", "blocked runs", address, text)
+
+
+def _place_of(record: Record) -> tuple[str, int, str]:
+    """Return the fields whose change rewrites the run's row in the index."""
+    return record.state, record.member, record.queue
 
 
 Q = TypeVar("Q", bound=requests.Request[object])
@@ -293,7 +308,8 @@ def _resume(turn: _Turn, _request: requests.ResumeRun) -> None:
 
 @_handles(requests.ReadStatus)
 def _status(turn: _Turn, _request: requests.ReadStatus) -> Term:
-    return replace(turn.existing, result=b"").to_term()
+    record = turn.existing
+    return replace(record, result=b"", error=turn.obstacle or record.error).to_term()
 
 
 @_handles(requests.ReadResult)
@@ -315,7 +331,8 @@ def _is_settled(state: Term | None, _request: object) -> bool:
 
 @_handles(requests.Claim)
 def _claim(turn: _Turn, request: requests.Claim) -> Term:
-    if turn.record is not None and turn.rules.claim(request.member, request.node, request.attempt):
+    attempt = request.member, request.node, request.attempt
+    if turn.record is not None and turn.rules.claim(*attempt, request.lane):
         return turn.record.to_term()
     return ()
 
@@ -396,14 +413,27 @@ def _wake(turn: _Turn, _request: requests.Wake) -> None:
 
 @_handles(requests.Grant)
 def _grant(turn: _Turn, request: requests.Grant) -> None:
-    if turn.record is None or not turn.rules.grant(request.ticket, request.hosts):
-        turn.cast(Address(limits.TYPE, request.step), limits.Release(request.ticket))
+    permit = request.permit
+    if turn.record is None or not turn.rules.grant(permit):
+        limiter = Address(limits.TYPE, permit.limiter)
+        turn.cast(limiter, limits.ReturnPermit(turn.address.type, permit.number))
+
+
+@_handles(requests.OldGrant)
+def _old_grant(_turn: _Turn, _request: requests.OldGrant) -> None:
+    """Do nothing. The limiter makes the run queue again."""
+
+
+@_handles(requests.CheckPermit)
+def _check_permit(turn: _Turn, request: requests.CheckPermit) -> None:
+    if turn.record is None or not turn.rules.check_permit(request.limiter, request.number):
+        turn.cast(Address(limits.TYPE, request.limiter), limits.NoteMissing(request.number))
 
 
 @_handles(requests.Dismiss)
 def _dismiss(turn: _Turn, request: requests.Dismiss) -> None:
     if turn.record is not None:
-        turn.rules.dismiss(request.ticket)
+        turn.rules.dismiss(request.limiter)
 
 
 @_handles(requests.Subscribe)

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any, Final, NamedTuple
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, Final, NamedTuple, get_args
 
 from meshrt.process.core.reason import Reason
 from meshrt.schema.versions import Version
-from meshrt.workflows.rules.record import TYPE_PREFIX, Record
+from meshrt.workflows.rules.controls import PAUSE, Setting, control_name
+from meshrt.workflows.rules.limits import limiter_of
+from meshrt.workflows.rules.record import TYPE_PREFIX, Limit, Record
 from meshrt.workflows.rules.slots import MAX_RUN_CRASHES
 
 
@@ -71,7 +73,11 @@ class Step(NamedTuple):
         retries: The number of further attempts after a panic or a timeout.
         timeout: The milliseconds that an attempt may take, or None for no limit.
         concurrency: The number of attempts that may run in the cluster at once, or 0 for any.
-        rate: The number of attempts that may start in the cluster within a second, or 0 for any.
+        rate: The number of attempts that may start in the cluster within `period`, or 0 for any.
+        period: A number of milliseconds.
+        per: The position of the parameter to each of whose values both limits apply, or None.
+        total_concurrency, total_rate: With `per`, the limits for all values together.
+        on: The role that the node must have, or "".
         interruptible: Whether a cancellation stops the step.
         failover: None, unless the step runs clustered work.
     """
@@ -83,8 +89,28 @@ class Step(NamedTuple):
     timeout: int | None = 600_000
     concurrency: int = 0
     rate: int = 0
+    period: int = 1000
+    per: int | None = None
+    total_concurrency: int = 0
+    total_rate: int = 0
+    on: str = ""
     interruptible: bool = False
     failover: Failover | None = None
+
+    def limits(self, arguments: Sequence[Any], controls: Mapping[str, int]) -> tuple[Limit, ...]:
+        """Return the limits of a call, in the order in which it needs their permits."""
+        # The step's limiter also enforces a pause, and the limits that only an operator has set.
+        settings: Sequence[Setting] = (PAUSE, "total_concurrency", "total_rate")
+        if self.per is None:
+            own: tuple[Limit, ...] = ()
+            total = Limit(self.name, self.concurrency, self.rate, self.period)
+            settings = get_args(Setting) if controls else ()
+        else:
+            limiter = limiter_of(self.name, arguments[self.per])
+            own = (Limit(limiter, self.concurrency, self.rate, self.period),)
+            total = Limit(self.name, self.total_concurrency, self.total_rate, self.period, True)
+        is_controlled = any(control_name(setting, self.name) in controls for setting in settings)
+        return (*own, total) if total.concurrency or total.rate or is_controlled else own
 
     @property
     def is_repeatable(self) -> bool:
@@ -105,3 +131,6 @@ class TailCall(NamedTuple):
 
 WORKFLOWS: Final[dict[str, Workflow]] = {}
 """The workflows of the loaded modules, by the entity type of their runs."""
+
+STEP_ROLES: Final[set[str]] = set()
+"""The roles that the steps of the loaded modules need."""

@@ -143,9 +143,7 @@ def damage_runs(ledger: Ledger) -> None:
     ledger.add_state(AUDIT, "no record", "WorkflowRun", (1,), "not the record of a run")
     start = encode_term((("(Int)", "Int", b"\xc1", ()),))
     ledger.add(Message(*located(AUDIT, "s"), 0, None, "start", "", start), "s", "of the run cannot")
-    pages = limits.LimiterState(first_page=4, next_page=5).to_term()
-    ledger.add_state(limits.TYPE, "Main.double", "StepLimiter", pages, "")
-    ledger.expected.append(("journal", "Main.double", "it is missing"))
+    ledger.add_state(limits.TYPE, "Main.double", "StepLimiter", ("a",), "state of a limiter")
 
 
 def damage_view(ledger: Ledger) -> None:

@@ -83,6 +83,7 @@ class Driver(Protocol):
         is_draining: Whether a shutdown or `Node.stop` has begun.
         is_stopped: Whether the driver has stopped for good.
         on_snapshot: Functions that are called after each update of `membership`.
+        on_hint: Functions that are called with the node and the data of each `hint` of a member.
         after_step: Functions that are called after each store operation, successful or not.
         before_leave: Functions that are awaited after the drain, while calls still work.
         idle_checks: Functions that return whether a higher layer has no work in progress.
@@ -96,6 +97,7 @@ class Driver(Protocol):
     is_draining: bool
     is_stopped: bool
     on_snapshot: list[Callable[[], None]]
+    on_hint: list[Callable[[str, bytes], None]]
     after_step: list[Callable[[], None]]
     before_leave: list[Callable[[], Awaitable[object]]]
     idle_checks: list[Callable[[], bool]]
@@ -167,6 +169,9 @@ class Driver(Protocol):
 
     def synchronize(self) -> None:
         """Take over new entity types and connections now, instead of at the next heartbeat."""
+
+    def hint(self, node: str, data: bytes) -> None:
+        """Send a hint to the member on another node. It is lost if there is no connection."""
 
     def add_census(self, tally: Tally) -> None:
         """Count rows with `tally` whenever the metrics are read."""

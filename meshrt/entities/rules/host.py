@@ -55,6 +55,7 @@ class Host:
         is_closed: Whether the member is giving up all shards, even if no other can take them.
         awaits_node: Whether the program is configured as a node, and has not started it yet.
         on_snapshot: Functions that are called after each snapshot.
+        on_hint: Functions that are called with the node and the data of each `protocol.Hint`.
         on_fenced: Functions that are called when the member has lost its row.
         on_failure: Functions that are called with the reason whenever all open calls fail.
         views: For each admitted type that has a view, its changes without any rows.
@@ -74,6 +75,7 @@ class Host:
         self.outbox: dict[str, list[Item]] = {}
         self.wants_snapshot = self.is_closed = self.awaits_node = False
         self.on_snapshot: list[Callable[[], None]] = []
+        self.on_hint: list[Callable[[str, bytes], None]] = []
         self.on_fenced: list[Callable[[], None]] = []
         self.on_failure: list[Callable[[str], None]] = []
         self.views: dict[str, ViewChanges] = {}
@@ -232,7 +234,14 @@ class Host:
                 self.standing.on_answer(node, item)
             elif isinstance(item, protocol.Inquiry) and store_id == self.store_id:
                 self._answer(node, item, now)
+            elif isinstance(item, protocol.Hint) and store_id == self.store_id:
+                for listener in self.on_hint:
+                    listener(node, item.data)
         self.caller.resend_suspects(now)
+
+    def hint(self, node: str, data: bytes) -> None:
+        """Send a hint of a higher layer."""
+        self._post(node, protocol.Hint(data))
 
     def inquire(self, now: float) -> None:
         """Ask the connected nodes whether they still see this member's row."""

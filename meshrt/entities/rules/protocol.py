@@ -171,7 +171,13 @@ class Answer(NamedTuple):
     is_member: bool
 
 
-Item = Request | Reply | Notice | Acknowledgement | Inquiry | Answer | str
+class Hint(NamedTuple):
+    """A serialized hint of a higher layer."""
+
+    data: bytes
+
+
+Item = Request | Reply | Notice | Acknowledgement | Inquiry | Answer | Hint | str
 
 _SHAPES: Final[dict[tuple[object, ...], Any]] = {
     (int, int, int, int, bytes): Reply,
@@ -179,6 +185,7 @@ _SHAPES: Final[dict[tuple[object, ...], Any]] = {
     (int, int): Acknowledgement,
     (int, float): Inquiry,
     (int, float, bool): Answer,
+    (bytes,): Hint,
     **{
         (
             str,
@@ -224,7 +231,7 @@ def batches(
             batch.append(item)
         else:
             batch.append(tuple(item))
-            if isinstance(item, (Request, Reply, Notice)):
+            if isinstance(item, (Request, Reply, Notice, Hint)):
                 size += len(item.key if isinstance(item, Notice) else item.data)
     yield store, node, tuple(batch)
 

@@ -109,6 +109,7 @@ RUNS: Final = table(
     "runs", 2,
     type=_TEXT, key=_KEY, shard=_TEXT, state=_TEXT, since=_INTEGER, member=_INTEGER, parent=_TEXT,
     cohort=_TEXT, queue=_TEXT, priority=_INTEGER, failed=_INTEGER, expiry=_INTEGER,
+    ticket=_INTEGER,
 )
 JOURNAL: Final = table(
     "journal", 4,

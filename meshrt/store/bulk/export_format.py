@@ -24,7 +24,14 @@ VERSION: Final = 2
 # The last members of each table's rows that version 1 lacks, with the values that they get.
 _SINCE_VERSION_2: Final = {
     "requests": (("holder", ""),),
-    "runs": (("cohort", ""), ("queue", ""), ("priority", 5), ("failed", 0), ("expiry", 0)),
+    "runs": (
+        ("cohort", ""),
+        ("queue", ""),
+        ("priority", 5),
+        ("failed", 0),
+        ("expiry", 0),
+        ("ticket", 0),
+    ),
 }
 
 # The tables of version 1. Later ones follow them.

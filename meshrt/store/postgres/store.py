@@ -229,7 +229,7 @@ _MESSAGE: Final = (str, bytes, str, int, bytes, str, str, bytes, int, int, int, 
 _JOURNAL: Final = (str, bytes, str, int, bytes, int)
 _RANGE: Final = (str, bytes, str, int, int)
 _TRIM: Final = (str, bytes, str, int)
-_RUN: Final = (str, bytes, str, str, int, int, str, str, str, int, int, int)
+_RUN: Final = (str, bytes, str, str, int, int, str, str, str, int, int, int, int)
 _RETRY: Final = (int, int, int, str, int)
 _PAIR: Final = (int, int)
 

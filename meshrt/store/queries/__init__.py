@@ -10,6 +10,7 @@ run_index       the runs that a member executes
 run_counts      the counts of the unfinished runs in a member's shards
 run_expiry      the finished runs that a member deletes
 run_lists       the runs that an operator selects
+queue_pages     the next runs of a queue, in order
 run_queues      the depth of the queues in which runs wait
 schema_table    the recorded schemas of builds
 row_pages       the pages of rows that the check of a build reads

@@ -12,7 +12,7 @@ PAGE_SIZE: Final = 256
 """The maximum number of runs that a paged query returns."""
 
 
-_SELECT: Final = "SELECT type, key, since, member FROM _mesh_store_runs"
+_SELECT: Final = "SELECT type, key, since, member, queue, priority FROM _mesh_store_runs"
 
 _IS_OWNER: Final = "(SELECT owner FROM _mesh_store_claims WHERE name = shard) = $1"
 
@@ -24,6 +24,8 @@ class IndexedRun(NamedTuple):
     key: bytes
     since: int
     member: int
+    queue: str
+    priority: int
 
 
 class Lane(NamedTuple):

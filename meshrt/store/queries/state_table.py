@@ -93,6 +93,14 @@ async def list_entities(
     return await store.select_records(Entity, f"{sql} ORDER BY key LIMIT {limit}", *parameters)
 
 
+async def keys_between(
+    store: SqlStore, type: str, after: bytes, before: bytes, limit: int
+) -> list[bytes]:
+    """Return the first `limit` keys of the entities between two keys, in order."""
+    sql = f"{_ENTITIES} AND key > $2 AND key < $3 ORDER BY key LIMIT {limit}"
+    return sorted(row.key for row in await store.select_records(Entity, sql, type, after, before))
+
+
 async def find_entities(store: SqlStore, type: str, keys: Sequence[bytes]) -> list[Entity]:
     """Return those of one to a few hundred entities that have a state."""
     parameters = Parameters([type])

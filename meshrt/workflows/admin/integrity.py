@@ -47,8 +47,7 @@ class RunVerifier(Verifier):
         try:
             state = decode_term(entity.state)
             if type_ == limits.TYPE:
-                pages = _pages_of_limiter(state)
-                yield from _check_positions(entity.address, limits.STREAM, pages, entity.journal)
+                _check_limiter(state)
             elif state == ():
                 # A request for a missing run has stored a cast.
                 yield from super().check_journal(entity)
@@ -77,12 +76,12 @@ class RunVerifier(Verifier):
         yield from _check_streams(entity, record, is_hosted and record.state not in FINISHED)
 
 
-def _pages_of_limiter(state: object) -> range:
+def _check_limiter(state: object) -> None:
     try:
-        limiter = limits.LimiterState.from_term(state)
+        if not limits.is_old_state(state):
+            limits.LimiterState.from_term(state)
     except TypeError:
         raise UnreadableState("it is not the state of a limiter") from None
-    return range(limiter.first_page, limiter.next_page)
 
 
 def _check_streams(entity: StoredEntity, record: Record, decodes: bool) -> Iterator[Finding]:

@@ -7,7 +7,10 @@ requests    the requests to a record
 options     the priority, the delay and the tags of a start
 commands    the commands of an attempt, and the verdicts on them
 lifecycle   the transitions of a record
-limits      the queue and the permits of a step with `concurrency:` or `rate:`
+backlog     the first runs of a queue, in order
+limits      the permits of a step with `concurrency:` or `rate:`
+lanes       the runs that wait for a slot, and their exchange between nodes
+controls    the names of an operator's pauses and limits
 schedule    the times of a cron schedule that get a run
 slots       the limit on the runs that one node executes
 """

@@ -9,7 +9,7 @@ from typing import Any, Final, Literal, NamedTuple, Self, get_args
 
 from meshrt.workflows.rules.journal import Operation
 from meshrt.workflows.rules.positional import Positional, Term
-from meshrt.workflows.rules.record import Address
+from meshrt.workflows.rules.record import Address, Limit
 from meshrt.workflows.rules.requests import Request
 
 Verdict = Literal["proceed", "timed out", "cancel", "suspended", "stopped"]
@@ -23,12 +23,18 @@ STOPPED: Final = "stopped"
 
 
 class Begin(Positional, tag="begin"):
-    """Begin an attempt of a step or a request. With `must_yield`, leave it to another attempt."""
+    """Begin an attempt of a step or a request. With `must_yield`, leave it to another attempt.
+
+    Attributes:
+        limits, role: As in `Record`.
+        is_paused: Whether the step is paused, so that the permit for the last limit is void.
+    """
 
     operation: Operation
-    concurrency: int = 0
-    rate: int = 0
+    limits: tuple[Limit, ...] = ()
+    role: str = ""
     is_interruptible: bool = False
+    is_paused: bool = False
     must_yield: bool = False
 
 

@@ -18,6 +18,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from itertools import accumulate
 from typing import Final, Protocol, assert_never
+from zlib import crc32
 
 from meshrt.entities.interface.turns import Refusal
 from meshrt.node.wire.statuses import REUSED_RUN_ID
@@ -25,6 +26,7 @@ from meshrt.store.interface import tag_stream
 from meshrt.terms.digest import content_digest, is_same_content
 from meshrt.terms.stored import encode_term
 from meshrt.workflows.rules import commands, journal, limits, requests
+from meshrt.workflows.rules.backlog import waiter_of
 from meshrt.workflows.rules.commands import (
     CANCEL,
     PROCEED,
@@ -35,6 +37,7 @@ from meshrt.workflows.rules.commands import (
     Verdict,
 )
 from meshrt.workflows.rules.journal import Entry, Operation
+from meshrt.workflows.rules.limits import VALUE_PREFIX
 from meshrt.workflows.rules.positional import encode_parts
 from meshrt.workflows.rules.record import (
     ABANDONED,
@@ -54,6 +57,7 @@ from meshrt.workflows.rules.record import (
     Address,
     LaneState,
     PageRange,
+    Permit,
     Record,
     SignalCount,
     State,
@@ -129,13 +133,20 @@ class Context(Protocol):
     def may_compensate(self) -> bool:
         """Whether the workflow's body may register a compensation."""
 
+    @property
+    def is_paused(self) -> bool:
+        """Whether an operator has paused the workflow."""
+
     def hosts(self) -> Sequence[int]:
         """Return the members that have the workflow and are not leaving."""
 
     def new_uid(self) -> str:
         """Return a random identifier."""
 
-    def admit(self, lane: LaneState) -> int:
+    def new_ticket(self) -> int:
+        """Return a number that is greater than the owner's earlier ones."""
+
+    def admit(self, lane: LaneState, role: str) -> int:
         """Return the number of a new attempt on the owner, or 0 if the run must wait in `lane`."""
 
     def append(self, stream: str, position: int, data: bytes) -> None:
@@ -186,13 +197,19 @@ def start(
     uid = context.new_uid()
     now = context.now
     record = Record(uid, *types, digest, parent, trace, now, since=now, starter=request.starter)
+    record.sequence = context.new_ticket()
     if request.priority is not None:
         record.priority = request.priority
     record.tag_count = len(request.tags)
     for tag in request.tags:
         context.append(tag_stream(tag.name, tag.value), 0, b"")
     _begin_journal(context, record, request.arguments)
-    Lifecycle(record, context).activate()
+    if (due := context.arrival + request.delay) > now:
+        record.state = WAITING
+        record.due = due
+        context.set_timer(due - now)
+    else:
+        Lifecycle(record, context).activate()
     return record
 
 
@@ -206,11 +223,6 @@ def input_entry(record: Record, arguments: bytes, now: int) -> Entry:
     """Return the first entry of a journal."""
     operation = Operation(journal.INPUT, "", record.parameters)
     return Entry(operation, journal.RETURNED, arguments, now, now)
-
-
-def ticket_of(record: Record) -> str:
-    """Return the identifier of the run's latest request for a permit."""
-    return f"{record.uid}/{record.ticket}"
 
 
 class Lifecycle:
@@ -229,15 +241,16 @@ class Lifecycle:
         lane = lane_of(record.crashes)
         if not self._may_execute(context.member):
             self._enter(OFFERED)
-        elif attempt := context.admit(lane):
+        elif attempt := context.admit(lane, record.needed_role):
             self._assign(context.member, context.node, attempt)
         else:
             self._enter(lane)
 
-    def claim(self, member: int, node: str, attempt: int) -> bool:
+    def claim(self, member: int, node: str, attempt: int, lane: str = "") -> bool:
         """Assign a run that waits for a slot to this attempt. Return whether that is current."""
         record = self._record
-        if record.state in (*LANES, OFFERED):
+        # A backlog may be outdated, and a suspect must not run in an ordinary slot.
+        if record.state == OFFERED or (record.state in LANES and lane in ("", record.state)):
             if self._may_execute(member):
                 self._assign(member, node, attempt)
             else:
@@ -251,7 +264,6 @@ class Lifecycle:
         """
         record = self._record
         if record.state == RUNNING and record.member == member:
-            self._renew_permit()
             record.error = f"its node {record.node}".rstrip() + " was lost"
             if member in record.outages:
                 record.error += " during an outage of the store"
@@ -260,7 +272,8 @@ class Lifecycle:
                 record.lost = (*record.lost, member)[-MAX_RUN_CRASHES:]
                 if not self._survives_crash(limit, is_alone):
                     return
-            self.activate()
+            if not self._renew_permits():
+                self.activate()
 
     def note_outage(self, member: int) -> None:
         """Make `lose` count no crash for `member`."""
@@ -318,8 +331,13 @@ class Lifecycle:
             return
         if record.state in (WAITING, RETRYING):
             context.set_timer(None)
+        if state in LANES and context.is_paused:
+            # Another workflow may share the step.
+            self._return_permits()
         # Behind a burst of later runs, a holder would keep its permit unused until all had queued.
-        keeps_place = state in LANES and (record.limiter or record.crashes)
+        # The holders of one value's permits would instead overtake those of a later value.
+        has_permit = record.permits and not record.permits[0].limiter.startswith(VALUE_PREFIX)
+        keeps_place = state in LANES and (has_permit or record.crashes)
         record.state = state
         record.since = record.created if keeps_place else context.now
         record.member = 0
@@ -408,9 +426,10 @@ class Lifecycle:
 
     def _pass_operation(self) -> None:
         record = self._record
-        self._release_permit()
+        self._return_permits()
         record.operation = None
-        record.traceback = ""
+        record.limits = ()
+        record.traceback = record.role = ""
         record.is_protected = record.is_notified = False
         record.failures = record.crashes = record.excused = record.reached = record.due = 0
         record.late_signal = 0
@@ -426,6 +445,7 @@ class Lifecycle:
             return False
         record.operation = operation
         record.reached = self._context.now
+        record.sequence = self._context.new_ticket()
         return True
 
     def _begin(self, command: commands.Begin) -> Verdict:
@@ -435,22 +455,14 @@ class Lifecycle:
             record.has_current_keys = True
         if record.must_cancel:
             return CANCEL
-        is_limited = command.concurrency or command.rate
-        if is_limited and record.member not in record.permit_hosts:
-            # The limiter may have taken the permit back while the workflow had no host.
-            self._renew_permit()
-        if is_limited and not record.is_granted:
-            if not record.limiter:
-                record.limiter = command.operation.name
-                record.ticket += 1
-                self._tell_limiter(limits.Acquire(self._waiter, command.concurrency, command.rate))
-            self._enter(QUEUED)
+        record.limits = command.limits
+        record.role = command.role
+        if not self._has_permits(command.is_paused):
             return SUSPENDED
         if command.must_yield:
             self._enter(lane_of(record.crashes))
             return SUSPENDED
-        if record.is_granted:
-            self._tell_limiter(limits.Start(ticket_of(record), command.concurrency, command.rate))
+        self._use_permits()
         record.is_protected = not command.is_interruptible
         record.has_children |= command.operation.kind == journal.START
         if command.operation.kind == journal.COMMIT:
@@ -500,7 +512,7 @@ class Lifecycle:
 
     def _retry(self, error: str, ms: int | None) -> Verdict:
         record = self._record
-        self._release_permit()
+        self._return_permits()
         record.error = error
         if record.must_cancel:
             return CANCEL
@@ -514,13 +526,12 @@ class Lifecycle:
 
     def _release(self, command: commands.Release) -> Verdict:
         record = self._record
-        self._renew_permit()
         if command.cause:
             record.excused += not command.is_crash
             record.error = command.cause
         if command.isolates:
             record.isolated_position = record.position
-        if not command.is_crash or self._survives_crash():
+        if (not command.is_crash or self._survives_crash()) and not self._renew_permits():
             self._enter(lane_of(record.crashes))
         return STOPPED
 
@@ -562,7 +573,8 @@ class Lifecycle:
         """Let a new host try a stranded run, or let `version` compute the deadline of a wait."""
         record = self._record
         is_untried = self._context.member not in record.refused
-        is_outdated = record.state == WAITING and record.version != version and is_untried
+        is_waiting = record.state == WAITING and not record.is_delayed
+        is_outdated = is_waiting and record.version != version and is_untried
         if is_outdated or (record.is_stranded and self._has_willing_host()):
             self.activate()
 
@@ -597,55 +609,97 @@ class Lifecycle:
         return STOPPED
 
     def _block(self, error: str, refused: tuple[int, ...] = ()) -> None:
-        self._release_permit()
+        self._return_permits()
         self._record.error = error
         self._record.refused = refused
         self._enter(BLOCKED)
 
     # Permits.
 
-    def grant(self, ticket: str, hosts: tuple[int, ...]) -> bool:
-        """Take a permit for the members `hosts`, and return whether the run needs it."""
+    def grant(self, permit: Permit) -> bool:
+        """Take a permit, and return whether the run needs it."""
         record = self._record
-        if not record.limiter or ticket != ticket_of(record):
+        if not record.limits:
+            # Mesh 0.3.0 has queued the run, if it is queued.
+            self.dismiss(permit.limiter)
+        if (record.state, record.queue) != (QUEUED, permit.limiter):
             return False
-        record.is_granted = True
-        record.permit_hosts = hosts
-        if record.state == QUEUED:
+        record.permits += (permit,)
+        if len(record.permits) < len(record.limits):
+            self._enqueue(len(record.permits))
+        else:
             self.activate()
         return True
 
-    def dismiss(self, ticket: str) -> None:
-        """Handle the loss of the run's place in the queue of a step."""
+    def dismiss(self, limiter: str) -> None:
+        """Handle the loss of the run's place in the queue of a limiter."""
+        if (self._record.state, self._record.queue) == (QUEUED, limiter):
+            self.activate()
+
+    def check_permit(self, limiter: str, number: int) -> bool:
+        """Return whether the run has a permit. It returns one that it cannot use during a pause."""
         record = self._record
-        if ticket == ticket_of(record):
-            self._release_permit()
-            if record.state == QUEUED:
-                self.activate()
+        if record.state in LANES and self._context.is_paused:
+            self._return_permits()
+        return any(permit[:2] == (limiter, number) for permit in record.permits)
 
-    def _renew_permit(self) -> None:
-        """Exchange a permit that may have been used for the first place in the step's queue."""
+    def _has_permits(self, is_paused: bool) -> bool:
+        """Return whether the executor has a permit for each limit, and otherwise queue the run."""
         record = self._record
-        if record.is_granted:
-            used = ticket_of(record)
-            record.ticket += 1
-            record.is_granted = False
-            self._tell_limiter(limits.Renew(used, self._waiter))
+        valid = 0
+        for permit, limit in zip(record.permits, record.limits[: -is_paused or None], strict=False):
+            # The limiter may have taken the permit back while the workflow had no host.
+            if permit.limiter != limit.limiter or record.member not in permit.hosts:
+                break
+            valid += 1
+        if valid < len(record.limits):
+            self._enqueue(valid)
+            return False
+        self._return_permits(valid)
+        return True
 
-    def _release_permit(self) -> None:
+    def _use_permits(self) -> None:
         record = self._record
-        if record.is_granted:
-            self._tell_limiter(limits.Release(ticket_of(record)))
-        record.limiter = ""
-        record.permit_hosts = ()
-        record.is_granted = False
+        type_ = self._context.address.type
+        for permit, limit in zip(record.permits, record.limits, strict=True):
+            if not permit.is_used:
+                self._tell_limiter(permit.limiter, limits.UsePermit(type_, permit.number, limit))
+        record.permits = tuple([permit._replace(is_used=True) for permit in record.permits])
 
-    @property
-    def _waiter(self) -> limits.Waiter:
-        return limits.Waiter(ticket_of(self._record), *self._context.address)
+    def _enqueue(self, index: int) -> None:
+        """Wait for the limit with this index, and return any permits from that one on."""
+        record = self._record
+        self._enter(QUEUED)
+        # A run keeps its place unless its step has failed. Values take turns in the order in which
+        # they receive their own permits.
+        record.since = self._context.now if index else max(record.reached, record.due)
+        group = crc32(record.limits[0].limiter.encode()) if index else 0
+        waiter = waiter_of(self._context.address, record, group)
+        limit = record.limits[index]
+        self._tell_limiter(limit.limiter, limits.Enqueue(waiter, limit))
+        # In this order, the run is ahead of the one that would otherwise get its permit.
+        self._return_permits(index)
 
-    def _tell_limiter(self, request: requests.Request[None]) -> None:
-        self._context.cast(Address(limits.TYPE, self._record.limiter), request)
+    def _renew_permits(self) -> bool:
+        """Return the used permits of a lost attempt. Return whether the run has queued again."""
+        record = self._record
+        if not any(permit.is_used for permit in record.permits):
+            return False
+        if record.cancellation:
+            self._return_permits()
+            return False
+        self._enqueue(0)
+        return True
+
+    def _return_permits(self, start: int = 0) -> None:
+        record = self._record
+        for permit in record.permits[start:]:
+            request = limits.ReturnPermit(self._context.address.type, permit.number, permit.is_used)
+            self._tell_limiter(permit.limiter, request)
+        record.permits = record.permits[:start]
+
+    def _tell_limiter(self, limiter: str, request: requests.Request[None]) -> None:
+        self._context.cast(Address(limits.TYPE, limiter), request)
 
     # Requests of other processes.
 
@@ -725,7 +779,7 @@ class Lifecycle:
             # The run needs no slot, for which it might wait behind a long backlog.
             self._record_cancellation()
             self._finish(None)
-        elif record.state in (WAITING, RETRYING, QUEUED, BLOCKED):
+        elif record.state in (WAITING, RETRYING, QUEUED, BLOCKED) or record.role:
             self._limit_crashes(MAX_RUN_CRASHES - 1)
             self.activate()
 

@@ -1,10 +1,16 @@
-"""The limiter of a step: a queue of runs, and the permits for `concurrency:` and `rate:`.
+"""Limiters: the permits for the `concurrency:` and the `rate:` of a step.
 
-One entity for each step grants permits in the order of the requests. A run holds its permit until
-the attempt is over. For the rate, a permit counts from its grant until one second after the step
-has started. A slow node therefore delays starts, but never lets them bunch up.
+A step has one limiter, and with `per:` one more for each value of that parameter. A run requests
+the permit of its value first. A value thus has only a few runs in the further queues, for the
+overall limit and for a slot, and its backlog does not delay another value.
 
-The state has only both ends of the queue. The rest is in pages, which are rows of their own.
+A run holds its permit until the attempt is over. For the rate, a permit counts from its grant until
+one period after the step has started. A slow node therefore delays starts, but never lets them
+bunch up. Recent starts are counted in buckets, each of which expires with its last start.
+
+The state has counts and the front of the queue, so its size is bounded. A run answers each grant
+with exactly one release. Only a deleted run cannot, so each holder also has a row, which is a named
+timer. The release cancels it. Otherwise it *audits* the run from time to time.
 
 The runs of an absent workflow can neither use nor release a permit. If another workflow shares the
 queue, the limiter therefore forgets them. A permit is valid only on the hosts that its workflow had
@@ -13,248 +19,372 @@ at the grant, so a forgotten holder must renew it. A forgotten waiter is told to
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
+from hashlib import sha256
 from typing import Final, NamedTuple, Protocol
 
+from meshrt.workflows.rules.backlog import START, Backlog, Rank, Waiter
+from meshrt.workflows.rules.controls import PAUSE, Setting, control_name
 from meshrt.workflows.rules.positional import Positional
+from meshrt.workflows.rules.record import Limit
 from meshrt.workflows.rules.requests import Request
 
 TYPE: Final = "@step"
-"""The entity type of the limiters. The key is the name of the step."""
+"""The entity type of the limiters. The key is the name of the step, or a result of `limiter_of`."""
 
-PAGE_SIZE: Final = 64
+VALUE_PREFIX: Final = "~"
+"""The start of the key of a value's limiter. It sorts after the names of steps."""
 
-STREAM: Final = "queue"
-"""The stream of a limiter's journal that has the pages."""
+FRONT_SIZE: Final = 64
+"""The number of waiting runs that a state has at most."""
 
-_WINDOW: Final = 1000
+# The number of runs that a limiter reads while it has free permits.
+_PAGE_SIZE: Final = 256
 
-# The milliseconds after which the holders are asked whether they still exist, if others wait.
-_AUDIT_INTERVAL: Final = 60_000
+# The number of buckets in a period. A full queue reaches at least 31/32 of its rate.
+_BUCKETS: Final = 32
 
-# The characters of the holders' names at which no further permit is granted, so that the state
-# stays within its limit.
-_MAX_HOLDERS_SIZE: Final = 150_000
+# The number of unused permits that a value may have beyond those of its running steps.
+_WINDOW: Final = 32
+
+# The shortest and the longest time between two audits of a holder, in milliseconds.
+_MIN_AUDIT_INTERVAL: Final = 60_000
+_MAX_AUDIT_INTERVAL: Final = 960_000
+
+# The bytes of a value beyond which a key has its digest.
+_MAX_VALUE: Final = 200
 
 
-class Waiter(NamedTuple):
-    """A ticket, which is unique, and the entity type and id of the run."""
+def limiter_of(step: str, value: str | int) -> str:
+    """Return the key of the limiter for one value of a step's `per:` parameter."""
+    text = str(value)
+    data = text.encode(errors="surrogatepass")
+    if len(data) > _MAX_VALUE or not text.isprintable() or text.startswith("#"):
+        text = f"#{sha256(data).hexdigest()}"
+    return f"{VALUE_PREFIX}{step} {text}"
 
-    ticket: str
+
+class Holders(NamedTuple):
+    """The permits of the runs with one entity type.
+
+    Attributes:
+        first: The least number of a permit that counts. Any earlier one has been forgotten.
+        held, unused: The number of permits, and of those whose steps have not started.
+    """
+
     type: str
-    id: str
+    first: int
+    held: int
+    unused: int
 
 
-class LimiterState(Positional, required=12):
+class Bucket(NamedTuple):
+    """Some recent starts, and the time at which they stop counting."""
+
+    expiry: int
+    starts: int
+
+
+class MissingPermit(NamedTuple):
+    """A permit that its run does not have, and the time until which its audit may be due."""
+
+    number: int
+    expiry: int
+
+
+class LimiterState(Positional):
     """The stored state. Times are in milliseconds since the Unix epoch.
 
     Attributes:
-        starting, running: The holders whose steps have not started, and those whose steps run.
-        expiries: The times at which the recent starts stop counting, in order.
-        front, back: The parts of the queue before and after its pages.
-        timer, granted_at: The times of the next `Tick` or 0, and of the last grant.
+        limit: The limits of the latest request.
+        front, cursor: The `Backlog`.
+        is_reading: Whether a `ReadPage` is on its way.
+        timer: The time of the next `Tick`, or 0.
+        number: The number of the last permit.
         only_type: The entity type of all holders and waiters, or "" if they may have several.
     """
 
-    concurrency: int = 0
-    rate: int = 0
-    starting: tuple[Waiter, ...] = ()
-    running: tuple[Waiter, ...] = ()
-    expiries: tuple[int, ...] = ()
+    limit: Limit | None = None
+    holders: tuple[Holders, ...] = ()
+    buckets: tuple[Bucket, ...] = ()
+    missing: tuple[MissingPermit, ...] = ()
     front: tuple[Waiter, ...] = ()
-    back: tuple[Waiter, ...] = ()
-    first_page: int = 0
-    next_page: int = 0
-    is_refilling: bool = False
+    cursor: Rank | None = None
+    is_reading: bool = False
     timer: int = 0
-    granted_at: int = 0
+    number: int = 0
     only_type: str = ""
 
 
-class Acquire(Request[None], tag="acquire"):
-    """The message for `Limiter.acquire`."""
+def is_old_state(term: object) -> bool:
+    """Return whether Mesh 0.3.0 has written a state, which then starts with its concurrency."""
+    return isinstance(term, tuple) and tuple(map(type, term[:1])) == (int,)
+
+
+class Enqueue(Request[None], tag="enqueue"):
+    """Queue a run. The limits of the latest request apply to all."""
 
     waiter: Waiter
-    concurrency: int
-    rate: int
+    limit: Limit
 
 
-class Renew(Request[None], tag="renew"):
-    """The message for `Limiter.renew`."""
+class UsePermit(Request[None], tag="use_permit"):
+    """Record that the step of a holder with this entity type has started under `limit`."""
 
-    ticket: str
-    waiter: Waiter
-
-
-class Start(Request[None], tag="start"):
-    """The message for `Limiter.start`."""
-
-    ticket: str
-    concurrency: int
-    rate: int
+    type: str
+    number: int
+    limit: Limit
 
 
-class Release(Request[None], tag="release"):
-    """The message for `Limiter.release`."""
+class ReturnPermit(Request[None], tag="return_permit"):
+    """Take a permit back."""
 
-    ticket: str
+    type: str
+    number: int
+    is_used: bool = False
 
 
-class Refill(Request[None], tag="refill"):
-    """The message for `Limiter.refill`, with the number of the page."""
+class Audit(Request[None], tag="audit"):
+    """Handle the timer of a permit that was granted at the time `since`."""
 
-    page: int
+    holder: Waiter
+    number: int
+    since: int
+
+
+class NoteMissing(Request[None], tag="note_missing"):
+    """Record that an audited run does not have its permit."""
+
+    number: int
+
+
+class Rewind(Request[None], tag="rewind"):
+    """Read the queue from its start."""
+
+
+class ReadPage(Request[None], tag="read_page"):
+    """Read the next page of the queue."""
 
 
 class Tick(Request[None], tag="tick"):
-    """The message for `Limiter.tick`."""
+    """Handle the timer, a survey of the owner's dispatcher, or a change of the controls."""
 
 
 class Effects(Protocol):
-    """The effects of a limiter's turn, which are committed with its state."""
+    """The surroundings of a limiter's turn. Its effects are committed with its state."""
 
-    def grant(self, waiter: Waiter) -> None:
-        """Tell a run that it has the permit. A run that does not need it releases it."""
+    @property
+    def controls(self) -> Mapping[str, int]:
+        """The operator's controls."""
 
     def is_absent(self, type: str) -> bool:
         """Return whether a workflow has no host, and the steps of its former hosts have stopped."""
 
+    def grant(self, waiter: Waiter, number: int) -> None:
+        """Tell a run that it has a permit."""
+
     def dismiss(self, waiter: Waiter) -> None:
         """Tell a run that it has lost its place in the queue."""
 
-    def write_page(self, number: int, waiters: tuple[Waiter, ...]) -> None:
-        """Store a page of the queue."""
+    def check(self, holder: Waiter, number: int) -> None:
+        """Ask a run to send `NoteMissing` unless it has a permit."""
 
-    def request_page(self, number: int) -> None:
-        """Arrange a call of `refill` with a stored page."""
+    def request_page(self) -> None:
+        """Arrange a `ReadPage`."""
 
-    def set_timer(self, ms: int) -> None:
-        """Arrange a call of `tick`, and replace any earlier one."""
+    def set_timer(self, request: Audit | Tick, ms: int) -> None:
+        """Arrange a request, and replace any earlier `Tick` or audit of the same permit."""
+
+    def cancel_audit(self, number: int) -> None:
+        """Cancel the audit of a permit."""
+
+    def delete(self) -> None:
+        """Delete the limiter."""
 
 
 class Limiter:
-    """One turn of a limiter, at the wall-clock time `now` in milliseconds. It modifies `state`."""
+    """One turn of the limiter `key`, at the wall-clock time `now`. It modifies `state`.
 
-    def __init__(self, state: LimiterState, now: int, effects: Effects) -> None:
+    Attributes:
+        backlog: The waiting runs.
+    """
+
+    def __init__(self, key: str, state: LimiterState, now: int, effects: Effects) -> None:
+        self._step = key.removeprefix(VALUE_PREFIX).partition(" ")[0]
+        self._is_for_value = key.startswith(VALUE_PREFIX)
         self._now = now
         self._effects = effects
         self._state = state
+        self._limit = state.limit or Limit(key)
+        self._holders = {holders.type: holders for holders in state.holders}
+        self.backlog = Backlog(state.front, state.cursor)
 
-    def acquire(self, waiter: Waiter, concurrency: int, rate: int) -> None:
-        """Queue a run. The limits of the latest request apply to all, and 0 means no limit."""
+    # Requests.
+
+    def enqueue(self, request: Enqueue) -> None:
+        """Apply `Enqueue`."""
         state = self._state
-        state.concurrency = concurrency
-        state.rate = rate
-        self._note_type(waiter)
-        state.back += (waiter,)
-        if len(state.back) >= PAGE_SIZE:
-            self._effects.write_page(state.next_page, state.back)
-            state.back = ()
-            state.next_page += 1
+        type_ = request.waiter.type
+        is_alone = state.only_type == type_ or not (self.backlog or self._holders)
+        state.only_type = type_ if is_alone else ""
+        self._limit = request.limit
+        self.backlog.add(request.waiter)
 
-    def renew(self, ticket: str, waiter: Waiter) -> None:
-        """Take back the permit of an attempt that its node has lost, and queue its run first."""
-        self.release(ticket)
-        self._note_type(waiter)
-        self._state.front = (waiter, *self._state.front)
+    def use(self, request: UsePermit) -> None:
+        """Apply `UsePermit`."""
+        self._limit = request.limit
+        self._count(request.type, request.number, 0, -1)
+        if self._setting("rate", self._limit.rate):
+            period = self._limit.period
+            width = max(period // _BUCKETS, 1)
+            buckets = [*self._state.buckets]
+            expiry = self._now + period
+            is_shared = buckets and buckets[-1].expiry // width == expiry // width
+            starts = buckets.pop().starts if is_shared else 0
+            self._state.buckets = (*buckets, Bucket(expiry, starts + 1))
 
-    def _note_type(self, waiter: Waiter) -> None:
+    def take_back(self, request: ReturnPermit) -> None:
+        """Apply `ReturnPermit`."""
+        self._effects.cancel_audit(request.number)
+        self._count(request.type, request.number, -1, request.is_used - 1)
+
+    def _count(self, type: str, number: int, held: int, unused: int) -> bool:
+        """Add to the counts of a permit's holders. Return False if the permit is forgotten."""
+        holders = self._holders.get(type)
+        if holders is None or number < holders.first:
+            return False
+        if held := holders.held + held:
+            # An audit cannot know whether the permit of a deleted run was used.
+            unused = min(holders.unused + unused, held)
+            self._holders[type] = holders._replace(held=held, unused=unused)
+        else:
+            del self._holders[type]
+        return True
+
+    def note_missing(self, request: NoteMissing) -> None:
+        """Apply `NoteMissing`.
+
+        The run may have just returned the permit. That has cancelled the audit, so only the next
+        audit takes the permit back.
+        """
+        expiry = self._now + 2 * _MAX_AUDIT_INTERVAL
+        self._state.missing += (MissingPermit(request.number, expiry),)
+
+    def audit(self, request: Audit) -> None:
+        """Apply `Audit`."""
         state = self._state
-        is_empty = not (self._has_waiters or state.starting or state.running)
-        state.only_type = waiter.type if is_empty or state.only_type == waiter.type else ""
+        type_ = request.holder.type
+        others = tuple([permit for permit in state.missing if permit.number != request.number])
+        is_missing = others != state.missing
+        state.missing = others
+        if self._count(type_, request.number, -is_missing, 0) and not is_missing:
+            self._effects.check(request.holder, request.number)
+            self._plan_audit(request)
 
-    def start(self, ticket: str, concurrency: int, rate: int) -> None:
-        """Record that a holder's step has started, and adopt the limits of its build."""
-        state = self._state
-        state.concurrency = concurrency
-        state.rate = rate
-        if started := tuple(waiter for waiter in state.starting if waiter.ticket == ticket):
-            state.starting = _without(ticket, state.starting)
-            state.running += started if state.concurrency else ()
-            state.expiries += (self._now + _WINDOW,) if state.rate else ()
+    def _plan_audit(self, audit: Audit) -> None:
+        ms = min(max(self._now - audit.since, _MIN_AUDIT_INTERVAL), _MAX_AUDIT_INTERVAL)
+        # The owner polls the store at each due time, even if the timer has been cancelled.
+        self._effects.set_timer(audit, ms - self._now % 1000)
 
-    def release(self, ticket: str) -> None:
-        """Take a permit back. An unknown ticket is ignored."""
-        state = self._state
-        state.starting = _without(ticket, state.starting)
-        state.running = _without(ticket, state.running)
+    def tick(self, _request: Tick) -> None:
+        """Apply `Tick`."""
+        self._state.timer = 0
 
-    def refill(self, waiters: tuple[Waiter, ...]) -> None:
-        """Take the page that was requested."""
-        state = self._state
-        state.front += waiters
-        state.first_page += 1
-        state.is_refilling = False
+    def rewind(self, _request: Rewind) -> None:
+        """Apply `Rewind`."""
+        self.backlog.cursor = START
 
-    def tick(self) -> None:
-        """Handle the timer, or a survey of the owner's dispatcher."""
-        state = self._state
-        state.timer = 0
-        if self._has_waiters and self._now - state.granted_at >= _AUDIT_INTERVAL:
-            # An operator may have deleted a holder.
-            state.granted_at = self._now
-            for waiter in state.starting + state.running:
-                self._effects.grant(waiter)
+    @property
+    def page_size(self) -> int:
+        """The number of runs to read for `ReadPage`."""
+        return _PAGE_SIZE if self._free_permits() else FRONT_SIZE
+
+    def take_page(self, page: Sequence[Waiter], size: int) -> None:
+        """Apply `ReadPage`, with the arguments of `Backlog.extend`."""
+        self._state.is_reading = False
+        self.backlog.extend(page, size)
+
+    # Grants.
+
+    def _setting(self, setting: Setting, default: int) -> int:
+        """Return a limit, which an operator may have replaced."""
+        if not (controls := self._effects.controls):
+            return default
+        total: Setting = "total_rate" if setting == "rate" else "total_concurrency"
+        if not self._is_for_value:
+            default = controls.get(control_name(total, self._step), default)
+        if not self._limit.is_total:
+            default = controls.get(control_name(setting, self._step), default)
+        return default
+
+    def _free_permits(self) -> int:
+        if not self._is_for_value and control_name(PAUSE, self._step) in self._effects.controls:
+            return 0
+        held = sum([holders.held for holders in self._holders.values()])
+        unused = sum([holders.unused for holders in self._holders.values()])
+        starts = sum([bucket.starts for bucket in self._state.buckets])
+        free = _PAGE_SIZE
+        if concurrency := self._setting("concurrency", self._limit.concurrency):
+            free = min(free, concurrency - held)
+        if rate := self._setting("rate", self._limit.rate):
+            free = min(free, rate - unused - starts)
+        if self._is_for_value:
+            free = min(free, _WINDOW + (held - unused) + starts - unused)
+        return max(free, 0)
+
+    def _is_absent(self, type: str) -> bool:
+        return not self._state.only_type and self._effects.is_absent(type)
+
+    def _grant(self, waiter: Waiter) -> None:
+        # A limiter that was deleted must not use the number of a forgotten permit again.
+        number = self._state.number = max(self._state.number + 1, self._now << 10)
+        holders = self._holders.get(waiter.type) or Holders(waiter.type, number, 0, 0)
+        self._holders[waiter.type] = holders
+        self._count(waiter.type, number, 1, 1)
+        self._effects.grant(waiter, number)
+        self._plan_audit(Audit(waiter, number, self._now))
 
     def finish(self) -> LimiterState:
         """Grant the permits that are free, and return the new state."""
         state = self._state
+        backlog = self.backlog
+        now = self._now
         # A start that lies in the future comes from the wrong clock of an earlier owner.
-        latest = self._now + _WINDOW
-        state.expiries = tuple(min(at, latest) for at in state.expiries if at > self._now)
-        absent = self._absent_types()
-        state.starting = tuple([holder for holder in state.starting if holder.type not in absent])
-        state.running = tuple([holder for holder in state.running if holder.type not in absent])
-        while self._has_room() and (waiter := self._dequeue()):
-            if waiter.type in absent:
+        latest = now + self._limit.period
+        state.buckets = tuple(
+            [Bucket(min(expiry, latest), count) for expiry, count in state.buckets if expiry > now]
+        )
+        state.missing = tuple([permit for permit in state.missing if permit.expiry > now])
+        for type_ in [*filter(self._is_absent, self._holders)]:
+            del self._holders[type_]
+        free = self._free_permits()
+        while free and backlog.head:
+            if self._is_absent((waiter := backlog.pop()).type):
                 self._effects.dismiss(waiter)
-                continue
-            state.starting += (waiter,)
-            state.granted_at = self._now
-            self._effects.grant(waiter)
-        has_pages = state.first_page < state.next_page
-        if has_pages and len(state.front) < PAGE_SIZE and not state.is_refilling:
-            state.is_refilling = True
-            self._effects.request_page(state.first_page)
-        if self._has_waiters:
-            due = state.expiries[0] if state.expiries else self._now + _AUDIT_INTERVAL
+            else:
+                self._grant(waiter)
+                free -= 1
+        backlog.truncate(FRONT_SIZE)
+        is_short = not backlog.head or 2 * len(backlog.front) < FRONT_SIZE
+        if backlog.cursor and is_short and not state.is_reading:
+            state.is_reading = True
+            self._effects.request_page()
+        state.limit = self._limit
+        state.holders = tuple(self._holders.values())
+        state.front = tuple(backlog.front)
+        state.cursor = backlog.cursor
+        self._plan_tick()
+        return state
+
+    def _plan_tick(self) -> None:
+        """Plan the next free permit of the rate, or the deletion of an idle value's limiter."""
+        state = self._state
+        is_idle = self._is_for_value and not (self.backlog or self._holders)
+        if state.buckets and (self.backlog or is_idle):
+            due = state.buckets[-1 if is_idle else 0].expiry
             # A timer that seems overdue may be far ahead, if the clock jumped before its commit.
             if state.timer <= self._now or due < state.timer:
                 state.timer = due
-                self._effects.set_timer(due - self._now)
-        return state
-
-    def _absent_types(self) -> set[str]:
-        state = self._state
-        if state.only_type:
-            return set()
-        runs = state.starting + state.running + state.front + state.back
-        return {*filter(self._effects.is_absent, sorted({run.type for run in runs}))}
-
-    @property
-    def _has_waiters(self) -> bool:
-        state = self._state
-        return bool(state.front or state.back) or state.first_page < state.next_page
-
-    def _has_room(self) -> bool:
-        state = self._state
-        holders = state.starting + state.running
-        if not (state.front or state.back) or 0 < state.concurrency <= len(holders):
-            return False
-        if 0 < state.rate <= len(state.starting) + len(state.expiries):
-            return False
-        return sum([len(part) for holder in holders for part in holder]) < _MAX_HOLDERS_SIZE
-
-    def _dequeue(self) -> Waiter | None:
-        state = self._state
-        if not state.front and state.first_page == state.next_page:
-            state.front = state.back
-            state.back = ()
-        if not state.front:
-            return None
-        waiter = state.front[0]
-        state.front = state.front[1:]
-        return waiter
-
-
-def _without(ticket: str, waiters: tuple[Waiter, ...]) -> tuple[Waiter, ...]:
-    return tuple([waiter for waiter in waiters if waiter.ticket != ticket])
+                self._effects.set_timer(Tick(), due - self._now)
+        elif is_idle:
+            self._effects.delete()

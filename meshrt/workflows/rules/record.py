@@ -103,6 +103,30 @@ class PageRange(NamedTuple):
     stop: int
 
 
+class Limit(NamedTuple):
+    """The limits of a step that the limiter with the key `limiter` enforces. 0 means no limit.
+
+    Attributes:
+        period: The milliseconds within which `rate` attempts may start.
+        is_total: Whether the step also has limits for each value of a parameter.
+    """
+
+    limiter: str
+    concurrency: int = 0
+    rate: int = 0
+    period: int = 1000
+    is_total: bool = False
+
+
+class Permit(NamedTuple):
+    """A permit, which only the members `hosts` may use. It is used when its step has started."""
+
+    limiter: str
+    number: int
+    hosts: tuple[int, ...] = ()
+    is_used: bool = False
+
+
 class Record(Positional, required=36):
     """A run. The state of its entity is `to_term()`, or `()` if there is no such run.
 
@@ -114,8 +138,8 @@ class Record(Positional, required=36):
         digest: The digest of the first arguments.
         parent: The run that started this one, or None.
         trace: The identity of the run's span, or "". See `instrument`.
-        since: The time at which the run entered its state. Each lane is ordered by it, so it is
-            `created` while a run waits for a slot with a permit or after a crash.
+        since: The time at which the run entered its state. Each queue is ordered by it, so a run
+            that keeps its place has an earlier time.
         member, node, attempt: The executor, and the number that it has chosen. They are the fence.
         base, position: The positions of the journal's input and of its next entry. A tail call
             moves `base`, so no position is used twice.
@@ -126,8 +150,7 @@ class Record(Positional, required=36):
         is_notified: Whether an `await` must read the other run, or a signal has arrived in time.
         failures, crashes: The operation's attempts that have failed, or were lost with their node.
         error: The last error.
-        limiter, ticket, is_granted: The step whose permit the run has requested or "", the number
-            of that request, and whether the run has the permit.
+        limiter, ticket, is_granted: The request for a permit under Mesh 0.3.0, which is void.
         signals: The number of unread signals for each name that has any.
         signal_count: The number of signals that have arrived.
         watchers: The runs that await this one, and are in no page.
@@ -153,10 +176,11 @@ class Record(Positional, required=36):
         awaited_child: The child that must finish before the compensations continue, or None.
         is_awaited: Whether this run is the `awaited_child` of its parent.
         omitted_signals: The unread signals of a finished run for which `signals` has no room.
-        permit_hosts: The members that may use the permit. See `limits`.
+        limits, permits: The limits of the pending step, and the permits for the first of them.
         late_signal: The arrival of the first signal that has missed the pending `receive`, or 0.
         belated: The patches of `version` whose new path the run took before they were added.
-        priority, queue: As in `RunRow`.
+        priority, sequence: The `priority` and the `ticket` of its `RunRow`.
+        role: The role that the node of the pending step must have, or "".
         is_failed: Whether the body of a completed run has returned `Err`.
         is_committed: Whether the run has passed `Workflow.commit`, also before a tail call.
         expiry: As in `RunRow`. A run that has finished under Mesh 0.3.0 has a timer instead.
@@ -212,11 +236,13 @@ class Record(Positional, required=36):
     awaited_child: Address | None = None
     is_awaited: bool = False
     omitted_signals: int = 0
-    permit_hosts: tuple[int, ...] = ()
+    limits: tuple[Limit, ...] = ()
+    permits: tuple[Permit, ...] = ()
     late_signal: int = 0
     belated: tuple[str, ...] = ()
     priority: int = DEFAULT_PRIORITY
-    queue: str = ""
+    role: str = ""
+    sequence: int = 0
     is_failed: bool = False
     is_committed: bool = False
     expiry: int = 0
@@ -235,19 +261,37 @@ class Record(Positional, required=36):
         return self.parent is not None and self.parent.uid == uid
 
     @property
-    def indexed(self) -> tuple[str, int, int, str, str, str, int, int, int]:
+    def indexed(self) -> tuple[str, int, int, str, str, str, int, int, int, int]:
         """The fields of the run's `RunRow`, from `state` on."""
         parent = self.parent.uid if self.parent and self.state not in FINISHED else ""
         # The row is not written for each step, so a run that executes has no cohort.
         is_at_rest = self.version and self.state not in (RUNNING, *SETTLED)
         cohort = f"{self.version} {self.path:x}" if is_at_rest else STRANDED * self.is_stranded
-        details = cohort, self.queue, self.priority, int(self.is_failed), self.expiry
+        ticket = self.sequence if self.state == QUEUED or self.state in LANES else 0
+        details = cohort, self.queue, self.priority, int(self.is_failed), self.expiry, ticket
         return self.state, self.since, self.member, parent, *details
 
     @property
     def has_error_result(self) -> bool:
         """`is_failed`, also for a run of Mesh 0.3.0, which has completed without that flag."""
         return self.is_failed or (self.state == COMPLETED and self.is_compensating)
+
+    @property
+    def queue(self) -> str:
+        """The limiter or the role for which the run waits, or ""."""
+        if self.state == QUEUED:
+            return self.limits[len(self.permits)].limiter if self.limits else ""
+        return self.needed_role if self.state in LANES or self.state == OFFERED else ""
+
+    @property
+    def needed_role(self) -> str:
+        """The role that the next executor must have. Any node can carry out a cancellation."""
+        return "" if self.must_cancel or self.cancellation == FORCED else self.role
+
+    @property
+    def is_delayed(self) -> bool:
+        """Whether the run waits for the `delay:` of its start."""
+        return self.state == WAITING and self.shown_operation is None
 
     @property
     def is_stranded(self) -> bool:

@@ -10,7 +10,7 @@ from typing import Generic, NamedTuple, TypeVar, cast
 
 from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows.rules.positional import Positional
-from meshrt.workflows.rules.record import Address, Parent, Record
+from meshrt.workflows.rules.record import Address, Parent, Permit, Record
 
 R_co = TypeVar("R_co", covariant=True)
 
@@ -94,12 +94,16 @@ class AwaitResult(RecordRequest, tag="await"):
 # Requests of executors.
 
 
-class Claim(RecordRequest, tag="claim"):
-    """Assign the run to an attempt. The reply is None unless that attempt is then current."""
+class Claim(RecordRequest, tag="claim", required=3):
+    """Assign the run to an attempt. The reply is None unless that attempt is then current.
+
+    Unless `lane` is empty, it is the state for which the attempt's slot was taken.
+    """
 
     member: int
     node: str
     attempt: int
+    lane: str = ""
 
 
 class Lose(Request[None], tag="lose"):
@@ -144,18 +148,27 @@ class Wake(Request[None], tag="wake"):
     """Handle the run's timer."""
 
 
-class Grant(Request[None], tag="grant", required=2):
-    """Take the permit of a step, which only the members `hosts` may use."""
+class Grant(Request[None], tag="permit"):
+    """Take a permit, or return it unless the run waits for that limiter."""
 
-    step: str
-    ticket: str
-    hosts: tuple[int, ...] = ()
+    permit: Permit
+
+
+class OldGrant(Request[None], tag="grant"):
+    """Ignore a permit of Mesh 0.3.0."""
+
+
+class CheckPermit(Request[None], tag="check_permit"):
+    """Tell a limiter if the run does not have the permit with this number."""
+
+    limiter: str
+    number: int
 
 
 class Dismiss(Request[None], tag="dismiss"):
-    """Request a permit again, because the limiter has dropped `ticket` from its queue."""
+    """Request a permit again, because `limiter` has dropped the run from its queue."""
 
-    ticket: str
+    limiter: str
 
 
 class Subscribe(Request[None], tag="subscribe", required=1):

@@ -2,6 +2,10 @@
 
 A run that has a process holds a *slot*. The others wait in the store, in a *lane*.
 
+No step can be preempted, so a workflow must leave room for the others in advance. It may have at
+most seven slots for each free one (Choudhury and Hahne, "Dynamic Queue Length Thresholds for
+Shared-Memory Packet Switches", 1998). Of 256 slots, one workflow gets 224, and the next one 28.
+
 A crash leaves no record of its cause, so it counts against each run that had a slot. As for stored
 messages (`meshrt.entities.rules.quarantine`), further crashes narrow the group of suspects that run
 together. A step that kills its OS process is thus alone when it does so for the last time:
@@ -26,15 +30,18 @@ from meshrt.workflows.rules.record import LANES, READY, LaneState
 MAX_RUN_CRASHES: Final = MAX_CRASHES + 1
 """The crashes at which a run is blocked. A stored message does not count its first crash."""
 
-# The part of the slots that is held back for the workflows that have none.
+# The slots that a workflow may have for each free one, and the greatest part of all slots that is
+# held back for the workflows that have none.
+_THRESHOLD: Final = 7
 _RESERVE: Final = 8
 
 
 class Lane(NamedTuple):
-    """The runs with one entity type that wait for a slot in one state."""
+    """The runs with one entity type that wait for a slot in one state, on a node with `role`."""
 
     type: str
     state: LaneState
+    role: str = ""
 
 
 def lane_of(crashes: int) -> LaneState:
@@ -59,11 +66,11 @@ class Slots:
         waiting: The lanes that have a run for this node. They may change.
         on_release: A function that is called when there is more room.
         is_limited: A function that returns whether a workflow's runs count towards `limit`.
+        serves: A function that returns whether the node may execute a lane now, if there is room.
 
     Attributes:
         limit: The number of slots.
         used: The number of slots that are taken, including those beyond the limit.
-        paused: The workflows whose runs must wait although there is room.
     """
 
     def __init__(
@@ -73,14 +80,15 @@ class Slots:
         waiting: Collection[Lane],
         on_release: Callable[[], None],
         is_limited: Callable[[str], bool] = lambda _workflow: True,
+        serves: Callable[[Lane], bool] = lambda _lane: True,
     ) -> None:
         self.limit = limit
         self._workflows = workflows
         self._waiting = waiting
         self._on_release = on_release
         self._is_limited = is_limited
+        self._serves = serves
         self.used = self._limited = self._suspects = self._attempts = 0
-        self.paused: set[str] = set()
         self._running: Counter[str] = Counter()
 
     def used_by(self, workflow: str) -> int:
@@ -89,20 +97,26 @@ class Slots:
 
     def has_room(self, lane: Lane) -> bool:
         """Return whether a run of this lane may take a slot."""
-        if lane.type in self.paused:
-            return False
-        if not self._is_limited(lane.type):
-            return True
-        reserved = 0
-        if lane.type in self._running:
-            idle = len(self._workflows) - len(self._running)
-            reserved = min(idle, self.limit // _RESERVE)
-        has_slot = self._limited + reserved < self.limit
-        return has_slot and self._suspects + _share(lane) <= GROUP_SIZE
+        return self._serves(lane) and (not self._is_limited(lane.type) or self.room(lane) > 0)
 
-    def next_lane(self) -> Lane | None:
+    def room(self, lane: Lane) -> int:
+        """Return the number of slots that the runs of a lane can take, if the node serves it."""
+        own = self._running[lane.type]
+        room = free = self.limit - self._limited
+        if len(self._workflows) > 1 and (others := sum(map(self._is_limited, self._workflows)) - 1):
+            busy = sum(map(self._is_limited, self._running)) - bool(own)
+            reserved = min(others - busy, self.limit // _RESERVE)
+            # Each slot that it takes raises `own` and lowers `free`.
+            room = min(free - reserved, (_THRESHOLD * (free + 1) - own) // (_THRESHOLD + 1))
+            room = max(room, min(free, not own))
+        if share := _share(lane):
+            room = min(room, (GROUP_SIZE - self._suspects) // share)
+        return max(room, 0)
+
+    def next_lane(self, is_eligible: Callable[[Lane], bool] | None = None) -> Lane | None:
         """Return the waiting lane with room whose workflow has the fewest slots, or None."""
-        return min(filter(self.has_room, self._waiting), key=self._rank, default=None)
+        lanes = filter(self.has_room, filter(is_eligible, self._waiting))
+        return min(lanes, key=self._rank, default=None)
 
     def admits(self, lane: Lane) -> bool:
         """Return whether a newly ready run may take a slot before those that wait."""
@@ -111,9 +125,9 @@ class Slots:
         first = self.next_lane() if self._waiting else None
         return first is None or self._rank(lane) < self._rank(first)
 
-    def _rank(self, lane: Lane) -> tuple[int, int]:
-        # A suspect has waited longer than the others, and needs more room.
-        return self._running[lane.type], -_share(lane)
+    def _rank(self, lane: Lane) -> tuple[int, int, bool]:
+        # A suspect has waited longer than the others, and needs more room. Fewer nodes have a role.
+        return self._running[lane.type], -_share(lane), not lane.role
 
     def is_unfair(self, workflow: str) -> bool:
         """Return whether a run of `workflow` should release its slot for another workflow."""
@@ -121,7 +135,7 @@ class Slots:
         return any(
             not _share(lane)
             and lane.type != workflow
-            and lane.type not in self.paused
+            and self._serves(lane)
             and self._running[lane.type] < max(count - 1, 1)
             and not self.has_room(lane)
             for lane in self._waiting
@@ -147,22 +161,32 @@ class Slots:
 
 
 class Slot:
-    """A slot that is taken. `attempt` is a number that no other slot of the node has had."""
+    """A slot that is taken.
+
+    Attributes:
+        attempt: A number that no other slot of the node has had.
+        state: The state of the lane for which it was taken.
+    """
 
     def __init__(self, slots: Slots, lane: Lane, attempt: int) -> None:
         self._slots = slots
         self._lane: Lane | None = lane
         self.attempt = attempt
+        self.state = lane.state
 
     @property
     def is_unfair(self) -> bool:
         """Whether another workflow should have the slot."""
         return self._lane is not None and self._slots.is_unfair(self._lane.type)
 
+    def serves(self, role: str) -> bool:
+        """Return whether the run may continue here with an operation that needs `role`."""
+        return self._lane is None or self._slots._serves(self._lane._replace(role=role))
+
     def clear_suspicion(self) -> None:
         """Record that the run has passed the operation at which its node has crashed."""
         if (lane := self._lane) is not None and _share(lane):
-            self._lane = Lane(lane.type, READY)
+            self._lane = lane._replace(state=READY)
             self._slots._count(self._lane, 1)
             self._slots._count(lane, -1)
 

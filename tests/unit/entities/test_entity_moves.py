@@ -134,7 +134,9 @@ def test_view_is_durable_while_another_member_has_pins(
     start_slow_turn(old, old, "add", 1)
     move(old, new)
     views: list[bool] = []
-    new.store.reject("view", lambda _version, _member, is_durable, _leases: views.append(is_durable))
+    new.store.reject(
+        "view", lambda _version, _member, is_durable, _leases: views.append(is_durable)
+    )
     old.release_turns()
     cluster.run(0.3)
     assert (views[0], views[-1]) == (True, False)

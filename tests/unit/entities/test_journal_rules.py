@@ -88,7 +88,7 @@ def test_turns_of_a_commit_apply_in_order_unless_they_fail(cluster: Cluster, nod
     )
     assert statuses == [protocol.OK] * 3 + [protocol.PANICKED]
     assert journal(cluster) == [("signals", 0), ("signals", 1), *(("steps", n) for n in (2, 3, 4))]
-    run = "Box", KEY, shard(BOX), "waiting", 5, 7, "parent", "", "", 5, 0, 0
+    run = "Box", KEY, shard(BOX), "waiting", 5, 7, "parent", "", "", 5, 0, 0, 0
     assert cluster.select("SELECT * FROM _mesh_store_runs") == [run]
     (row,) = complete(cluster.store.read_journal("Box", KEY, "steps", 4, 9))
     assert is_intact(row) and row.data == b"data"

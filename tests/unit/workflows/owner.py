@@ -23,7 +23,7 @@ class Owner:
 
     address = Address("type", "id")
     now, member, node, retention = 0, 1, "first", 1000
-    may_compensate = False
+    may_compensate = is_paused = False
 
     def __init__(self, hosts: Sequence[int] = (1,)) -> None:
         self._hosts = hosts
@@ -47,7 +47,10 @@ class Owner:
     def new_uid(self) -> str:
         return "uid"
 
-    def admit(self, lane: str) -> int:
+    def new_ticket(self) -> int:
+        return 0
+
+    def admit(self, lane: str, role: str) -> int:
         self.lanes.append(lane)
         return 0 if self.is_full else len(self.lanes)
 

@@ -18,7 +18,7 @@ from tests.unit.workflows.program import GO, HOUR, Program, await_run, receive, 
 
 @pytest.fixture(autouse=True)
 def small_pages_and_short_drain(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(limits, "PAGE_SIZE", 2)
+    monkeypatch.setattr(limits, "FRONT_SIZE", 2)
     monkeypatch.setenv("MESH_CLUSTER_DRAIN_MS", "100")
 
 

@@ -88,7 +88,7 @@ def test_stop_finishes_the_running_step_and_begins_no_other(
     assert (program.effects, [run.state for run in runs]) == (["pay"], ["ready", "ready"])
     pay.is_slow = False
     program.restart()
-    assert program.effects == ["pay", "ship", "pay", "ship"]
+    assert program.effects == ["pay", "pay", "ship", "ship"]
 
 
 def test_stop_hands_back_a_step_that_outlasts_the_timeout(
@@ -99,7 +99,7 @@ def test_stop_hands_back_a_step_that_outlasts_the_timeout(
     program.call(begin_work, pay.processes[0])
     stopped = program.leave()
     program.wait(2100)
-    assert (stopped, pay.running, run.state) == ([None], [], "ready")
+    assert (stopped, pay.running, run.state) == ([None], [], "queued")
     program.restart()
     assert pay.running == []
     program.do(end_work, pay.processes[0])
@@ -181,6 +181,7 @@ def unnoticed_run(program: Program, state: str = "ready") -> RunHandle:
         program.add_peer(7)
         program.sql("UPDATE _mesh_store_members SET pins = '[1]' WHERE id = 7")
         program.sql("UPDATE _mesh_store_runs SET state = 'waiting'")
+        program.call(dispatcher.current_dispatcher)._lanes.waiting.clear()
     program.wait_with_peers(500)
     program.sql("UPDATE _mesh_store_runs SET state = ?", state)
     return run

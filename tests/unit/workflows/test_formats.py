@@ -15,11 +15,20 @@ from meshrt.terms.stored import UnreadableState, decode_term, encode_term
 from meshrt.values import Ok, Some
 from meshrt.workflows import client
 from meshrt.workflows.rules import commands, limits, requests, schedule
+from meshrt.workflows.rules.backlog import Waiter
 from meshrt.workflows.rules.journal import Entry, Operation
 from meshrt.workflows.rules.lifecycle import Lifecycle
-from meshrt.workflows.rules.limits import LimiterState, Waiter
+from meshrt.workflows.rules.limits import LimiterState
 from meshrt.workflows.rules.positional import Positional, decode_part, encode_part
-from meshrt.workflows.rules.record import Address, PageRange, Parent, Record, SignalCount
+from meshrt.workflows.rules.record import (
+    Address,
+    Limit,
+    PageRange,
+    Parent,
+    Permit,
+    Record,
+    SignalCount,
+)
 from meshrt.workflows.rules.schedule import Gap, Schedule
 from tests.unit.workflows.program import HOUR, Program, receive
 
@@ -33,7 +42,8 @@ LATER = "later"
 RUN = Address(type="type", id="id")
 PARENT = Parent(type="type", id="parent", uid="uid", base=1)
 STEP = Operation(kind="step", name="pay", types="()", digest=b"d")
-WAITER = Waiter(ticket="ticket", type="type", id="id")
+WAITER = Waiter(priority=1, since=2, ticket=4, key=b"sid", type="type", group=3)
+LIMIT = Limit("pay", concurrency=1, rate=2, period=3, is_total=True)
 NEW_RECORD = Record(
     uid="u", parameters="(Int)", result_type="Bool", digest=b"d", parent=None, trace="t", created=1
 )
@@ -74,18 +84,15 @@ VALUES = {
     "compensating record": replace(RECORD, is_compensating=True),
     "new limiter": LimiterState(),
     "limiter": LimiterState(
-        concurrency=1,
-        rate=2,
-        starting=(Waiter("a", *RUN),),
-        running=(Waiter("b", *RUN),),
-        expiries=(9,),
-        front=(Waiter("c", *RUN),),
-        back=(Waiter("d", *RUN),),
-        first_page=3,
-        next_page=4,
-        is_refilling=True,
-        timer=5,
-        granted_at=6,
+        limit=LIMIT,
+        holders=(limits.Holders("type", first=1, held=2, unused=3),),
+        buckets=(limits.Bucket(expiry=4, starts=5),),
+        missing=(limits.MissingPermit(number=6, expiry=7),),
+        front=(WAITER,),
+        cursor=WAITER.rank,
+        is_reading=True,
+        timer=8,
+        number=9,
     ),
     "schedule": Schedule(
         covered=2 * HOUR, cron="0 * * * *", zone="UTC", gaps=(Gap(start=0, end=2 * HOUR),)
@@ -116,7 +123,9 @@ MESSAGES = [
     requests.AwaitCancellation(),
     requests.Wake(),
     requests.Dismiss("t"),
-    requests.Grant(step="pay", ticket="ticket"),
+    requests.Grant(Permit("pay", number=1, hosts=(2,))),
+    requests.OldGrant(unknown_fields=("pay", "ticket")),
+    requests.CheckPermit("pay", number=1),
     requests.Subscribe(RUN),
     requests.Notify(),
     requests.NotifyPage(1),
@@ -127,14 +136,16 @@ MESSAGES = [
     requests.NoteOutage(member=1),
     requests.Excuse(member=1, cause="e"),
     requests.Revisit(version="v"),
-    limits.Acquire(waiter=WAITER, concurrency=1, rate=2),
-    limits.Renew(ticket="old", waiter=WAITER),
-    limits.Start(ticket="ticket", concurrency=1, rate=2),
-    limits.Release("ticket"),
-    limits.Refill(1),
+    limits.Enqueue(WAITER, LIMIT),
+    limits.UsePermit("type", number=1, limit=LIMIT),
+    limits.ReturnPermit("type", number=1, is_used=True),
+    limits.Audit(WAITER, number=1, since=2),
+    limits.NoteMissing(1),
+    limits.Rewind(),
+    limits.ReadPage(),
     limits.Tick(),
     schedule.Fire(parameters="(Int)", result_type="Bool", cron="c", zone="UTC", age=1),
-    commands.Begin(operation=STEP, concurrency=1, rate=2, is_interruptible=True),
+    commands.Begin(operation=STEP, limits=(LIMIT,), role="gpu", is_interruptible=True),
     commands.Wait(operation=STEP, ms=1, target=RUN),
     commands.Retry(error="e", ms=1),
     commands.Postpone(error="e", ms=1),
@@ -148,6 +159,9 @@ MESSAGES = [
     commands.Restart(b"a"),
     commands.Finish(None),
 ]
+
+
+OLD_MESSAGES = [f"limits {tag}" for tag in ("acquire", "renew", "start", "release", "refill")]
 
 
 def name_of(message: Positional) -> str:
@@ -206,7 +220,7 @@ def test_each_request_and_command_has_golden_bytes(program: Program) -> None:
     names = {f"commands {cls.TAG}" for cls in get_args(commands.Command)}
     for module, type_ in (("requests", run.address.type), ("limits", limits.TYPE)):
         names |= {f"{module} {tag}" for tag in runtime.TYPES[type_].handlers}
-    assert names - set(map(name_of, MESSAGES)) == {"requests advance"}
+    assert names - set(map(name_of, MESSAGES)) == {"requests advance", *OLD_MESSAGES}
 
 
 def test_entry_keeps_its_bytes_and_may_have_later_fields() -> None:
@@ -279,20 +293,15 @@ def test_runs_and_limiters_of_a_later_release_continue_with_their_fields(
         sql = "SELECT state FROM _mesh_store_states WHERE type = ?"
         return [*map(decode_term, program.sql(sql, type_))]
 
-    monkeypatch.setattr(limits, "PAGE_SIZE", 2)
     step = program.step("pay", is_slow=True, concurrency=1)
     workflow = program.workflow(step, receive)
     with monkeypatch.context() as patch:
         for cls in (Record, LimiterState):
             patch.setattr(cls, "to_term", with_later_field)
-        patch.setattr(limits.Acquire, "to_term", lambda self: (later(self.waiter), 1, 0, LATER))
         runs = [program.start(workflow, id_) for id_ in "abcde"]
-    assert program.sql("SELECT data FROM _mesh_store_journal WHERE type = ?", limits.TYPE)
     for run in runs:
         (state,) = states(limits.TYPE)
-        limiter = LimiterState.from_term(state)
-        assert [holder.id for holder in limiter.running] == [run.run.id]
-        assert state == later(limiter)
+        assert state[-1] == LATER
         step.finish()
         run.signal(7)
         assert run.result == Ok(Some(7))

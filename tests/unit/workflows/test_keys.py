@@ -117,6 +117,7 @@ def test_call_that_the_previous_release_only_queued_gets_new_keys(program: Progr
     with program.holding_casts():
         run = as_previous_release(lambda: program.run(pay))
         assert run.state == "queued"
+    run.request("dismiss", "")
     program.wait(2000)
     assert run.state == "completed"
 

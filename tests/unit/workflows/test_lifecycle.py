@@ -27,14 +27,15 @@ from meshrt.workflows.rules.commands import (
     Wait,
 )
 from meshrt.workflows.rules.journal import Entry, Operation
-from meshrt.workflows.rules.record import FORCED, NEVER, REQUESTED, Address, Parent
+from meshrt.workflows.rules.limits import ReturnPermit
+from meshrt.workflows.rules.record import FORCED, NEVER, REQUESTED, Address, Limit, Parent, Permit
 from meshrt.workflows.rules.requests import Notify
 from tests.unit.workflows.owner import Owner
 
 OTHER = Address("type", "other")
 PAY = Operation("step", "pay", "", b"digest")
 STEP = Begin(PAY)
-LIMITED = Begin(PAY, concurrency=1)
+LIMITED = replace(STEP, limits=(Limit("a", 1),))
 INTERRUPTIBLE = Begin(PAY, is_interruptible=True)
 SLEEP = Wait(Operation("sleep"), 5)
 RECEIVE = Wait(Operation("receive", "go", "()"), 5)
@@ -75,8 +76,8 @@ EVENTS: dict[str, tuple[Callable[[lifecycle.Lifecycle], object], set[str]]] = {
     "claim": (lambda rules: rules.claim(2, "second", 9), {"ready", "offered"}),
     "loss": (lambda rules: rules.lose(1), {"running"}),
     "loss of another member": (lambda rules: rules.lose(2), set()),
-    "grant": (lambda rules: rules.grant("uid/1", (1,)), {"queued"}),
-    "grant to an earlier run": (lambda rules: rules.grant("earlier/1", (1,)), set()),
+    "grant": (lambda rules: rules.grant(permit(1)), {"queued"}),
+    "grant of another limiter": (lambda rules: rules.grant(Permit("other", 1)), set()),
     "timer": (lambda rules: rules.wake(), {"waiting", "retrying"}),
     "resume": (lambda rules: rules.resume(), {"blocked"}),
     "notification": (lambda rules: rules.notify(), set()),
@@ -292,26 +293,43 @@ def test_stale_timer_does_not_expire_an_unfinished_child() -> None:
 # Permits.
 
 
-def test_run_requests_one_permit_and_rejects_it_after_its_step() -> None:
+def permit(number: int) -> Permit:
+    return Permit("a", number, (1,))
+
+
+def test_run_takes_one_permit_for_each_request_and_rejects_any_other() -> None:
     owner = after(LIMITED)
-    owner.rules.activate()
-    owner.advance(LIMITED)
-    assert owner.rules.grant("uid/1", (1,)) and owner.rules.grant("uid/1", (1,))
-    assert (owner.record.attempt, owner.advance(LIMITED)) == (3, PROCEED)
+    assert not owner.rules.grant(permit(1)._replace(limiter="other"))
+    assert [owner.rules.grant(permit(1)), owner.rules.grant(permit(2))] == [True, False]
+    assert [owner.advance(LIMITED), owner.advance(LIMITED)] == [PROCEED, PROCEED]
     owner.advance(STEP, b"entry")
-    assert not owner.rules.grant("uid/1", (1,))
+    assert not owner.rules.grant(permit(3))
     assert owner.advance(LIMITED, b"entry") == SUSPENDED
-    assert not owner.rules.grant("uid/1", (1,))
-    assert [cast.TAG for cast in owner.casts] == ["acquire", "start", "release", "acquire"]
+    tags = [cast.TAG for cast in owner.casts]
+    assert tags == ["enqueue", "use_permit", "return_permit", "enqueue"]
 
 
-def test_released_attempt_needs_a_new_permit() -> None:
+@pytest.mark.parametrize("is_crash", [False, True])
+def test_lost_attempt_exchanges_its_permit_for_its_old_place(is_crash: bool) -> None:
     owner = after(LIMITED)
-    owner.rules.grant("uid/1", (1,))
-    owner.advance(Release())
-    owner.rules.claim(1, "first", 9)
-    assert owner.advance(LIMITED) == SUSPENDED
-    assert [cast.TAG for cast in owner.casts] == ["acquire", "renew"]
+    owner.now = 5000
+    owner.rules.grant(permit(1))
+    owner.advance(LIMITED)
+    if is_crash:
+        owner.rules.lose(1)
+    else:
+        owner.advance(Release())
+    first, _, second, returned = owner.casts
+    assert (owner.record.state, second) == ("queued", first)
+    assert returned == ReturnPermit("type", 1, is_used=True)
+
+
+@pytest.mark.parametrize(("limiter", "since"), [("a", 0), ("~a ann", 5000)])
+def test_holder_precedes_later_runs_unless_it_takes_turns(limiter: str, since: int) -> None:
+    owner = after(replace(LIMITED, limits=(Limit(limiter, 1),)))
+    owner.now, owner.is_full = 5000, True
+    owner.rules.grant(Permit(limiter, 1))
+    assert (owner.record.state, owner.record.since) == ("ready", since)
 
 
 def test_run_without_a_permit_sends_nothing_to_a_limiter() -> None:

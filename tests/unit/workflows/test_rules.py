@@ -1,32 +1,26 @@
-"""The rules of slots, limiters and records, one at a time."""
+"""The rules of slots and records, one at a time."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import replace
-from typing import Any
 
 import pytest
 
 from meshrt.entities.admin.verification import StoredEntity
 from meshrt.store.interface import JournalRow
-from meshrt.terms.stored import encode_term
 from meshrt.workflows.admin import integrity
-from meshrt.workflows.rules import limits
 from meshrt.workflows.rules import record as states
 from meshrt.workflows.rules.commands import (
     PROCEED,
     STOPPED,
     TIMED_OUT,
     AnsweredRequest,
-    Begin,
     Finish,
     Note,
     Refuse,
     Wait,
 )
 from meshrt.workflows.rules.journal import Operation
-from meshrt.workflows.rules.limits import Limiter, Waiter
 from meshrt.workflows.rules.record import ISOLATED, READY, SUSPECT, Address, PageRange
 from meshrt.workflows.rules.requests import Notify, NotifyPage
 from meshrt.workflows.rules.slots import Lane, Slot, Slots
@@ -42,9 +36,22 @@ def fill(slots: Slots, lane: Lane) -> list[Slot]:
     return taken
 
 
-def test_one_workflow_leaves_a_slot_for_each_idle_one() -> None:
-    slots = Slots(16, ["a", "b"], [], lambda: None)
-    assert (len(fill(slots, A)), len(fill(slots, B))) == (15, 1)
+@pytest.mark.parametrize(
+    ("limit", "shares"), [(256, [224, 28, 4]), (16, [14, 1, 1]), (4, [4, 0, 0]), (1, [1, 0, 0])]
+)
+def test_each_workflow_leaves_room_for_the_others(limit: int, shares: list[int]) -> None:
+    slots = Slots(limit, ["a", "b", "c"], [], lambda: None)
+    assert slots.room(A) == shares[0]
+    assert [len(fill(slots, Lane(name, READY))) for name in "abc"] == shares
+
+
+def test_only_limited_workflow_gets_all_slots() -> None:
+    slots = Slots(256, ["a", "work"], [], lambda: None, is_limited="a".__eq__)
+    assert len(fill(slots, A)) == 256
+
+
+def is_served(lane: Lane) -> bool:
+    return lane.type != "paused"
 
 
 def test_free_slot_goes_to_the_workflow_with_the_fewest() -> None:
@@ -66,96 +73,6 @@ def test_suspects_run_in_smaller_groups() -> None:
         assert not slots.has_room(Lane("a", ISOLATED))
         slot.clear_suspicion()
     assert (len(fill(slots, Lane("a", ISOLATED))), slots.used) == (1, 17)
-
-
-class Queue:
-    """A limiter with its surroundings. `granted` has the tickets in the order of their grants."""
-
-    def __init__(self) -> None:
-        self.state = limits.LimiterState().to_term()
-        self.now = 0
-        self.granted: list[str] = []
-        self.pages: dict[int, tuple[Waiter, ...]] = {}
-        self.requested: list[int] = []
-
-    def grant(self, waiter: Waiter) -> None:
-        self.granted.append(waiter.ticket)
-
-    def is_absent(self, type: str) -> bool:
-        return False
-
-    def write_page(self, number: int, waiters: tuple[Waiter, ...]) -> None:
-        self.pages[number] = waiters
-
-    def request_page(self, number: int) -> None:
-        self.requested.append(number)
-
-    def set_timer(self, ms: int) -> None:
-        self.due = self.now + ms
-
-    def apply(self, method: Callable[..., None], *arguments: Any) -> None:
-        limiter = Limiter(limits.LimiterState.from_term(self.state), self.now, self)
-        method(limiter, *arguments)
-        self.state = limiter.finish().to_term()
-        if self.requested:
-            self.apply(Limiter.refill, self.pages.pop(self.requested.pop()))
-
-    def fill(self, count: int, concurrency: int, rate: int) -> list[str]:
-        tickets = [str(number) for number in range(count)]
-        for ticket in tickets:
-            self.apply(Limiter.acquire, Waiter(ticket, "type", ticket), concurrency, rate)
-        return tickets
-
-
-def test_long_queue_keeps_its_order_in_a_small_state() -> None:
-    queue = Queue()
-    tickets = queue.fill(1000, 3, 0)
-    assert len(encode_term(queue.state)) < 3000
-    for count, ticket in enumerate(tickets):
-        assert queue.granted == tickets[: count + 3]
-        queue.apply(Limiter.release, ticket)
-    assert not queue.pages
-
-
-def test_rate_counts_from_the_start_of_a_step() -> None:
-    queue = Queue()
-    queue.fill(2, 0, 1)
-    queue.now = 5000
-    queue.apply(Limiter.start, "0", 0, 1)
-    assert (queue.granted, queue.due) == (["0"], 6000)
-    queue.now = 6000
-    queue.apply(Limiter.tick)
-    assert queue.granted == ["0", "1"]
-
-
-def test_limits_of_a_new_build_apply_to_the_backlog() -> None:
-    queue = Queue()
-    queue.fill(9, 1, 0)
-    queue.apply(Limiter.start, "0", 3, 0)
-    assert queue.granted == ["0", "1", "2"]
-
-
-def test_rate_sets_its_timer_again_after_a_jump_of_the_clock() -> None:
-    queue = Queue()
-    queue.fill(2, 0, 1)
-    queue.now = 3_600_000
-    queue.apply(Limiter.start, "0", 0, 1)
-    assert queue.due == 3_601_000
-
-
-def test_holder_that_may_have_been_deleted_gets_its_grant_again() -> None:
-    queue = Queue()
-    queue.fill(2, 1, 0)
-    queue.now = queue.due
-    queue.apply(Limiter.tick)
-    assert queue.granted == ["0", "0"]
-
-
-def test_renewed_permit_goes_before_the_queue() -> None:
-    queue = Queue()
-    queue.fill(100, 1, 0)
-    queue.apply(Limiter.renew, "0", Waiter("again", "type", "0"))
-    assert queue.granted == ["0", "again"]
 
 
 def test_superseded_attempt_cannot_append() -> None:
@@ -186,18 +103,6 @@ def test_fourth_crash_at_one_operation_blocks_the_run() -> None:
         owner.rules.lose(1)
     assert owner.lanes == [READY, READY, READY, SUSPECT, ISOLATED]
     assert owner.record.state == states.BLOCKED
-
-
-def test_holder_of_a_permit_keeps_its_places_through_a_crash() -> None:
-    owner = Owner()
-    owner.rules.advance(owner.progress(), Begin(Operation("step", "a"), concurrency=1))
-    owner.now, owner.is_full = 5000, True
-    owner.rules.grant("uid/1", (1,))
-    assert (owner.record.state, owner.record.since) == (READY, 0)
-    owner.rules.claim(1, "first", 7)
-    owner.rules.lose(1)
-    assert owner.casts[-1] == limits.Renew("uid/1", Waiter("uid/2", "type", "id"))
-    assert [owner.rules.grant("uid/1", (1,)), owner.rules.grant("uid/2", (1,))] == [False, True]
 
 
 def test_refused_run_is_offered_to_each_other_host_before_it_blocks() -> None:
@@ -265,68 +170,6 @@ def test_verification_finds_a_missing_page_of_watchers(stored: list[int], findin
     assert len(list(integrity._check_streams(entity, record, decodes=True))) == findings
 
 
-def test_start_of_one_holder_does_not_free_the_rate_of_another() -> None:
-    queue = Queue()
-    queue.fill(4, 0, 2)
-    queue.apply(Limiter.start, "0", 0, 2)
-    queue.apply(Limiter.start, "unknown", 0, 2)
-    queue.now = 500
-    queue.apply(Limiter.start, "0", 0, 2)
-    queue.now = 1000
-    queue.apply(Limiter.tick)
-    assert queue.granted == ["0", "1", "2"]
-    queue.apply(Limiter.start, "1", 0, 3)
-    assert queue.granted == ["0", "1", "2", "3"]
-
-
-def test_start_in_the_future_counts_for_only_a_second() -> None:
-    queue = Queue()
-    queue.now = 3_600_000
-    queue.fill(2, 0, 1)
-    queue.apply(Limiter.start, "0", 0, 1)
-    for queue.now in 0, 1000:
-        queue.apply(Limiter.tick)
-    assert queue.granted == ["0", "1"]
-
-
-def test_early_tick_sets_the_timer_again() -> None:
-    queue = Queue()
-    queue.fill(2, 0, 1)
-    queue.apply(Limiter.start, "0", 0, 1)
-    queue.now = queue.due = 999
-    queue.apply(Limiter.tick)
-    assert queue.due == 1000
-
-
-def test_new_requests_do_not_postpone_the_audit_of_the_holders() -> None:
-    queue = Queue()
-    queue.now = 100_000
-    queue.fill(2, 1, 0)
-    queue.apply(Limiter.tick)
-    queue.now += 1
-    queue.apply(Limiter.acquire, Waiter("late", "type", "late"), 1, 0)
-    assert (queue.granted, queue.due) == (["0"], 160_000)
-    queue.now = queue.due
-    queue.apply(Limiter.tick)
-    queue.apply(Limiter.tick)
-    assert queue.granted == ["0", "0"]
-
-
-def test_page_is_requested_once_and_no_later_run_overtakes_it() -> None:
-    queue = Queue()
-    state = limits.LimiterState(next_page=1, back=(Waiter("late", "type", "late"),))
-    for _ in range(2):
-        state = Limiter(state, 0, queue).finish()
-    assert (queue.requested, queue.granted) == ([0], [])
-
-
-def test_names_of_holders_cannot_overflow_the_state() -> None:
-    queue = Queue()
-    for ticket in "abc":
-        queue.apply(Limiter.acquire, Waiter(ticket, "type", "x" * 75_000), 9, 0)
-    assert queue.granted == ["a", "b"]
-
-
 def test_new_run_overtakes_only_a_workflow_with_more_slots() -> None:
     waiting = [A]
     slots = Slots(4, ["a", "b"], waiting, lambda: None)
@@ -350,8 +193,7 @@ def test_new_run_overtakes_only_a_workflow_with_more_slots() -> None:
 def test_slot_is_given_up_only_for_a_workflow_that_gains_by_it(
     own: int, other: int, waiting: Lane, is_unfair: bool
 ) -> None:
-    slots = Slots(own + other, ["a", "b"], [waiting], lambda: None)
-    slots.paused.add("paused")
+    slots = Slots(own + other, ["a", "b"], [waiting], lambda: None, serves=is_served)
     first, *_ = [slots.take(lane) for lane in [A] * own + [B] * other]
     assert first.is_unfair == is_unfair
 
@@ -359,4 +201,4 @@ def test_slot_is_given_up_only_for_a_workflow_that_gains_by_it(
 def test_slot_is_held_back_again_when_a_workflow_becomes_idle() -> None:
     slots = Slots(16, ["a", "b"], [], lambda: None)
     slots.take(B).release()
-    assert len(fill(slots, A)) == 15
+    assert len(fill(slots, A)) == 14

@@ -17,6 +17,7 @@ from meshrt.workflows import client, dispatcher
 from meshrt.workflows.attempt import Assignment
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.executor import Executor
+from meshrt.workflows.rules.slots import Lane
 from tests.unit.entities.driving import Steps
 from tests.unit.workflows.program import (
     HOUR,
@@ -226,6 +227,7 @@ def test_advance_of_a_test_waits_for_a_backlog_that_is_being_read(
     with program.without_slots():
         run = program.start(flow)
         delay_queries(monkeypatch)
+        program.call(dispatcher.current_dispatcher)._lanes.rewind(Lane(flow.type, "ready"))
     assert not all(is_idle() for is_idle in program.driver.idle_checks)
     program.call(Suspending(entity.advance), 0)
     assert run.state == "completed"

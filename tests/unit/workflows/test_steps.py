@@ -141,7 +141,7 @@ def test_long_error_is_truncated(program: Program) -> None:
 def test_concurrency_holds_in_order_and_skips_a_cancelled_run(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(limits, "PAGE_SIZE", 2)
+    monkeypatch.setattr(limits, "FRONT_SIZE", 2)
     pay = program.step("pay", is_slow=True, concurrency=1)
     flow = program.workflow(pay)
     runs = [program.start(flow, id_, id_) for id_ in "abcdefg"]
@@ -151,7 +151,7 @@ def test_concurrency_holds_in_order_and_skips_a_cancelled_run(
         assert len(pay.running) == 1
         pay.finish()
     assert program.effects == ["pay a", "pay d", "pay e", "pay f", "pay g"]
-    assert not program.sql("SELECT 1 FROM _mesh_store_journal WHERE type = '@step'")
+    assert not program.sql("SELECT 1 FROM _mesh_store_messages WHERE type = '@step'")
 
 
 def test_rate_holds(program: Program) -> None:
@@ -201,13 +201,14 @@ def test_stub_replaces_a_step_only_in_a_test(
         api.stub(pay, str)
 
 
-def test_permit_of_a_deleted_holder_is_granted_again_after_a_minute(program: Program) -> None:
+def test_permit_of_a_deleted_holder_is_granted_again_after_two_minutes(program: Program) -> None:
     pay = program.step("pay", is_slow=True, concurrency=1)
     flow = program.workflow(pay)
     holder = program.start(flow, "a")
     program.start(flow, "b")
     holder.request("expire", holder.record.uid)
     pay.finish()
+    program.advance(60_000)
     assert not pay.running
     program.advance(60_000)
     assert pay.running

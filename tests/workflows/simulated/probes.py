@@ -20,7 +20,7 @@ from tests.entities.simulated import probes as entity_probes
 from tests.entities.simulated.probes import calm_down as calm_down
 from tests.entities.simulated.probes import is_calm as is_calm
 
-# The milliseconds for which `rate:` counts a start. A whole second would make a seed expensive.
+# The `period:` of the step `charge`. A whole second would make a seed expensive.
 _RATE_WINDOW = 200
 
 _NEVER = 2**63 - 1
@@ -51,7 +51,7 @@ class _Execution:
 # The executions by their tokens, in order.
 _executions: dict[str, _Execution] = {}
 # For each step and run, the time at which each of its permits was first used.
-_permits: dict[tuple[str, str], dict[str, float]] = {}
+_permits: dict[tuple[str, str], dict[int, float]] = {}
 # The last error that has blocked each run, also in a turn that was never committed.
 _blocked: dict[str, str] = {}
 _seen: set[str] = set()
@@ -245,6 +245,7 @@ def _limit_violations() -> Iterator[str]:
 
 def _leftovers() -> Iterator[str]:
     from meshrt.terms.stored import decode_term
+    from meshrt.workflows.rules.limits import LimiterState
 
     for address, record in _records():
         if record.state not in ("completed", "cancelled"):
@@ -252,12 +253,12 @@ def _leftovers() -> Iterator[str]:
     for row in _select("SELECT type, handler FROM _mesh_store_messages WHERE timer IS NULL"):
         yield f"unfinished cast: {row}"
     for key, state in _select("SELECT key, state FROM _mesh_store_states WHERE type = '@step'"):
-        _, _, starting, running, _, front, back, *_ = decode_term(state)
-        if starting or running:
-            yield f"a permit of {key} is not released: {starting + running}"
-        if front or back:
+        limiter = LimiterState.from_term(decode_term(state))
+        if limiter.holders:
+            yield f"a permit of {key} is not released: {limiter.holders}"
+        if limiter.front or limiter.cursor:
             # A cancelled run leaves the queue only when it is its turn.
-            yield f"unfinished queue of {key}: {front + back}"
+            yield f"unfinished queue of {key}: {limiter}"
     if not _blocked:
         for row in _select(f"SELECT type, key FROM _mesh_store_requests WHERE expiry = {_NEVER}"):
             yield f"a reply is kept forever: {row}"
@@ -267,14 +268,16 @@ def _leftovers() -> Iterator[str]:
 
 
 def _observe(commit: Any) -> None:
-    from meshrt.store.interface import decode_key
     from meshrt.terms.stored import decode_term
+    from meshrt.workflows.rules.record import Record
 
-    for message in commit.messages:
-        if (message.type, message.handler) == ("@step", "start"):
-            ((ticket, *_limits),) = decode_term(message.arguments)
-            holder = decode_key(message.key).removeprefix("Main."), ticket.partition("/")[0]
-            _permits.setdefault(holder, {}).setdefault(ticket, sim.now + sim.jumped)
+    for row in commit.states:
+        if row.type.startswith("@workflow") and row.state and (term := decode_term(row.state)):
+            record = Record.from_term(term)
+            for permit in record.permits:
+                if permit.is_used:
+                    holder = permit.limiter.removeprefix("Main."), record.uid
+                    _permits.setdefault(holder, {}).setdefault(permit.number, sim.now + sim.jumped)
     if any(run.state == "ready" for run in commit.runs):
         _seen.add("queue")
 
@@ -311,14 +314,13 @@ def install(removed: str, has_faults: bool) -> None:
     from meshrt.entities.rules.caller import Caller
     from meshrt.store.sqlite.store import SqliteStore
     from meshrt.workflows import attempt
-    from meshrt.workflows.rules import limits
     from meshrt.workflows.rules.lifecycle import Lifecycle
 
     if has_faults:
         entity_probes.install("")
     else:
         entity_probes.economize()
-    attempt._FIRST_BACKOFF, limits._WINDOW = 50, _RATE_WINDOW
+    attempt._FIRST_BACKOFF = 50
     perform, start = SqliteStore.commit, Caller.start
     advance, block = Lifecycle.advance, Lifecycle._block
     survives_crash = Lifecycle._survives_crash

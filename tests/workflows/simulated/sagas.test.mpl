@@ -54,7 +54,7 @@ fn work(step :: String, subject :: String, ms :: Int) -> String do
   token
 end
 
-@step(rate: 1) fn charge(order :: String) -> String do
+@step(rate: 1, period: 200) fn charge(order :: String) -> String do
   let token = work("charge", order, 5)
   if order.ends_with("0") and executions("charge", order) == 1 do
     Workflow.retry("busy")

@@ -1,0 +1,238 @@
+"""Queues in the real runtime: limits by value, priorities, delays, roles and pauses."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from meshrt.process.core.suspending import Suspending
+from meshrt.store.queries import controls
+from meshrt.terms.stored import encode_term
+from meshrt.values import Ok
+from meshrt.workflows import client
+from meshrt.workflows.registry import STEP_ROLES, Workflow
+from meshrt.workflows.rules.requests import StartRun
+from tests.unit.workflows.program import CANCELLED, HOUR, Program, RunHandle, start, status
+
+
+@pytest.fixture(autouse=True)
+def no_roles() -> None:
+    STEP_ROLES.clear()
+
+
+def start_with(program: Program, workflow: Workflow, id: str, **options: Any) -> RunHandle:
+    run = program.handle(workflow, id)
+    request = StartRun("()", "()", encode_term((id,)), **options)
+    program.do(Suspending(client.send), program.driver, run.address, request)
+    return run
+
+
+def control(program: Program, name: str, value: int | None) -> None:
+    program.call(Suspending(lambda me: me.trio(controls.write, program.store, name, value)))
+    program.wait(600)
+
+
+def error_of(program: Program, run: RunHandle) -> str:
+    return program.call(status, run.run)._0.error
+
+
+def limiters(program: Program) -> list[bytes]:
+    return program.sql("SELECT key FROM _mesh_store_states WHERE type = '@step' AND deleted = 0")
+
+
+def test_each_value_has_its_own_limit_and_leaves_nothing_behind(program: Program) -> None:
+    pay = program.step("pay", is_slow=True, concurrency=2, per=0)
+    flow = program.workflow(pay)
+    for id_, tenant in enumerate(["ann"] * 5 + ["bob"]):
+        program.start(flow, str(id_), tenant)
+    assert program.effects == ["pay ann", "pay ann", "pay bob"]
+    while pay.running:
+        assert len(pay.running) <= 3
+        pay.finish()
+    assert (len(program.effects), limiters(program)) == (6, [])
+    assert not program.sql("SELECT 1 FROM _mesh_store_messages WHERE type = '@step'")
+
+
+def test_values_take_turns_under_the_overall_limit(program: Program) -> None:
+    pay = program.step("pay", is_slow=True, concurrency=9, per=0, total_concurrency=1)
+    flow = program.workflow(pay)
+    for id_, tenant in enumerate("aaaaabb"):
+        program.start(flow, str(id_), tenant)
+    for _ in range(7):
+        assert len(pay.running) == 1
+        pay.finish()
+    assert "".join(effect[-1] for effect in program.effects) == "aababaa"
+
+
+@pytest.mark.parametrize("queue", ["slot", "permit"])
+def test_lower_priority_goes_first(
+    program: Program, queue: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_WORKFLOW_SLOTS", "1" if queue == "slot" else "9")
+    pay = program.step("pay", is_slow=True, concurrency=int(queue == "permit"))
+    flow = program.workflow(pay)
+    for id_, priority in zip("abcde", (9, 9, None, 0, 5), strict=True):
+        start_with(program, flow, id_, priority=priority)
+    for _ in range(5):
+        pay.finish()
+    assert program.effects == [f"pay {id_}" for id_ in "adceb"]
+
+
+def test_runs_of_one_millisecond_keep_their_order_beyond_the_front(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("meshrt.workflows.rules.limits.FRONT_SIZE", 2)
+    pay = program.step("pay", is_slow=True, concurrency=1)
+    flow = program.workflow(pay)
+    for id_ in "fedcba":
+        program.start(flow, id_, id_)
+    pay.is_slow = False
+    pay.finish()
+    assert program.effects == [f"pay {id_}" for id_ in "fedcba"]
+
+
+def test_child_inherits_the_priority(program: Program) -> None:
+    child = program.workflow(int, name="child")
+    start_with(program, program.workflow(lambda _id: start("c", child)), "a", priority=1)
+    assert program.handle(child, "c").record.priority == 1
+
+
+def test_delay_outlasts_a_signal_a_revisit_and_a_restart(program: Program) -> None:
+    run = start_with(program, program.workflow(program.step("pay")), "a", delay=HOUR)
+    run.signal()
+    run.request("revisit", "another version")
+    program.restart()
+    program.advance(HOUR - 1)
+    assert (run.state, program.effects) == ("waiting", [])
+    program.advance(1)
+    assert run.result == Ok(None)
+
+
+def test_delayed_run_is_cancelled_at_once(program: Program) -> None:
+    run = start_with(program, program.workflow(program.step("pay")), "a", delay=HOUR)
+    run.cancel()
+    assert (run.result, program.effects) == (CANCELLED, [])
+
+
+# Roles.
+
+
+def test_test_has_all_roles(program: Program) -> None:
+    assert program.run(program.step("embed", on="gpu")).result == Ok(None)
+
+
+def test_run_waits_for_a_node_with_the_role_and_says_why(
+    program: Program, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setenv("MESH_NODE_ROLES", "web")
+    run = program.run(program.step("load"), program.step("embed", on="gpu"), program.step("save"))
+    assert program.run(int, name="other").state == "completed"
+    reason = "no running node has the role `gpu`. Start one with MESH_NODE_ROLES=gpu"
+    assert (run.state, error_of(program, run), program.effects) == ("ready", reason, ["load"])
+    assert reason in capfd.readouterr().err
+    monkeypatch.setenv("MESH_NODE_ROLES", "gpu")
+    monkeypatch.setenv("MESH_NODE_ROLES_ONLY", "1")
+    program.restart()
+    assert program.effects == ["load", "embed"]
+    assert "MESH_NODE_ROLES_ONLY" in error_of(program, run)
+    monkeypatch.delenv("MESH_NODE_ROLES_ONLY")
+    program.restart()
+    assert run.result == Ok(None)
+
+
+def test_compensation_does_not_wait_for_the_role_of_the_cancelled_step(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_NODE_ROLES", "web")
+    run = program.run(program.undo(), program.step("embed", on="gpu"))
+    run.cancel()
+    assert (run.result, program.effects) == (CANCELLED, ["undo"])
+
+
+def test_run_continues_when_a_build_has_removed_its_role(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_NODE_ROLES", "web")
+    run = program.run(program.step("embed", on="gpu"))
+    STEP_ROLES.clear()
+    program.workflow(program.step("embed"))
+    program.restart()
+    assert run.result == Ok(None)
+
+
+# Controls.
+
+
+@pytest.mark.parametrize("options", [{}, {"concurrency": 1}, {"concurrency": 1, "per": 0}])
+@pytest.mark.parametrize("name", ["flow", "ship"])
+def test_pause_holds_the_next_operation_through_a_restart(
+    program: Program, name: str, options: dict[str, int]
+) -> None:
+    pay = program.step("pay", is_slow=True)
+    flow = program.workflow(pay, program.step("ship", **options))
+    runs = [program.start(flow, id_, "ann") for id_ in "ab"]
+    control(program, f"pause Main.{name}", 1)
+    pay.finish()
+    pay.finish()
+    program.restart()
+    assert program.effects == ["pay ann"] * 2
+    assert error_of(program, runs[0]) == f"`{name}` is paused. Run `meshc workflows unpause {name}`"
+    control(program, f"pause Main.{name}", None)
+    assert [run.result for run in runs] == [Ok(None)] * 2
+
+
+def test_step_that_is_paused_after_its_grant_does_not_start(program: Program) -> None:
+    pay = program.step("pay", is_slow=True, concurrency=1)
+    flow = program.workflow(pay)
+    program.start(flow, "a")
+    program.start(flow, "b")
+    with program.without_slots():
+        pay.finish()
+        control(program, "pause Main.pay", 1)
+    assert program.effects == ["pay"]
+
+
+@pytest.mark.parametrize("has_permit", [False, True])
+def test_paused_workflow_does_not_block_a_step_that_it_shares(
+    program: Program, has_permit: bool
+) -> None:
+    pay = program.step("pay", is_slow=True, concurrency=1)
+    flow, other = (program.workflow(pay, name=name) for name in ("flow", "other"))
+    for workflow, id_ in (flow, "a"), (flow, "b"), (other, "c"):
+        program.start(workflow, id_, id_)
+    with program.without_slots():
+        if has_permit:
+            pay.finish()
+        control(program, "pause Main.flow", 1)
+    if has_permit:
+        program.advance(60_000)
+    else:
+        pay.finish()
+    assert program.effects == ["pay a", "pay c"]
+
+
+@pytest.mark.parametrize("options", [{}, {"per": 0}])
+def test_changed_limit_applies_to_the_backlog_at_once(
+    program: Program, options: dict[str, int]
+) -> None:
+    pay = program.step("pay", is_slow=True, concurrency=1, **options)
+    flow = program.workflow(pay)
+    for id_ in "abcde":
+        program.start(flow, id_, "ann")
+    control(program, "concurrency Main.pay", 3)
+    assert len(pay.running) == 3
+    control(program, "concurrency Main.pay", None)
+    pay.finish()
+    assert len(pay.running) == 2
+
+
+def test_operator_can_limit_a_step_without_limits(program: Program) -> None:
+    flow = program.workflow(program.step("pay"))
+    program.restart()
+    control(program, "rate Main.pay", 2)
+    for id_ in "abc":
+        program.start(flow, id_)
+    assert len(program.effects) == 2
+    program.advance(1000)
+    assert len(program.effects) == 3
