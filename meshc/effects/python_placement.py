@@ -92,6 +92,8 @@ def place_python(program: ProgramFacts, modules: Sequence[TypedModule]) -> Place
         "steps": _names_by_step(graph, set(movable)),
         "needs_setup": any(map(_packages, in_node)),
     }
+    if any(graph.roles.values()):
+        placement.startup["by_role"] = _imports_by_role(graph, set(_imports(outside)))
     return placement
 
 
@@ -102,9 +104,12 @@ class _CallGraph:
         self._facts = program.facts
         self._impls: dict[Unit, list[Unit]] = {}
         self.steps: dict[Unit, str] = {}
+        self.roles: dict[Unit, str] = {}
         for module in (module for module in modules if not is_test_file(module.source.path)):
-            for ref in (step.ref for step in module.steps):
-                self.steps[ref.module, ref.name, ref.arity] = f"step `{ref.name}`"
+            for step in module.steps:
+                unit = step.ref.module, step.ref.name, step.ref.arity
+                self.steps[unit] = f"step `{step.ref.name}`"
+                self.roles[unit] = str(step.options.get("on", ""))
             for impl in module.impls:
                 for method, ref in impl.methods.items():
                     targets = self._impls.setdefault(("trait", impl.trait, method), [])
@@ -139,6 +144,18 @@ def _names_by_step(graph: _CallGraph, calls: set[PythonCall]) -> tuple[tuple[str
     reached = (graph.search({step: ""}, enters_steps=True).keys() & calls for step in graph.steps)
     names = ({name for call in step if _packages(call) for name in call.names} for step in reached)
     return tuple(sorted({tuple(sorted(step)) for step in names if step}))
+
+
+def _imports_by_role(
+    graph: _CallGraph, shared: set[tuple[str, tuple[str, ...]]]
+) -> tuple[tuple[str, Imports], ...]:
+    """Return each role, including "", with the imports of its steps that are not `shared`."""
+    result = []
+    for role in sorted(set(graph.roles.values())):
+        steps = {step: "" for step, other in graph.roles.items() if other == role}
+        imports = _imports(graph.search(steps, enters_steps=True))
+        result.append((role, tuple(sorted(set(imports) - shared))))
+    return tuple(result)
 
 
 def _packages(call: PythonCall) -> list[str]:

@@ -97,9 +97,8 @@ def _check_definition(cx: Context, functions: Functions, overload: Overload) -> 
 def _declare(cx: Context, overload: Overload, *, has_all_types: bool) -> None:
     """Check the options and types of a workflow or step, and add it to the typed module."""
     first = overload.clauses[0]
-    assert first.durable is not None
-    options = check_options(cx, first.durable)
     type_ = monotype(overload.type)
+    options = check_options(cx, first, type_.params if isinstance(type_, TFun) else ())
     if not isinstance(type_, TFun):
         return
     if "cron" in options and not _check_scheduled_parameters(cx, first, type_):

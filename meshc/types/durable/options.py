@@ -7,6 +7,7 @@ An option is evaluated at compile time. Its value is a literal, integer arithmet
 from __future__ import annotations
 
 import operator
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from meshc.diagnostics.suggest import did_you_mean
@@ -14,7 +15,10 @@ from meshc.syntax import tree
 from meshc.syntax.tree.expressions import is_infinity
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.refs import GlobalRef
+from meshc.types.terms.print import show
+from meshc.types.terms.term import ERROR, INT, STRING, Type
 from meshc.types.typed import OptionValue
+from meshrt.system.settings import Words
 
 # As milliseconds, this is 31 years, so a deadline stays far within the range of an Int.
 _MAX_NUMBER = 10**12
@@ -55,10 +59,43 @@ OPTIONS = {
         ),
         "rate": _Option(
             int,
-            "a whole number of starts per second",
+            "a whole number of starts",
             "20",
-            "The number of attempts that may start per second in the cluster.",
+            "The number of attempts that may start per second, or per `period:`, in the cluster.",
             1,
+        ),
+        "period": _Option(
+            int,
+            "a number of milliseconds",
+            "60000",
+            "The milliseconds within which `rate:` attempts may start. The default is 1000.",
+            1,
+        ),
+        "per": _Option(
+            int,
+            "the name of a parameter",
+            "tenant",
+            "A `String` or `Int` parameter. `concurrency:` and `rate:` apply to each value.",
+        ),
+        "total_concurrency": _Option(
+            int,
+            "a number of running steps",
+            "50",
+            "With `per:`, the number of attempts that may run at once for all values together.",
+            1,
+        ),
+        "total_rate": _Option(
+            int,
+            "a whole number of starts",
+            "100",
+            "With `per:`, the number of attempts that may start per period for all values.",
+            1,
+        ),
+        "on": _Option(
+            str,
+            "a role in a string",
+            '"gpu"',
+            "The role that the node must have in `MESH_NODE_ROLES`.",
         ),
         "interruptible": _Option(
             bool,
@@ -85,8 +122,25 @@ OPTIONS = {
 """The options of each decorator."""
 
 
-def check_options(cx: Context, decorator: tree.Durable) -> dict[str, OptionValue]:
-    """Report the invalid options of a decorator, and return the values of the others."""
+# The options that need another one, each with its alternatives and the help.
+_NEEDS = {
+    "zone": (("cron",), 'add the schedule, as in `cron: "0 14 * * *"`'),
+    "period": (("rate", "total_rate"), "add the number of starts, as in `rate: 30`"),
+    "per": (("concurrency", "rate"), "add the limit for each value, as in `concurrency: 2`"),
+    "total_concurrency": (("per",), "without `per:`, write `concurrency:`"),
+    "total_rate": (("per",), "without `per:`, write `rate:`"),
+}
+
+
+def check_options(
+    cx: Context, function: tree.FunctionDef, types: Sequence[Type]
+) -> dict[str, OptionValue]:
+    """Report the invalid options of a function, and return the values of the others.
+
+    `types` are those of its parameters. The value of `per:` is the position of a parameter.
+    """
+    decorator = function.durable
+    assert decorator is not None
     allowed = OPTIONS[decorator.kind]
     options: dict[str, tree.FieldInit] = {}
     values: dict[str, OptionValue] = {}
@@ -98,11 +152,18 @@ def check_options(cx: Context, decorator: tree.Durable) -> dict[str, OptionValue
             _report_name(cx, option, f"the option `{name}:` is repeated", "remove one of them")
         elif name == "timeout" and is_infinity(option.value):
             values[name] = None
+        elif name == "per":
+            values[name] = _check_parameter(cx, option, function.clause.params, types)
         elif (value := _check_value(cx, option, allowed[name])) is not None:
             values[name] = value
-    if "zone" in options and "cron" not in options:
-        help_ = 'add the schedule, as in `cron: "0 14 * * *"`'
-        _report_name(cx, options["zone"], "`zone:` needs `cron:`", help_)
+    for name, (needed, help_) in _NEEDS.items():
+        if name in options and options.keys().isdisjoint(needed):
+            listing = " or ".join(f"`{other}:`" for other in needed)
+            _report_name(cx, options[name], f"`{name}:` needs {listing}", help_)
+    if "on" in values and not Words.is_word(str(values["on"])):
+        help_ = "use 1 to 64 lowercase letters, digits, `_` and `-`"
+        span = options["on"].value.span
+        cx.error("E0073", "`on:` must be a role", span, label="invalid value", helps=[help_])
     if "cron" in values:
         _check_schedule(cx, options, str(values["cron"]), str(values.get("zone", "UTC")))
     return values
@@ -121,6 +182,27 @@ def _report_unknown(cx: Context, kind: str, option: tree.FieldInit) -> None:
         helps = [f"to set the stored name, write `@stored({value})` before `@{kind}`"]
     helps = helps or did_you_mean(name, OPTIONS[kind]) or [listing]
     _report_name(cx, option, f"`@{kind}` has no option `{name}:`", *helps)
+
+
+def _check_parameter(
+    cx: Context, option: tree.FieldInit, params: Sequence[tree.Param], types: Sequence[Type]
+) -> int | None:
+    """Return the position of the parameter that `per:` names, or None after an error."""
+    names = [getattr(param.pattern, "name", "") for param in params]
+    name = option.value.name if isinstance(option.value, tree.Name) else None
+    if name is None or name not in names:
+        message, label = "must be the name of a parameter", "not a parameter of this step"
+        helps = did_you_mean(name or "", names) or [
+            "pass the value as a parameter of its own, as in `fn send(tenant :: String, …)`"
+        ]
+    elif not types or types[names.index(name)] in (STRING, INT, ERROR):
+        return names.index(name)
+    else:
+        message = "must name a `String` or an `Int`"
+        label = f"this has the type {show(types[names.index(name)])}"
+        helps = ["add a parameter with a name or a number that identifies the value"]
+    cx.error("E0073", f"`per:` {message}", option.value.span, label=label, helps=helps)
+    return None
 
 
 def _check_value(cx: Context, option: tree.FieldInit, rule: _Option) -> OptionValue:

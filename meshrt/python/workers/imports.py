@@ -23,6 +23,7 @@ from meshrt.python.exception_mapping import export_failure, import_failure, text
 from meshrt.python.name_lookup import CALLED_NAMES, import_packages, run_setup, setup_name
 from meshrt.python.workers.calls import uses_workers
 from meshrt.python.workers.shared_state import keep_passed_variables, stays_in_node
+from meshrt.system.settings import NODE_ROLES, NODE_ROLES_ONLY
 from meshrt.values.panic import Panic
 
 # The time for the import of one package, in seconds.
@@ -41,6 +42,7 @@ def prepare(
     elsewhere: Imports,
     steps: tuple[tuple[str, ...], ...],
     needs_setup: bool,
+    by_role: tuple[tuple[str, Imports], ...] = (),
 ) -> None:
     """Import or check the packages of a program. Panics if an import or the set-up fails.
 
@@ -50,7 +52,13 @@ def prepare(
         elsewhere: All declarations that are not in `in_node`.
         steps: For each step, the dotted names in the expressions of its `movable` declarations.
         needs_setup: Whether the node calls a package outside the standard library.
+        by_role: For each role, the declarations that its steps call, and no code outside of steps.
     """
+    unused = _unused_imports(by_role)
+    in_node, movable, elsewhere = (
+        tuple(entry for entry in imports if entry not in unused)
+        for imports in (in_node, movable, elsewhere)
+    )
     local = _flatten(in_node)
     remote = _flatten(elsewhere)
     if not uses_workers():
@@ -74,6 +82,13 @@ def prepare(
             _import_here(local, needs_setup)
     else:
         _import_here(local + remote, needs_setup)
+
+
+def _unused_imports(by_role: tuple[tuple[str, Imports], ...]) -> set[tuple[str, tuple[str, ...]]]:
+    """Return the declarations that only the steps of other nodes call."""
+    roles = (*NODE_ROLES.get(), *([] if NODE_ROLES_ONLY.is_enabled() else [""]))
+    used = {entry for role, imports in by_role if role in roles for entry in imports}
+    return {entry for _, imports in by_role for entry in imports} - used
 
 
 def _flatten(imports: Imports) -> list[_Import]:
