@@ -13,11 +13,16 @@ from hashlib import blake2b
 
 def rank_nodes(key: str, nodes: Iterable[str]) -> list[str]:
     """Return `nodes` in order of preference for `key`."""
+    return [node for _, node in score_nodes(key, nodes)]
+
+
+def score_nodes(key: str, nodes: Iterable[str]) -> list[tuple[bytes, str]]:
+    """Return `nodes` with their scores for `key`, in order of preference. The lowest is first."""
     start = blake2b(key.encode("utf-8", "replace"), digest_size=8)
 
-    def rank(node: str) -> tuple[bytes, str]:
+    def score(node: str) -> tuple[bytes, str]:
         hasher = start.copy()
         hasher.update(node.encode())
         return hasher.digest(), node
 
-    return sorted(nodes, key=rank)
+    return sorted(map(score, nodes))

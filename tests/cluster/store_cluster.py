@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import ClassVar, Self, TypeVar
 from urllib.parse import urlsplit
 
-from meshrt.node.placement import rank_nodes
+from meshrt.entities.rules.placement import homes_of
 from meshrt.store.interface import encode_key
 from meshrt.store.shards import shard_of, shards_of
 from tests.cluster.mesh_programs import TIMEOUT, Program, describe_all, killing_programs
@@ -323,17 +323,23 @@ class StoreCluster(ABC):
     def successors(self, type_name: str, key: str) -> list[Node]:
         """Return the running nodes in the order in which they would own an entity."""
         nodes = {node.name: node for node in self.nodes}
-        return [nodes[name] for name in rank_nodes(shard_of(type_name, encode_key(key)), nodes)]
+        number, order = shards_of(type_name).index(shard_of(type_name, encode_key(key))), []
+        while nodes:
+            order.append(nodes.pop(homes_of(type_name, tuple(sorted(nodes)))[number]))
+        return order
 
     def settle(self) -> dict[str, tuple[str | None, str]]:
         """Wait until every shard is on the node where it belongs. Return `shards()`."""
 
         def settled() -> dict[str, tuple[str | None, str]]:
-            shards, names = self.shards(), [node.name for node in self.nodes]
+            shards, names = self.shards(), tuple(sorted(node.name for node in self.nodes))
             lists = self.rows("SELECT types FROM _mesh_store_members")
             types = {name for (text,) in lists for name in json.loads(str(text))}
-            expected = {shard for name in types for shard in shards_of(name)}
-            placed = all(node == rank_nodes(name, names)[0] for name, (node, _) in shards.items())
-            return shards if placed and shards.keys() == expected else {}
+            expected = {
+                shard: node
+                for name in types
+                for shard, node in zip(shards_of(name), homes_of(name, names), strict=True)
+            }
+            return shards if {name: node for name, (node, _) in shards.items()} == expected else {}
 
         return wait_until(settled, "all shards are placed")

@@ -8,10 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
+from heapq import heapify, heappop, heapreplace
 from zlib import crc32
 
 from meshrt.entities.rules.membership import Membership
-from meshrt.node.placement import rank_nodes
+from meshrt.node.placement import score_nodes
 from meshrt.store.interface import Address, Claim
 from meshrt.store.shards import shards_of
 
@@ -28,10 +29,30 @@ def is_pinned(membership: Membership, address: Address) -> bool:
 
 
 @lru_cache(maxsize=1024)
-def _homes(type_name: str, nodes: tuple[str, ...]) -> tuple[str, ...]:
+def homes_of(type_name: str, nodes: tuple[str, ...]) -> tuple[str, ...]:
+    """Return the node of each shard of a type. No node gets more than the average, rounded up.
+
+    This is rendezvous hashing with bounded loads (after Mirrokni, Thorup and Zadimoghaddam,
+    "Consistent Hashing with Bounded Loads", 2018). The pairs of a shard and a node are taken in the
+    order of their scores, so a full node passes on the shards that prefer it least.
+    """
+    shards = shards_of(type_name)
     if len(nodes) == 1:
-        return nodes * len(shards_of(type_name))
-    return tuple(rank_nodes(shard, nodes)[0] for shard in shards_of(type_name))
+        return nodes * len(shards)
+    room = dict.fromkeys(nodes, -(-len(shards) // len(nodes)))
+    choices = [iter(score_nodes(shard, nodes)) for shard in shards]
+    pairs = [(*next(choice), number) for number, choice in enumerate(choices)]
+    heapify(pairs)
+    homes = [""] * len(shards)
+    while pairs:
+        _, node, number = pairs[0]
+        if room[node]:
+            room[node] -= 1
+            homes[number] = node
+            heappop(pairs)
+        else:
+            heapreplace(pairs, (*next(choices[number]), number))
+    return tuple(homes)
 
 
 class Placement:
@@ -93,7 +114,7 @@ class Placement:
             candidates = [member for member in members if name in member.types]
             staying = [member for member in candidates if not member.leaving]
             if nodes := tuple(sorted(member.node for member in staying or candidates)):
-                for shard, node in zip(shards_of(name), _homes(name, nodes), strict=True):
+                for shard, node in zip(shards_of(name), homes_of(name, nodes), strict=True):
                     self._homes[shard] = node, not staying
                     self._compare(shard)
 

@@ -21,7 +21,7 @@ from statistics import median
 
 import psycopg
 
-from meshrt.node.placement import rank_nodes
+from meshrt.entities.rules.placement import homes_of
 from meshrt.store.interface import encode_key
 from meshrt.store.shards import SHARDING, shard_of, shards_of
 from scripts.benchmarks.entities.__main__ import DURABLE
@@ -60,7 +60,9 @@ class Cluster:
             node = Program(PROGRAM, name, MESH_STORE=self._server.url, MESH_CORES="1")
             self._resources.callback(node.kill)
             self.nodes[node.match("ready (.+)", TIMEOUT)[1]] = node
-        homes = {shard: rank_nodes(shard, self.nodes)[0] for shard in shards_of(ENTITY)}
+        homes = dict(
+            zip(shards_of(ENTITY), homes_of(ENTITY, tuple(sorted(self.nodes))), strict=True)
+        )
         wait_until(lambda: self._owners() == homes, "all shards are placed", TIMEOUT)
 
     def _owners(self) -> dict[str, str]:

@@ -29,7 +29,7 @@ def few_shards(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 
     def clear_caches() -> None:
         shards.shards_of.cache_clear()
-        placement._homes.cache_clear()
+        placement.homes_of.cache_clear()
 
     monkeypatch.setattr(shards.SHARDING, "count", 8)
     clear_caches()

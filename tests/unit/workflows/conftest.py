@@ -30,7 +30,7 @@ def program(empty_program: None, monkeypatch: pytest.MonkeyPatch) -> Iterator[Pr
 
     def clear_caches() -> None:
         shards.shards_of.cache_clear()
-        placement._homes.cache_clear()
+        placement.homes_of.cache_clear()
 
     monkeypatch.setattr(shards.SHARDING, "count", 4)
     clear_caches()
