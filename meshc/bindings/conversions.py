@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from meshc.bindings.context import BindingContext
 from meshc.bindings.exceptions import exception_class
-from meshc.bindings.type_hints import GROUPS, NAMES, WORKFLOWS, hint, run_class
+from meshc.bindings.type_hints import GROUPS, NAMES, STREAMS, WORKFLOWS, hint, run_class
 from meshc.lower.foreign.conversions import Conversions, bind_early
 from meshc.lower.foreign.descriptors import descriptor
 from meshc.types.foreign.marshalling import Marshalling, Unmarshallable
@@ -23,7 +23,13 @@ _CONVERTERS = {
 }
 
 # The types with a handle, and the module that has its class and its function `to_…`.
-_HANDLES = {"Run": WORKFLOWS, "Signal": WORKFLOWS, "Name": NAMES, "Group": GROUPS}
+_HANDLES = {
+    "Run": WORKFLOWS,
+    "Signal": WORKFLOWS,
+    "Name": NAMES,
+    "Group": GROUPS,
+    "Stream": STREAMS,
+}
 
 
 def find_unmarshallable(type_: Type, *, to_python: bool) -> Unmarshallable | None:
@@ -76,7 +82,7 @@ class InboundConversions(Conversions):
         else:
             cls = self.runtime(f"{type_.built_in}Handle", _HANDLES[type_.built_in])
             converted = self.from_python(type_.args[0], part)
-            if type_.built_in == "Group":
+            if type_.built_in in ("Group", "Stream"):
                 converted += f", lambda {part}: {self.to_python(type_.args[0], part)}"
             elif type_.built_in == "Name":
                 converted += f", {descriptor(module, type_.args[0], lambda _: None)}"

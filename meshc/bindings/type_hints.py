@@ -26,6 +26,7 @@ WORKFLOWS = "meshrt.workflows.python"
 """The module with the Python classes of the types of workflows."""
 
 GROUPS = "meshrt.python.group_handle"
+STREAMS = "meshrt.python.stream_handle"
 NAMES = "meshrt.python.name_handle"
 
 # The module and class name for each type. The module is empty for built-in classes.
@@ -114,6 +115,9 @@ def _of_library(module: BindingContext, type_: TCon, way: Way) -> str:
     if name == "Signal":
         signal = module.names.import_name(WORKFLOWS, "SignalHandle")
         return f"{signal}[{hint(module, type_.args[0], 'given')}]"
+    if name == "Stream":
+        item = hint(module, type_.args[0], "inside")
+        return f"{module.names.import_name(STREAMS, 'StreamHandle')}[{item}]"
     if name == "Group":
         item = hint(module, type_.args[0], "inside")
         return f"{module.names.import_name(GROUPS, 'GroupHandle')}[{item}]"

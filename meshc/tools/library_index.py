@@ -81,6 +81,7 @@ SUMMARIES: Final = {
     "Singleton": "supervised processes that run on one node at a time",
     "Sql": "NULL, binary data and timestamps in SQL parameters and rows",
     "Sqlite": "SQLite connections",
+    "Stream": "typed names for the logs of values that a workflow emits",
     "String": "Unicode strings",
     "Supervisor": "inspecting a supervisor, and starting and stopping its children",
     "Test": "assertions, mocks, property tests and snapshots",

@@ -95,6 +95,7 @@ _DETERMINISTIC: Final = {
         remove size to_list union""",
     "Signal": "of",
     "Sql": "from_bytes from_datetime from_option null to_bytes to_datetime to_option",
+    "Stream": "of",
     "String": """at capitalize chars codes collect contains count ends_with from from_codes index_of
         is_alpha is_digit is_empty is_space join length lines pad_end pad_start remove_prefix
         remove_suffix repeat replace reverse slice split split_once starts_with to_bytes to_decimal
@@ -121,7 +122,7 @@ _TABLES: Final = {
             on_failure patched receive sleep"""
     },
     Determinism.STEP_ONLY: {"Workflow": "idempotency_key retry"},
-    Determinism.BODY_OR_STEP: {"Workflow": "id"},
+    Determinism.BODY_OR_STEP: {"Workflow": "emit id"},
 }
 
 CLASSIFIED: Final = {

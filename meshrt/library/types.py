@@ -237,7 +237,12 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         LibraryType("RunStatus", ("meshrt.values.structs.workflows.RunStatus",)),
         *(
             LibraryType(name, (f"meshrt.values.structs.workflows.{name}",), ("T",))
-            for name in ("Run", "Signal")
+            for name in ("Run", "Signal", "Stream")
+        ),
+        LibraryType(
+            "StreamEvent",
+            tuple(f"meshrt.values.stream_event.{name}" for name in ("Emitted", "Reset")),
+            ("T",),
         ),
         LibraryType(
             "Json",

@@ -24,7 +24,8 @@ LOCAL_MODULES = frozenset(
         *("Command", "Continuity", "Entity", "Expr", "Global", "Group", "HTTP", "Http", "IO"),
         *("Job", "Lease", "Log", "Migration", "Name", "Node", "Orm", "Pg", "Pool", "Process"),
         *("Query", "Repo", "Request", "Response", "Service", "Sqlite", "Supervisor", "Test"),
-        *("Health", "Metric", "Signal", "Sim", "Singleton", "Timer", "Trace", "Workflow", "Ws"),
+        *("Health", "Metric", "Signal", "Sim", "Singleton", "Stream", "Timer", "Trace"),
+        *("Workflow", "Ws"),
     }
 )
 

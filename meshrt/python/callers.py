@@ -31,6 +31,7 @@ class Caller:
         call: In a worker, the number of the call.
         is_over: A function that returns whether the step or the worker's call is over.
         cleanups: In a node, the `WorkerUse.cleanups` of the step.
+        emitted: For a fake step, the streams and the values that it has emitted.
     """
 
     key: StepKey | None
@@ -41,6 +42,7 @@ class Caller:
     call: int | None = None
     is_over: Callable[[], bool] = lambda: False
     cleanups: dict[object, Cleanup] = field(default_factory=dict)
+    emitted: list[tuple[Any, Any]] | None = None
 
 
 CALLER: Final[ContextVar[Caller | None]] = ContextVar("mesh caller", default=None)

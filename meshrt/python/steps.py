@@ -2,18 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import timedelta
+from threading import get_ident
+from typing import Any, TypeVar
 
 from meshrt.library.run_options import number_problem
+from meshrt.process.behaviours.running_step import step_of
 from meshrt.process.behaviours.step_key import StepKey
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.suspending import Suspending
 from meshrt.python.callers import Caller, acting_for
-from meshrt.python.convert import to_str
+from meshrt.python.convert import to_str, wrong
 from meshrt.python.errors import NotInStep
+from meshrt.python.stream_handle import StreamHandle
 from meshrt.python.timeouts import to_timeout
 from meshrt.values.panic import Panic, RetryRequested
+from meshrt.values.structs.workflows import Stream
+
+T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,7 +36,7 @@ class Step:
 
     attempt: int
     _key: StepKey = field(repr=False)
-    _block: Callable[[str], object] = field(repr=False)
+    _caller: Caller = field(repr=False, compare=False)
 
     def idempotency_key(self, name: str | None = None) -> str:
         """Return the key of `Workflow.idempotency_key`, which is the same in every attempt.
@@ -40,8 +50,60 @@ class Step:
         try:
             return self._key.read(None if name is None else to_str(name))
         except Panic as refusal:
-            self._block(refusal.message)
+            self._caller.block(refusal.message)
             raise
+
+    def emit(self, stream: StreamHandle[T], value: T) -> None:
+        """Append a value to a stream of the step's run, like `Workflow.emit`.
+
+        The call returns when the node has buffered the value.
+
+        Raises:
+            Mismatch: The value does not have the type of the stream.
+            CallRejected: The attempt is over.
+            MeshPanic: No workflow has called the step, or the value is too large.
+        """
+        from meshrt.python.inbound_calls import in_process
+
+        if call := self._emit_or_defer(stream, value):
+            with acting_for(self._caller):
+                in_process(bool, *call)
+
+    async def aemit(self, stream: StreamHandle[T], value: T) -> None:
+        """Like `emit`, but wait in asyncio or Trio."""
+        from meshrt.python.inbound_calls import in_process_async
+
+        if call := self._emit_or_defer(stream, value):
+            with acting_for(self._caller):
+                await in_process_async(bool, *call)
+
+    def _emit_or_defer(self, stream: StreamHandle[T], value: T) -> tuple[Any, ...]:
+        """Emit a value, or return the call with which a process must do so."""
+        if not isinstance(stream, StreamHandle):
+            wrong(stream, "Stream")
+        call = Suspending(_emit), stream.stream, stream.to_mesh(value)
+        running = scheduler.running if get_ident() == scheduler.thread else None
+        if self._caller.emitted is not None:
+            self._caller.emitted.append((stream, value))
+        elif running is not None and running is self._caller.process:
+            # A `:here` call runs in the process of the step.
+            call[0](*call[1:])
+        else:
+            return call
+        return ()
+
+    @property
+    def emitted(self) -> list[tuple[StreamHandle[Any], Any]]:
+        """The streams and the values that a `fake_step` has emitted. A real step keeps none."""
+        return self._caller.emitted or []
+
+
+def _emit(me: Process, stream: Stream, value: object) -> Generator[Any, Any, None]:
+    from meshrt.python.inbound_calls import stopped_attempt
+
+    if (step := step_of(me)) is None:
+        raise stopped_attempt()
+    return step.emit(me, stream, value)
 
 
 class Retry(RetryRequested):
@@ -83,11 +145,11 @@ def current_step() -> Step:
             "the step that started this task or thread is over. Call `current_step()` in the "
             "step's function, and pass on the result"
         )
-    return Step(caller.attempt, caller.key, caller.block)
+    return Step(caller.attempt, caller.key, caller)
 
 
 @contextmanager
 def fake_step(key: str = "test-key", *, attempt: int = 1) -> Iterator[Step]:
     """Make `current_step` return a step with this idempotency key and attempt, for a unit test."""
-    with acting_for(Caller(StepKey(key), attempt, {})):
+    with acting_for(Caller(StepKey(key), attempt, {}, emitted=[])):
         yield current_step()

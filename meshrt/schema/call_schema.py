@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from meshrt.schema.json_form import from_data, to_data
-from meshrt.schema.model import ANY_TEXT, Endpoint, InvalidSchema, Schema
+from meshrt.schema.model import ANY_TEXT, Addresses, Endpoint, InvalidSchema, Schema
 
 
 @dataclass(repr=False)
@@ -20,11 +20,11 @@ class CallSchema:
     """The definitions that one call uses.
 
     Attributes:
-        kind: `handler`, `keys`, `workflow` or `signal`.
+        kind: `handler`, `keys`, `workflow`, `signal` or `stream`.
         name: The stored name of the entity type or the workflow.
-        member: The stored name of the handler, or the text of the signal.
+        member: The stored name of the handler, or the text of the signal or the stream.
         key_type: As in `Entity`.
-        endpoint: The handler, workflow or signal. It is None for `keys`.
+        endpoint: The handler, workflow, signal or stream. It is None for `keys`.
         types: The structs and sum types that the endpoint reaches.
     """
 
@@ -66,13 +66,13 @@ def call_schema(
 ) -> CallSchema | None:
     """Return the part of `schema` for a call, or None if `schema` lacks its definition.
 
-    `signature` selects among the signals with the text `member`.
+    `signature` selects among the signals or streams with the text `member`.
     """
     key_type, endpoint = None, None
     if kind == "workflow":
         endpoint = schema.workflows.get(name)
-    elif kind == "signal":
-        member, endpoint = _signal(schema, member, signature)
+    elif kind in ("signal", "stream"):
+        member, endpoint = _address(_addresses(schema, kind), member, signature)
     elif (entity := schema.entities.get(name)) is not None:
         if kind == "keys":
             return CallSchema(kind, name, key_type=entity.key_type)
@@ -88,9 +88,13 @@ def call_schema(
     return CallSchema(kind, name, member, key_type, endpoint, types)
 
 
-def _signal(schema: Schema, text: str, signature: str) -> tuple[str, Endpoint | None]:
-    """Return the text in `schema` that matches `text`, or else `ANY_TEXT`, and the signal."""
-    typed = {key: uses[signature] for key, uses in schema.signals.items() if signature in uses}
+def _addresses(schema: Schema, kind: str) -> Addresses:
+    return schema.signals if kind == "signal" else schema.streams
+
+
+def _address(addresses: Addresses, text: str, signature: str) -> tuple[str, Endpoint | None]:
+    """Return the key that matches `text`, or else `ANY_TEXT`, and the signal or the stream."""
+    typed = {key: uses[signature] for key, uses in addresses.items() if signature in uses}
     for key in sorted(typed, key=lambda key: key != text):
         if re.fullmatch(".*".join(map(re.escape, key.split(ANY_TEXT))), text, re.DOTALL):
             return key, typed[key]
@@ -106,10 +110,10 @@ def conflict(call: CallSchema, build: Schema) -> Conflict | None:
 
     signature = call.endpoint.signature if call.endpoint else ""
     served = call_schema(build, call.kind, call.name, call.member, signature)
-    if call.kind == "signal":
+    if call.kind in ("signal", "stream"):
         if served is None or (served.member == ANY_TEXT and not _may_be_computed(call, build)):
             type_ = as_annotation(signature, call.types)
-            return Conflict(f'the cluster has no signal "{call.member}" of type {type_}', True)
+            return Conflict(f'the cluster has no {call.kind} "{call.member}" of type {type_}', True)
     elif served is None:
         return Conflict(f"the cluster's build has no such {call.kind}", True)
     if call.key_type != served.key_type:
@@ -134,9 +138,10 @@ def conflict(call: CallSchema, build: Schema) -> Conflict | None:
 
 
 def _may_be_computed(call: CallSchema, build: Schema) -> bool:
-    """Return whether either build computes the text of the signal."""
+    """Return whether either build computes the text of the signal or the stream."""
     assert call.endpoint is not None
-    return ANY_TEXT in call.member or call.endpoint.signature in build.signals.get(ANY_TEXT, ())
+    computed = _addresses(build, call.kind).get(ANY_TEXT, ())
+    return ANY_TEXT in call.member or call.endpoint.signature in computed
 
 
 def _as_function(call: CallSchema, endpoint: Endpoint) -> Schema:

@@ -8,7 +8,7 @@ each unchanged signature to the declarations that it reaches, and notes which ro
     arguments of a workflow      its runs
     reply of an entity, result   the runs of any workflow, whose journals record them
     of a step or of a workflow,
-    signal
+    signal, value of a stream
 
 Replies and the results of workflows are also stored as outcomes, with their entity or their run.
 The arguments of calls and steps are stored only as digests.
@@ -21,7 +21,7 @@ from itertools import permutations
 
 from meshrt.schema.declarations import compare_declarations
 from meshrt.schema.difference import Difference
-from meshrt.schema.evidence import ENTITY, MESSAGE, RUN, SIGNAL, STATE, STEP, Evidence
+from meshrt.schema.evidence import ENTITY, MESSAGE, RUN, SIGNAL, STATE, STEP, STREAM, Evidence
 from meshrt.schema.model import ANY_TEXT, Addresses, Endpoint, Entity, Schema, Service, ViewSchema
 from meshrt.schema.renames import Rename, as_annotation
 from meshrt.schema.report import Report, Use
@@ -60,6 +60,7 @@ class _Comparison:
         self._workflows()
         self._steps()
         self._addresses("signal", self._old.signals, self._new.signals, self._journals)
+        self._addresses(STREAM, self._old.streams, self._new.streams, self._journals)
         self._addresses("name", self._old.names, self._new.names, _NOT_STORED)
         self._addresses("group", self._old.groups, self._new.groups, _NOT_STORED)
 
@@ -340,7 +341,7 @@ class _Comparison:
             before, added = old.get(text, {}), dict(new.get(text, {}))
             is_retyped = len(before) == len(added) == 1
             for signature, first in before.items():
-                evidence = self._unread_signals(text, signature, use)
+                evidence = self._stored_values(kind, text, signature, use)
                 same = (e for e in added.values() if self._renames.has_same_signature(first, e))
                 second = next(iter(added.values()) if is_retyped else same, None)
                 if text in successors:
@@ -350,6 +351,8 @@ class _Comparison:
                     change = f"{subject} of type {signature} was removed"
                     advice = "keep it while it is in use"
                     runs = use.evidence(SIGNAL, "" if ANY_TEXT in text else text, signature)
+                    # A replay does not compare the values that a run has emitted.
+                    runs = () if kind == STREAM else runs
                     report.add(first, "breaking", change, advice, evidence, stranded=runs)
                     continue
                 del added[second.signature]
@@ -381,15 +384,17 @@ class _Comparison:
         (signal,) = self._new.signals[after].values()
         self._report.add(signal, "breaking", text, advice, evidence, is_suspicion=True)
 
-    def _unread_signals(self, text: str, signature: str, use: Use) -> tuple[Evidence, ...]:
-        """Return the evidence of signals that the new build would receive with another type."""
-        signals = self._new.signals
-        if text not in signals:
+    def _stored_values(
+        self, kind: str, text: str, signature: str, use: Use
+    ) -> tuple[Evidence, ...]:
+        """Return the evidence of signals or streams that the new build uses with another type."""
+        addresses = self._new.streams if kind == STREAM else self._new.signals
+        if text not in addresses:
             return ()
         if ANY_TEXT not in text:
-            return use.evidence(SIGNAL, text, signature)
-        is_still_used = any(signature in uses for uses in signals.values())
-        return () if is_still_used else use.evidence(SIGNAL, "", signature)
+            return use.evidence(kind, text, signature)
+        is_still_used = any(signature in uses for uses in addresses.values())
+        return () if is_still_used else use.evidence(kind, "", signature)
 
 
 def _keep_for_runs(name: str) -> str:

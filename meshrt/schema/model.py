@@ -175,7 +175,7 @@ class Entity(Service):
 
 
 Addresses = dict[str, dict[str, Endpoint]]
-"""The uses of typed names, groups or signals, by their text and then by their signature."""
+"""The uses of typed names, groups, signals or streams, by their text and their signature."""
 
 
 @dataclass(repr=False, kw_only=True)
@@ -194,6 +194,7 @@ class Schema:
     workflows: dict[str, Endpoint] = field(default_factory=dict)
     steps: dict[str, Endpoint] = field(default_factory=dict)
     signals: Addresses = field(default_factory=dict)
+    streams: Addresses = field(default_factory=dict)
     structs: dict[str, Struct] = field(default_factory=dict)
     sums: dict[str, Sum] = field(default_factory=dict)
     services: dict[str, Service] = field(default_factory=dict, metadata=LOCAL)
@@ -258,10 +259,10 @@ def merge(schemas: Iterable[Schema]) -> Schema:
     for schema in schemas:
         for member in fields(Schema):
             target, source = getattr(merged, member.name), getattr(schema, member.name)
-            if member.name in ("signals", "names", "groups"):
+            if member.name in ("signals", "streams", "names", "groups"):
                 source = {text: uses | target.get(text, {}) for text, uses in source.items()}
             target.update(source)
-    for addresses in (merged.signals, merged.names, merged.groups):
+    for addresses in (merged.signals, merged.streams, merged.names, merged.groups):
         # A module that only uses an address does not know the text that another module passes.
         unnamed = addresses.pop(ANY_TEXT, {})
         named = {signature for uses in addresses.values() for signature in uses}

@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from typing import Any, NoReturn
 
     from meshrt.process import Process
-    from meshrt.values.structs.workflows import Run, Signal
+    from meshrt.values.structs.workflows import Run, Signal, Stream
 
 
 @mesh("Workflow.start", "(String, F) -> Run<T>", suspends=True)
@@ -215,6 +215,42 @@ def receive(me: Process, signal: Signal, ms: int) -> Generator[Any, Any, Any]:
     from meshrt.workflows import api
 
     return (yield from api.receive(me, signal, ms))
+
+
+@mesh("Workflow.emit", "(Stream<T>, T) -> ()", suspends=True)
+def emit(me: Process, stream: Stream, value: Any) -> Generator[Any, Any, None]:
+    """Append a value to a stream of the current run, without waiting for its commit.
+
+    The body of a workflow emits each value once, however often it is replayed. If a step runs
+    again, readers first receive `Reset(count)` for the values of its previous attempt. A step waits
+    while 256 KB of its values are not committed. Panics outside of a workflow's body and its steps.
+
+    Example: Workflow.emit(progress(), "paid") == ()
+    """
+    from meshrt.workflows import streams
+
+    yield from streams.emit(me, stream, value)
+
+
+@mesh(
+    "Workflow.read",
+    "(Run<R>, Stream<T>, Int, Int) -> Iter<Result<(Int, StreamEvent<T>), WorkflowError>>",
+    process=True,
+)
+def read(run: Run, stream: Stream, after: int, ms: int) -> Any:
+    """Follow a stream of a run, and yield each committed event with its offset.
+
+    `after` is the offset of the last event that the caller has seen, or 0. An event is
+    `Emitted(value)`, or `Reset(count)` if the `count` values before it are void. The iterator is
+    exhausted when the run has completed. Otherwise its last element is an error: `Cancelled`,
+    `Blocked(reason)`, `NotFound` for an unknown run or offset, or `Timeout` if the next event takes
+    more than `ms` milliseconds. Write `:infinity` in place of `ms` to wait without a timeout.
+
+    Example: Workflow.read(Workflow.handle("?", review), progress(), 0, 0).count() == 1
+    """
+    from meshrt.workflows import streams
+
+    return streams.read(run, stream, after, ms)
 
 
 @mesh("Workflow.sleep", "(Int) -> ()", suspends=True)

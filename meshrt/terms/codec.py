@@ -67,6 +67,7 @@ from meshrt.values import NONE, TYPES, Atom, Struct, Variant
 from meshrt.values import call_error as call_error  # Registers the type for decoding.
 from meshrt.values import entity_error as entity_error  # Registers the type for decoding.
 from meshrt.values import name_error as name_error  # Registers the type for decoding.
+from meshrt.values import stream_event as stream_event  # Registers the type for decoding.
 from meshrt.values import workflow_error as workflow_error  # Registers the type for decoding.
 from meshrt.values import workflow_state as workflow_state  # Registers the type for decoding.
 from meshrt.values.adt import wire_name

@@ -8,6 +8,9 @@
     client       requests to runs, from any process
     gateway      the same requests from the clients of a cluster, through a node
     listing      the lists and counts of runs that programs request
+    streams      the implementation of `Workflow.emit` and `Workflow.read`
+    emitter      the buffer for the values that an attempt emits
+    reader       the reads of a stream's rows
     outcomes     the results of `Workflow.await` and `Workflow.status`
     execution    one pass through a body: replay, cancellation and compensation
     attempt      the operations that follow the replay, and their commits

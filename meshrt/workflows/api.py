@@ -238,6 +238,13 @@ def _reject_uncommitted(me: Process, address: Address) -> None:
         )
 
 
+def readable_address(me: Process, run: Run) -> Address:
+    """Return the address of a run. Panics if the running handler has only just started it."""
+    address = _address(run)
+    _reject_uncommitted(me, address)
+    return address
+
+
 def _address(run: Run) -> Address:
     _check_name(run.id, "id of the run")
     return client.address_of(run)

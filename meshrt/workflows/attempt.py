@@ -41,9 +41,10 @@ from meshrt.system.redaction import redact
 from meshrt.terms.stored import UnreadableState, decode_term, encode_term, serialize
 from meshrt.values import NONE, Err, Ok, Some
 from meshrt.values.panic import Panic
-from meshrt.values.structs.workflows import Run
+from meshrt.values.structs.workflows import Run, Stream
 from meshrt.workflows import client, hosts, journals, logs, outcomes
 from meshrt.workflows.client import Stopped
+from meshrt.workflows.emitter import Emitter
 from meshrt.workflows.instrument import INSTRUMENTS, Launch
 from meshrt.workflows.live_steps import LiveStep, compensation_postponement, postponement
 from meshrt.workflows.registry import Step
@@ -173,6 +174,7 @@ class Attempt:
         self._watcher: Process | None = None
         self._busy_since = monotonic()
         self._position = self.record.position
+        self._emitter = Emitter(self._driver, self._address, self.record)
         self.is_over = self._has_begun = self._is_spinning = False
         for instrument in INSTRUMENTS:
             instrument.run_assigned(self._address)
@@ -181,6 +183,11 @@ class Attempt:
     def now(self) -> int:
         """The wall-clock time in milliseconds."""
         return self._driver.clock.wall()
+
+    @property
+    def next_position(self) -> int:
+        """The position of the next entry, after those that are not committed yet."""
+        return self._position + len(self._entries)
 
     # Advances.
 
@@ -202,6 +209,10 @@ class Attempt:
             self.path,
             self.belated,
         )
+        # The record must count the values of a step as such, so `Emit` has to carry them.
+        if self._emitter.values and is_replayed and not self._emitter.is_used_by_step:
+            progress.batch = self._emitter.batch
+            progress.chunks = self._emitter.take(self.next_position)
         request = commands.Advance(progress, command)
         self._busy_since = inf
         reply = yield from client.deliver(me, self._driver, self._address, request)
@@ -319,7 +330,7 @@ class Attempt:
 
     def _make_room(self, me: Process, size: int) -> Generator[Any, Any, None]:
         """Commit the entries now, unless they fit into a request with `size` further bytes."""
-        if self._entries and self._size + size > MAX_VALUE:
+        if self._size and self._size + size > MAX_VALUE:
             yield from self._advance(me, commands.Note())
 
     # Operations.
@@ -331,6 +342,16 @@ class Attempt:
             yield from self._advance(me, commands.Note())
         now = self.now
         return self._append(Entry(operation, journal.RETURNED, encode_term(value), now, now))
+
+    def emit(
+        self, me: Process, stream: Stream, data: bytes, *, is_replacement: bool
+    ) -> Generator[Any, Any, None]:
+        """Add a serialized value of the body to the next advance."""
+        if self._size + len(data) > MAX_VALUE:
+            yield from self._share_slot(me)
+            yield from self._make_room(me, len(data))
+        self._emitter.add(stream, data, self.next_position, is_replacement=is_replacement)
+        self._size += len(data)
 
     def _begin(
         self,
@@ -385,6 +406,8 @@ class Attempt:
         self.last_step = step
         while (yield from self._begin(me, operation, step, arguments)):
             outcome = yield from self._run_step(me, step, arguments)
+            if self._emitter.is_used_by_step:
+                yield from self._emitter.flush(me)
             if self.is_forced:
                 self._conclude(operation, journal.CANCELLED)
                 yield from self.finish_forced(me)
@@ -429,6 +452,7 @@ class Attempt:
         # Clustered work may never return, so its ids and runs would never expire.
         if step.failover is None:
             context.holder = key.text
+            context.emitter = self._emitter
             context.starter = Parent(*self._address, record.uid, record.base)
         return context
 
@@ -714,6 +738,7 @@ class Attempt:
         if self._has_failure:
             # The body has not handled the failure, so the operation runs again after a resumption.
             self._discard_progress()
+            self._emitter.discard()
         yield from self._advance(me, commands.Fail(_storable(error), traceback))
         self._conclude(Operation(journal.PANIC), journal.CANCELLED)
 

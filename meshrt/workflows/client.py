@@ -51,6 +51,7 @@ from meshrt.workflows.rules.requests import (
     SignalRun,
     StartRun,
 )
+from meshrt.workflows.rules.streams import AwaitStream
 
 T = TypeVar("T")
 
@@ -60,7 +61,7 @@ TIMEOUT: Final = CALL_TIMEOUT / 1000
 # The seconds after which a long poll is renewed, so that a caller that has exited is forgotten.
 _POLL_TIME: Final = 60.0
 
-_LONG_POLLS: Final = (AwaitResult.TAG, AwaitCancellation.TAG)
+_LONG_POLLS: Final = (AwaitResult.TAG, AwaitCancellation.TAG, AwaitStream.TAG)
 
 ROUND_TRIP: Final = 1.0
 """The seconds that a short `await` still allows for one round trip."""

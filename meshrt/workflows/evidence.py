@@ -1,7 +1,7 @@
 """The rows of runs, as sources for the check of a build against a store.
 
-A run needs the types in its record, its journal and its unread signals, and in the stored casts
-that start or signal it. A finished run is never replayed, so only its result counts.
+A run needs the types in its record, its journal, its streams and its unread signals, and in the
+stored casts that start or signal it. A finished run is never replayed, so only its result counts.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from functools import partial
 from typing import Final
 
 from meshrt.entities.interface.schemas import SOURCES, Contents, Fact, Source
-from meshrt.schema.evidence import AWAITED, READABLE, RUN, SIGNAL, STEP, VALUE_KINDS
+from meshrt.schema.evidence import AWAITED, READABLE, RUN, SIGNAL, STEP, STREAM, VALUE_KINDS
 from meshrt.schema.model import Schema
 from meshrt.store.interface import (
     BODY_ID_PREFIX,
@@ -53,11 +53,12 @@ def _read_record(row: StateRow) -> Contents:
     if (record := _record_of(row)) is None:
         return [], []
     facts = [_run(record.parameters, record.result_type), *_facts_of(record.operation)]
+    facts += [(STREAM, stream.text, stream.type) for stream in record.streams]
     return facts + [_signal(name) for name, _ in record.signals], []
 
 
 def _read_journal(row: JournalRow) -> Contents:
-    # See `Record.signal_stream`.
+    # See `Record.signal_stream` and `streams.rows_of`.
     if " " in row.stream and not row.stream.startswith(TAG_PREFIX):
         return [], [row.data]
     try:
@@ -138,7 +139,7 @@ _SOURCES: Final = (
         _source(rows, VALUE_KINDS | {RUN, SIGNAL}, _read_cast)
         for rows in row_pages.messages_of("start", "signal")
     ),
-    _source(_RECORDS, frozenset({RUN, STEP, SIGNAL}), _read_record),
+    _source(_RECORDS, frozenset({RUN, STEP, SIGNAL, STREAM}), _read_record),
     _source(_JOURNALS, VALUE_KINDS | {STEP, SIGNAL}, _read_journal),
     _source(row_pages.states(), VALUE_KINDS, _read_result, scopes=(READABLE,)),
     _source(

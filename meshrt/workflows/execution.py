@@ -28,11 +28,12 @@ from meshrt.terms.stored import UnreadableState, decode_term, serialize
 from meshrt.values import Err
 from meshrt.values.panic import CallPanic, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
-from meshrt.values.structs.workflows import Run, Signal
+from meshrt.values.structs.workflows import Run, Signal, Stream
 from meshrt.values.to_string import error_text
 from meshrt.workflows import client, logs
 from meshrt.workflows.attempt import Attempt, Blocked, Operating
 from meshrt.workflows.client import Stopped
+from meshrt.workflows.emitter import serialize_value
 from meshrt.workflows.instrument import INSTRUMENTS
 from meshrt.workflows.registry import Step, TailCall, Workflow
 from meshrt.workflows.rules import journal
@@ -130,6 +131,9 @@ class Execution:
         # The number of waits so far, and that number at the first start of a child at a call site.
         self._waits = 0
         self._starts: dict[Address, dict[_CallSite, int]] = {}
+        # The committed values after the journal's last entry that the body has not passed yet.
+        self._emitted = {stream.text: stream.from_body for stream in record.streams}
+        self._end_of_journal = record.position
 
     @property
     def is_replaying(self) -> bool:
@@ -407,6 +411,24 @@ class Execution:
         """Return the time at which the run first passed this point."""
         now = 0 if self._attempt is None else self._attempt.now
         return self._value(me, Operation(journal.NOW), Attempt.instant, now)
+
+    def emit(self, me: Process, stream: Stream, value: object) -> Generator[Any, Any, None]:
+        """Append a value to a stream, unless an earlier attempt has done so.
+
+        This is no operation. An advance commits all values that precede its entries and its
+        operation, so a replay only has to count those that follow the last of them.
+        """
+        if self.is_replaying or (attempt := self._attempt) is None:
+            return
+        is_at_end = attempt.next_position == self._end_of_journal
+        count = self._emitted.pop(stream.text, 0) if is_at_end else 0
+        if count and self._record.version == self._workflow.version.digest:
+            self._emitted[stream.text] = count - 1
+            return
+        # Another version may have emitted other values here.
+        attempt.version = self._workflow.version.digest
+        attempt.belated = self._replay.belated
+        yield from attempt.emit(me, stream, serialize_value(value), is_replacement=count > 0)
 
     # Changes of the code.
 

@@ -24,7 +24,8 @@ from meshrt.schema.registry import call_schema_text
 from meshrt.store.interface import encode_key
 from meshrt.terms.stored import UnreadableState, decode_term, encode_term
 from meshrt.values.panic import Panic
-from meshrt.workflows import client
+from meshrt.values.structs.workflows import Stream
+from meshrt.workflows import client, reader
 from meshrt.workflows.rules.options import set_options
 from meshrt.workflows.rules.record import TYPE_PREFIX, Address, Record, split_signal_name
 from meshrt.workflows.rules.requests import (
@@ -35,6 +36,7 @@ from meshrt.workflows.rules.requests import (
     SignalRun,
     StartRun,
 )
+from meshrt.workflows.rules.streams import MAX_NAMES_SIZE
 
 if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection
@@ -90,6 +92,24 @@ def read_run(
     if status != statuses.OK:
         raise client.call_failure(address.type, "status" if ms is None else "await", status, reply)
     return None if reply is None else Record.from_term(decode_term(reply))
+
+
+def read_stream(
+    me: Process, cluster: Client, address: Address, stream: Stream, after: int, ms: int
+) -> Generator[Any, Any, reader.Page]:
+    """Return the result of `reader.read_page` through a node. Raises `EntityCallFailed`."""
+    name = address.type.removeprefix(TYPE_PREFIX)
+    request = Request(
+        "workflow.stream",
+        (*address, stream.text, after, ms),
+        ms / 1000 + reader.reply_time(ms / 1000),
+        Delivery.REPEATABLE,
+        schema=call_schema_text("stream", name, stream.text, stream.type),
+    )
+    status, reply = yield from exchange(me, cluster, request)
+    if status != statuses.OK:
+        raise client.call_failure(address.type, "read", status, reply)
+    return reader.Page(*decode_term(reply))
 
 
 # The node.
@@ -176,6 +196,27 @@ def _read(me: Process, _connection: Connection, request: ClientRequest) -> Steps
     except EntityCallFailed as failure:
         raise RequestFailed(failure.status, failure.text) from None
     return None if record is None else encode_term(record.to_term())
+
+
+@operation("workflow.stream")
+def _stream(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
+    match request.args:
+        case (str(type_), str(run_id), str(text), int(after), int(ms)) if (
+            len(text) <= MAX_NAMES_SIZE
+        ):
+            address = Address(type_, run_id)
+            deadline = time.monotonic() + timeout_of(request)
+        case _:
+            raise malformed(request)
+    _check_fields(request, address)
+    driver = yield from checked_driver(me, request, type_, deadline)
+    # A repetition has only the rest of the time.
+    ms = round(min(ms, (deadline - time.monotonic() - reader.reply_time(ms / 1000)) * 1000))
+    try:
+        page = yield from reader.read_page(me, driver, address, text, after, ms)
+    except EntityCallFailed as failure:
+        raise RequestFailed(failure.status, failure.text) from None
+    return encode_term(tuple(page))
 
 
 def _check_fields(

@@ -39,12 +39,14 @@ from meshrt.python.errors import (
     RunTimeout,
     WorkflowError,
 )
+from meshrt.python.stream_handle import Reset, StreamHandle
 from meshrt.python.timeouts import to_timeout
-from meshrt.values import Ok, Variant, workflow_error, workflow_state
+from meshrt.values import Ok, Variant, stream_event, workflow_error, workflow_state
 from meshrt.values.structs import workflows as values
-from meshrt.workflows import api, listing
+from meshrt.workflows import api, listing, streams
 from meshrt.workflows.client import is_not_found
 from meshrt.workflows.registry import Workflow
+from meshrt.workflows.rules.record import NEVER
 
 S = TypeVar("S")
 T_co = TypeVar("T_co", covariant=True)
@@ -162,6 +164,24 @@ class _Handle(Generic[T_co]):
     def _resume(self) -> _Request[None]:
         return lambda _reply: None, Suspending(_change), api.resume, self.run
 
+    def _read(
+        self, stream: StreamHandle[S], after: int, timeout: int | timedelta | None
+    ) -> _Request[tuple[list[tuple[int, S | Reset]], Any]]:
+        if not isinstance(stream, StreamHandle):
+            wrong(stream, "Stream")
+
+        def convert(result: streams.Events) -> tuple[list[tuple[int, S | Reset]], Any]:
+            events, end = result
+            to_python = stream.to_python
+            return [
+                (offset, Reset(e._0) if e.__class__ is stream_event.Reset else to_python(e._0))
+                for offset, e in events
+            ], end
+
+        ms = NEVER if timeout is None else to_timeout(timeout)
+        arguments = self.run, stream.stream, to_int(after), ms, _raise_timeout
+        return convert, Suspending(streams.next_events), *arguments
+
 
 class RunHandle(_Handle[T_co]):
     """A reference to a run, whose methods block the calling thread."""
@@ -210,6 +230,29 @@ class RunHandle(_Handle[T_co]):
         """Continue the run if it is blocked. Raises `RunNotFound` or `MeshCallError`."""
         in_cluster(*self._resume())
 
+    def read(
+        self, stream: StreamHandle[S], *, after: int = 0, timeout: int | timedelta | None = None
+    ) -> Iterator[tuple[int, S | Reset]]:
+        """Yield the offset and the value of each event of a stream, until the run has completed.
+
+        Args:
+            after: The offset of the last event that the caller has seen, or 0.
+            timeout: The milliseconds to wait for each event. By default, there is no limit while
+                the run can be reached.
+
+        Raises:
+            RunCancelled, RunBlocked: The run has not completed, and has no further events.
+            RunNotFound: The run does not exist, or its stream does not have the offset `after`.
+            RunTimeout: The timeout has passed, or the run cannot be reached.
+            MeshCallError: The stream has another type, or is damaged.
+        """
+        end = None
+        while end is None:
+            events, end = in_cluster(*self._read(stream, after, timeout))
+            yield from events
+            after = events[-1][0] if events else after
+        unwrap_outcome(end)
+
 
 class AsyncRunHandle(_Handle[T_co]):
     """A reference to a run, for asyncio and Trio. Cancelling a wait does not cancel the run."""
@@ -239,6 +282,17 @@ class AsyncRunHandle(_Handle[T_co]):
     async def resume(self) -> None:
         """Continue the run if it is blocked, like `RunHandle.resume`."""
         await in_cluster_async(*self._resume())
+
+    async def read(
+        self, stream: StreamHandle[S], *, after: int = 0, timeout: int | timedelta | None = None
+    ) -> AsyncIterator[tuple[int, S | Reset]]:
+        """Yield the offset and the value of each event of a stream, like `RunHandle.read`."""
+        end = None
+        while end is None:
+            events, end = await in_cluster_async(*self._read(stream, after, timeout))
+            for after, event in events:
+                yield after, event
+        unwrap_outcome(end)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

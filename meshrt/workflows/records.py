@@ -21,7 +21,7 @@ from meshrt.system.redaction import abbreviate
 from meshrt.system.settings import WORKFLOW_RETENTION_MS
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.terms.stored import UnreadableState, decode_term
-from meshrt.workflows import census, client, logs
+from meshrt.workflows import census, client, logs, reader
 from meshrt.workflows.attempt import Assignment
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.expiry import current_expiry
@@ -29,7 +29,7 @@ from meshrt.workflows.instrument import INSTRUMENTS
 from meshrt.workflows.pages import read_page
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules import lifecycle, limits, requests
-from meshrt.workflows.rules.commands import STOPPED, Advance, AdvanceReply
+from meshrt.workflows.rules.commands import STOPPED, Advance, AdvanceReply, Emit
 from meshrt.workflows.rules.journal import STEP
 from meshrt.workflows.rules.lifecycle import NOT_FOUND, Lifecycle
 from meshrt.workflows.rules.options import without_options
@@ -51,6 +51,7 @@ from meshrt.workflows.rules.record import (
     uid_of,
 )
 from meshrt.workflows.rules.slots import Lane, Slot
+from meshrt.workflows.rules.streams import AwaitStream, ReadStream
 
 if is_tracing():
     from meshrt.workflows import spans
@@ -326,6 +327,16 @@ def _is_settled(state: Term | None, _request: object) -> bool:
     return not state or has_state(SETTLED, state)
 
 
+def _read_stream(_me: object, state: Term, term: Term) -> tuple[Term, Term]:
+    # Each reader asks after each commit of values, so this does not decode the record.
+    if not state:
+        raise Refusal(NOT_FOUND)
+    return state, ReadStream.from_term(term).status(state).to_term()
+
+
+_HANDLERS[ReadStream.TAG] = _HANDLERS[AwaitStream.TAG] = _read_stream
+
+
 # Requests of executors.
 
 
@@ -386,6 +397,12 @@ def _advance(turn: _Turn, request: Advance) -> Term:
         has_old_keys=record.has_old_keys,
         is_stopping_children=record.is_stopping_children,
     ).to_term()
+
+
+@_handles(Emit)
+def _emit(turn: _Turn, request: Emit) -> None:
+    if turn.record is not None:
+        turn.rules.emit(request)
 
 
 @_handles(requests.AwaitCancellation)
@@ -491,6 +508,7 @@ def _expire(turn: _Turn, request: requests.Expire) -> None:
 _GUARDS: Final[dict[str, Callable[..., bool]]] = {
     requests.AwaitResult.TAG: _is_settled,
     requests.AwaitCancellation.TAG: _is_cancelled,
+    AwaitStream.TAG: reader.has_news,
 }
 
 

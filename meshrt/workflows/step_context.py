@@ -3,18 +3,26 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Generator
 from threading import get_ident
-from typing import cast
+from typing import Any, Final, cast
 
 from meshrt.process.behaviours.running_step import RunningStep, WorkerUse
 from meshrt.process.behaviours.step_key import StepKey
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import Reason
 from meshrt.process.core.scheduler import scheduler
+from meshrt.values.panic import Panic
+from meshrt.values.structs.workflows import Stream
+from meshrt.workflows.emitter import Emitter, serialize_value
 from meshrt.workflows.registry import Step
 from meshrt.workflows.rules.record import Address, Parent, source_name
 from meshrt.workflows.step_tracebacks import StepTracebacks
+
+MISPLACED_EMIT: Final = (
+    "`Workflow.emit` can be used only in a workflow, or in a step that a workflow calls"
+)
+"""The panic of `Workflow.emit` without a run."""
 
 
 class StepContext(RunningStep):
@@ -26,6 +34,7 @@ class StepContext(RunningStep):
         attempt: The number of the attempt, from 1. It is 0 unless a body has made the call.
         outermost: For a nested call, the context of the outermost step. Otherwise None.
         starter: The `Record.starter` of the runs that it starts.
+        emitter: The buffer for the streams of `run`, or None if it has none.
         has_old_keys: As in `Record`.
         blocking_error: The error with which the run must be blocked, or "".
         retry_delay: The milliseconds that the failed attempt has asked to wait, or None.
@@ -46,6 +55,7 @@ class StepContext(RunningStep):
         self.outer_attempt = attempt or 1
         self.outermost: StepContext | None = None
         self.starter: Parent | None = None
+        self.emitter: Emitter | None = None
         self.has_old_keys = False
         self.blocking_error = ""
         self.retry_delay: int | None = None
@@ -70,6 +80,7 @@ class StepContext(RunningStep):
         context.outer_attempt = self.outer_attempt
         context.holder = self.holder
         context.starter = self.starter
+        context.emitter = self.emitter
         context.has_old_keys = self.has_old_keys
         return context
 
@@ -80,6 +91,11 @@ class StepContext(RunningStep):
                 process.interrupt(Reason("killed", error))
             elif (token := scheduler.token) is not None:
                 token.run_sync_soon(self.block, error)
+
+    def emit(self, me: Process, stream: Stream, value: object) -> Generator[Any, Any, None]:
+        if self.emitter is None:
+            raise Panic(MISPLACED_EMIT)
+        return self.emitter.emit(me, stream, serialize_value(value))
 
     def note_thread(self) -> None:
         context = self.outermost or self

@@ -51,6 +51,7 @@ end
 end
 
 pub fn paid() -> Signal<Method> = Signal.of("paid")
+pub fn sales() -> Stream<Receipt> = Stream.of("sales")
 
 @workflow pub fn order(_method :: Method) -> Int = 1
 @workflow pub fn bill(cents :: Int) -> Receipt = Receipt { cents: cents }
@@ -134,6 +135,7 @@ def test_incompatible_calls_fail_before_their_effect(shop: Any) -> None:
     assert "Safe.open was refused: no node" in refusal(shop.Safe.open, "a")
     assert "Workflow.start of audit was refused: no node" in refusal(shop.audit.start, "a")
     assert "Receipt.tax was removed" in refusal(shop.bill.start, "a", 5)
+    assert "Receipt.tax was removed" in refusal(list, shop.bill.handle("a").read(shop.sales()))
     assert shop.Till.total("a") == 0
     with pytest.raises(RunNotFound):
         shop.bill.handle("a").status()

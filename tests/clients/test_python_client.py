@@ -98,6 +98,8 @@ def test_gateway_refuses_internal_types_and_oversized_or_misshapen_requests(bank
         ("workflow.change", run, "run", "start", encode_term((*start, 7)), None),
         ("workflow.change", run, "run", "signal", encode_term((7, no_arguments)), None),
         ("workflow.read", run, "r" * 1000, None),
+        ("workflow.stream", run, "run", "s" * 10**5, 0, 0),
+        ("workflow.stream", run, "run", "s", "0", 0),
     ):
         request = Request(operation, tuple(arguments), 60, Delivery.EXACTLY_ONCE)
         assert "cannot read the request" in HOST_CLIENT[None].submit(request).result().value

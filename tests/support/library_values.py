@@ -29,12 +29,13 @@ from meshrt.values.collections.iter import Iter
 from meshrt.values.decimal import decimal_of
 from meshrt.values.entity_error import Panicked
 from meshrt.values.name_error import Taken
+from meshrt.values.stream_event import Emitted
 from meshrt.values.structs import continuity
 from meshrt.values.structs.bootstrap_status import BootstrapStatus
 from meshrt.values.structs.form_part import FormPart
 from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
 from meshrt.values.structs.typed_names import Group, Name
-from meshrt.values.structs.workflows import Run, RunStatus, Signal
+from meshrt.values.structs.workflows import Run, RunStatus, Signal, Stream
 from meshrt.values.workflow_error import Blocked
 from meshrt.values.workflow_state import Queued
 from meshrt.web.http.request_parser import Head, Request
@@ -71,6 +72,8 @@ VALUES: dict[str, Any] = {
     "RunStatus": RunStatus(Queued, "", "", 0),
     "Run": Run("Main.a", "a", "Int"),
     "Signal": Signal("a", "Int"),
+    "Stream": Stream("a", "Int"),
+    "StreamEvent": Emitted(1),
     "Json": "{}",
     "Bytes": b"a",
     "DateTime": 1,

@@ -12,8 +12,9 @@ from tests.unit.cli.commands import meshc
 _PROGRAMS = Path(__file__).with_name("programs")
 
 
-def test_runs_behave_as_documented() -> None:
-    results = outcomes(str(_PROGRAMS / "runs.test.mpl"), "-j", "1")
+@pytest.mark.parametrize("name", ["runs", "streams"])
+def test_runs_behave_as_documented(name: str) -> None:
+    results = outcomes(str(_PROGRAMS / f"{name}.test.mpl"), "-j", "1")
     assert {name: result.failure for name, result in results.items() if result.failure} == {}
     assert results
 

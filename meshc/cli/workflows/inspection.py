@@ -164,6 +164,7 @@ def _tables(stored: details.Details, record: Record) -> Report:
         "journal": [_entry_row(number, entry) for number, entry in stored.entries.items()],
         "signal_count": record.unread_signals,
         "signals": signals,
+        "streams": [{"name": s.text, "type": s.type, "events": s.length} for s in record.streams],
         "children": [
             {"workflow": child.type.removeprefix(TYPE_PREFIX), "id": runs.id_of(child.key)}
             for child in stored.children

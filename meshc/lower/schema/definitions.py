@@ -20,7 +20,8 @@ from meshrt.schema import model
 def stored_schema(module: TypedModule, modules: Mapping[str, TypedModule]) -> model.Schema | None:
     """Return the schema that the code of `module` registers, or None if it stores nothing."""
     has_entities = any(service.entity for service in module.services)
-    if not (has_entities or module.steps or module.signals or module.interface.uses_workflows):
+    has_names = module.signals or "Stream.of" in module.source.text
+    if not (has_entities or has_names or module.steps or module.interface.uses_workflows):
         return None
     table = TypeTable(modules, has_places=False)
     schema = Definitions(module, table).stored()
@@ -35,13 +36,14 @@ class Definitions:
         self._table = table
 
     def stored(self) -> model.Schema:
-        """Return the entities, workflows, steps and signals, without their types."""
+        """Return the entities, workflows, steps, signals and streams, without their types."""
         module = self._module
         return model.Schema(
             entities={s.entity.stored_name: self._entity(s) for s in module.services if s.entity},
             workflows={f.stored_name: self._durable(f) for f in module.workflows},
             steps={f.stored_name: self._durable(f) for f in module.steps},
             signals=self.addresses("Signal"),
+            streams=self.addresses("Stream"),
         )
 
     def service(self, service: Service) -> model.Service:
@@ -64,7 +66,7 @@ class Definitions:
         )
 
     def addresses(self, kind: str) -> model.Addresses:
-        """Return the uses of `Name`, `Group` or `Signal`, including those through generic code."""
+        """Return the uses of a type such as `Group`, including those through generic code."""
         module = self._module
         uses = [
             (node, type_)

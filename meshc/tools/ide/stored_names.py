@@ -88,9 +88,10 @@ def _stored_types(modules: Collection[TypedModule]) -> set[tuple[str, str]]:
 
 
 def _roots(module: TypedModule) -> Iterator[Type]:
-    """Yield the types of the states, requests, runs, steps and signals of a module."""
+    """Yield the types of the states, requests, runs, steps, signals and streams of a module."""
     yield from (function.type for function in (*module.workflows, *module.steps))
-    yield from (t for t in module.types.values() if isinstance(t, TCon) and t.built_in == "Signal")
+    names = "Signal", "Stream"
+    yield from (t for t in module.types.values() if isinstance(t, TCon) and t.built_in in names)
     for service in module.interface.services.values():
         if service.entity is not None:
             yield service.entity.state

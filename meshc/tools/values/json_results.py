@@ -39,7 +39,7 @@ def json_of(value: Any, type_: Type, types: Declarations) -> str:
             return json_string(b64encode(value).decode())
         case "Atom", _:
             return json_string(value.name)
-        case "Name" | "Group" | "Signal", _:
+        case "Name" | "Group" | "Signal" | "Stream", _:
             return json_string(value.text)
         case "Option", (item,):
             return "null" if value is NONE else json_of(value._0, item, types)

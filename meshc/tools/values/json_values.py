@@ -29,7 +29,7 @@ from meshrt.json.parse import parse
 from meshrt.values import NONE, TYPES, Atom, Map, Queue, Set
 from meshrt.values.collections.range import Range
 from meshrt.values.structs.typed_names import Group, Name
-from meshrt.values.structs.workflows import Run, Signal
+from meshrt.values.structs.workflows import Run, Signal, Stream
 
 if TYPE_CHECKING:
     from meshc.types.typed import TypedModule
@@ -41,6 +41,7 @@ _TYPED_NAMES: Final[dict[str, Callable[[str, str], object]]] = {
     "Name": Name,
     "Group": Group,
     "Signal": Signal,
+    "Stream": Stream,
 }
 
 

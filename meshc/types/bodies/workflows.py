@@ -49,8 +49,9 @@ def check_workflows(cx: Context) -> None:
             help_ = "move the function to the top level of the module"
             _report_decorator(cx, definition, "a local function", help_)
     _check_uses(cx)
-    if "Signal" in cx.source.text or "Workflow" in cx.source.text:
-        _check_signals(cx)
+    for kind in "Signal", "Stream":
+        if kind in cx.source.text or "Workflow" in cx.source.text:
+            _check_values(cx, kind)
 
 
 # ---------------------------------------------------------------- definitions
@@ -190,25 +191,24 @@ def _report_use(cx: Context, node: tree.Node, workflow: Overload) -> None:
     )
 
 
-# ---------------------------------------------------------------- signals
+# ---------------------------------------------------------------- signals and streams
 
 
-def _check_signals(cx: Context) -> None:
-    """Check the type of each call that returns a signal, and record the calls of `Signal.of`."""
+def _check_values(cx: Context, kind: str) -> None:
+    """Check each call that returns a `Signal` or a `Stream`. Record the calls of `Signal.of`."""
     calls: list[tuple[tree.Call | tree.Pipe, Type]] = []
     for node in descendants(cx.scope.tree):
-        if (
-            isinstance(node, tree.Call | tree.Pipe)
-            and built_in_name(cx.types.get(node)) == "Signal"
-        ):
+        if isinstance(node, tree.Call | tree.Pipe) and built_in_name(cx.types.get(node)) == kind:
             calls.append((node, children(cx.types[node])[0]))
     reported: set[Type] = set()
     for node, payload in sorted(calls, key=lambda call: call[0].span):
         problem = find_unstorable(cx.world, payload)
         if problem is not None and payload not in reported:
             reported.add(payload)
-            message = f"the value of a signal cannot be stored, because it contains {problem}"
-            label = f"this has type Signal<{show(payload)}>"
+            message = (
+                f"the value of a {kind.lower()} cannot be stored, because it contains {problem}"
+            )
+            label = f"this has type {kind}<{show(payload)}>"
             cx.error("E0075", message, node.span, label=label, helps=[_STORED])
         is_declaration = library_name(target_of(cx.refs.get(node.callee))) == "Signal.of"
         match node.args:

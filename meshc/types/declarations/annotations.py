@@ -56,7 +56,9 @@ _NAMED: dict[str, TCon] = {
 } | {UNINHABITED.name: UNINHABITED, DECLARED_JSON.name: DECLARED_JSON}
 
 # Services with these common names take priority over the library's types.
-_SERVICE_NAMES = frozenset({"Name", "Group", "Run", "RunState", "RunStatus", "Signal"})
+_SERVICE_NAMES = frozenset(
+    {"Name", "Group", "Run", "RunState", "RunStatus", "Signal", "Stream", "StreamEvent"}
+)
 
 
 def type_variables(names: Iterable[str]) -> tuple[TVar, ...]:

@@ -384,6 +384,9 @@ def _require_known(cx: Context, node: tree.Node, dictionary: Dictionary, is_nest
     elif isinstance(ref, LibraryRef) and ref.function.name == "Signal.of":
         message = "cannot infer the type of the values of this signal"
         example = "let approval :: Signal<Bool> = …"
+    elif isinstance(ref, LibraryRef) and ref.function.name == "Stream.of":
+        message = "cannot infer the type of the values of this stream"
+        example = "let tokens :: Stream<String> = …"
     elif dictionary.trait == CONCRETE:
         message = "cannot infer the type of the messages for this name or group"
         example = "let news :: Group<Int> = …"

@@ -495,6 +495,7 @@ _SUMS = (
     _built_in_sum(
         "RunState", Queued=(), Running=(), Waiting=(), Blocked=(), Completed=(), Cancelled=()
     ),
+    _built_in_sum("StreamEvent", _ITEM, Emitted=(_ITEM,), Reset=(INT,)),
     _built_in_sum("WorkflowError", Timeout=(), NotFound=(), Cancelled=(), Blocked=(STRING,)),
     _built_in_sum(
         "EntityError",

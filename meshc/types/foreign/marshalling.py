@@ -57,8 +57,8 @@ class Marshalling:
         declared: The declared type parameters.
         is_async: Whether the Python code is async.
         passed_to_python: The type parameters whose values are passed to Python.
-        is_inbound: Whether Python calls Mesh. It can then pass functions, names, groups and
-            `WORKFLOW_TYPES`.
+        is_inbound: Whether Python calls Mesh. It can then pass functions, names, groups, streams
+            and `WORKFLOW_TYPES`.
     """
 
     declared: set[TVar]
@@ -96,7 +96,7 @@ class Marshalling:
             return self.first(type_.args, to_python=type_.built_in == "Run")
         if self.is_inbound and type_.built_in == "Name":
             return self.first(type_.args, to_python=False)
-        if self.is_inbound and type_.built_in == "Group":
+        if self.is_inbound and type_.built_in in ("Group", "Stream"):
             return self.first(type_.args, to_python=False) or self.first(type_.args, to_python=True)
         reason = self._of_library(type_, to_python)
         if reason:

@@ -78,7 +78,12 @@ _SIGNALLING = frozenset(
 # Library functions that accept the number of a process in place of its pid.
 _ACCEPTS_NUMBER = ("Process.monitor", "Process.monitor/2")
 # Library functions whose timeout accepts `:infinity`, with the index of that parameter.
-_TIMEOUTS = {"Workflow.await": 1, "Workflow.receive": 1, "Workflow.accept_duration": 0}
+_TIMEOUTS = {
+    "Workflow.await": 1,
+    "Workflow.read": 3,
+    "Workflow.receive": 1,
+    "Workflow.accept_duration": 0,
+}
 
 TIMEOUT_HELP = "a timeout must be a number of milliseconds, or `:infinity`"
 

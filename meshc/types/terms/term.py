@@ -309,7 +309,7 @@ def is_open_address(con: TCon) -> bool:
 
 def is_address(con: TCon) -> bool:
     """Return whether values of a type are addresses, and so do not contain its argument."""
-    return con.built_in in ("Pid", "Name", "Group", "Run", "Signal")
+    return con.built_in in ("Pid", "Name", "Group", "Run", "Signal", "Stream")
 
 
 def prune(type_: Type) -> Type:

@@ -118,6 +118,10 @@ class RunningStep:
         """
         raise NotImplementedError
 
+    def emit(self, me: Process, stream: Any, value: object) -> Generator[Any, Any, None]:
+        """Append a value to a `Stream` of the step's run. Panics if it has no run."""
+        raise NotImplementedError
+
     def note_thread(self) -> None:
         """Record that the step calls Python in a thread of the node, which can stall the node.
 

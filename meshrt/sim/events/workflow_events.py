@@ -23,6 +23,7 @@ def is_routine(handler: str) -> bool:
     """Return whether a report can leave out the commits of a handler, which only serves others."""
     return handler in (
         "claim",
+        "emit",
         "subscribe",
         "notify",
         "notify_page",

@@ -5,5 +5,5 @@ continuity        the results of `Continuity`
 form_part         a field or a file of an HTML form
 http_response     the response of the HTTP client
 typed_names       `Name<T>` and `Group<T>`
-workflows         `Run<T>`, `Signal<T>` and `RunStatus`
+workflows         `Run<T>`, `Signal<T>`, `Stream<T>` and `RunStatus`
 """

@@ -1,4 +1,4 @@
-"""`Run<T>`, `Signal<T>` and `RunStatus`: the structs of the `Workflow` functions."""
+"""`Run<T>`, `Signal<T>`, `Stream<T>` and `RunStatus`: the structs of the `Workflow` functions."""
 
 from __future__ import annotations
 
@@ -41,6 +41,20 @@ class Signal(Struct):
     __slots__ = ("text", "type")
 
     mesh_type = mesh_name = "Signal"
+    mesh_derives = _DERIVES
+    mesh_display = mesh_inspect = show_typed_name
+
+    def __init__(self, text: str, type: str) -> None:
+        self.text = text
+        self.type = type
+
+
+class Stream(Struct):
+    """The name of a stream whose values have the printed `type`."""
+
+    __slots__ = ("text", "type")
+
+    mesh_type = mesh_name = "Stream"
     mesh_derives = _DERIVES
     mesh_display = mesh_inspect = show_typed_name
 

@@ -22,6 +22,7 @@ from meshrt.workflows.rules.record import (
     split_signal_name,
 )
 from meshrt.workflows.rules.requests import SignalRun, StartRun, decode_change
+from meshrt.workflows.rules.streams import events_in, rows_of
 
 
 class RunVerifier(Verifier):
@@ -89,6 +90,7 @@ def _check_streams(entity: StoredEntity, record: Record, decodes: bool) -> Itera
     address = entity.address
     positions = range(record.base, record.position)
     signals = {record.signal_stream(name): (name, count) for name, count in record.signals}
+    logs = {rows_of(record.uid, log.text): log for log in record.streams}
     has_journal = has_pages = False
     tag_count = 0
     for stream, rows in groupby(entity.journal, attrgetter("stream")):
@@ -102,6 +104,8 @@ def _check_streams(entity: StoredEntity, record: Record, decodes: bool) -> Itera
         elif stream.startswith(TAG_PREFIX):
             tag_count += 1
             yield from _check_positions(address, stream, range(1), rows)
+        elif stream in logs:
+            yield from _check_events(address, stream, logs.pop(stream).length, rows, decodes)
         elif stream in signals:
             yield from _check_signals(address, stream, *signals.pop(stream), rows, decodes)
         elif not (record.state in FINISHED and stream.startswith(record.signal_stream(""))):
@@ -114,6 +118,8 @@ def _check_streams(entity: StoredEntity, record: Record, decodes: bool) -> Itera
         yield from _check_positions(address, record.uid, positions, ())
     if not has_pages:
         yield from _check_positions(address, record.watcher_stream, record.stored_pages, ())
+    for stream, log in logs.items():
+        yield from _check_events(address, stream, log.length, (), decodes)
     for stream, (name, count) in signals.items():
         yield from _check_signals(address, stream, name, count, (), decodes)
 
@@ -167,6 +173,24 @@ def _check_signals(
             yield _finding(address, stream, reason, row.position)
     if stored != count:
         reason = f"it has {stored} values of the {subject}, but the record of the run has {count}"
+        yield _finding(address, stream, reason)
+
+
+def _check_events(
+    address: Address, stream: str, length: int, rows: Iterable[JournalRow], decodes: bool
+) -> Iterator[Finding]:
+    """Check that the rows of a `Stream` have exactly the events up to `length`."""
+    last = 0
+    for row in rows:
+        # A row whose checksum is wrong has no data, and has been reported.
+        if row.data and (count := events_in(row.data)) != row.position - last:
+            reason = f"it has {count} events, but the previous row ends at event {last}"
+            yield _finding(address, stream, reason, row.position)
+        elif decodes and row.data and (reason := term_problem(row.data, "an emitted value")):
+            yield _finding(address, stream, reason, row.position)
+        last = row.position
+    if last != length:
+        reason = f"it has {last} events, but the record of the run has {length}"
         yield _finding(address, stream, reason)
 
 

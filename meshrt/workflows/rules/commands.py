@@ -161,6 +161,32 @@ class AnsweredRequest(NamedTuple):
     id: bytes
 
 
+class Chunk(NamedTuple):
+    """Consecutive values of the stream `text`, as a serialized tuple.
+
+    Attributes:
+        values: The number of values.
+        after_entries: The number of those that a body has emitted after its last entry.
+        is_replacement: Whether they replace those of `StreamCount.from_body`.
+    """
+
+    text: str
+    type: str
+    values: int
+    data: bytes
+    after_entries: int
+    is_replacement: bool
+
+
+class Emit(Request[None], tag="emit"):
+    """Append values of the running step. `batch` is as in `Progress`."""
+
+    member: int
+    attempt: int
+    batch: int
+    chunks: tuple[Chunk, ...]
+
+
 class Progress(Positional, required=8):
     """The work of an attempt since its last advance.
 
@@ -168,6 +194,7 @@ class Progress(Positional, required=8):
         position: The position of the first of the serialized `entries`.
         signal, request: The signal and the reply that the entries have taken over.
         version, path, belated: As in `Record`. `version` is "" until the replay has succeeded.
+        batch, chunks: The expected `Record.batches`, and the values that the body has emitted.
     """
 
     member: int
@@ -181,6 +208,8 @@ class Progress(Positional, required=8):
     version: str = ""
     path: int = 0
     belated: tuple[str, ...] = ()
+    batch: int = 0
+    chunks: tuple[Chunk, ...] = ()
 
 
 class AdvanceReply(Positional, required=6):

@@ -25,7 +25,7 @@ from meshrt.node.wire.statuses import REUSED_RUN_ID
 from meshrt.store.interface import tag_stream
 from meshrt.terms.digest import content_digest, is_same_content
 from meshrt.terms.stored import encode_term
-from meshrt.workflows.rules import commands, journal, limits, requests
+from meshrt.workflows.rules import commands, journal, limits, requests, streams
 from meshrt.workflows.rules.backlog import waiter_of
 from meshrt.workflows.rules.commands import (
     CANCEL,
@@ -362,6 +362,8 @@ class Lifecycle:
             self.activate()
             return STOPPED
         record.awaited_child = None
+        if progress.chunks or record.streams:
+            streams.write_body(record, context.append, progress)
         if progress.entries:
             for entry in progress.entries:
                 context.append(record.uid, record.position, entry)
@@ -385,6 +387,11 @@ class Lifecycle:
             self.activate()
             return STOPPED
         return self._apply(command)
+
+    def emit(self, request: commands.Emit) -> None:
+        """Append values of the running step, unless its attempt was given up."""
+        if self._is_current(request.member, request.attempt):
+            streams.write_step(self._record, self._context.append, request.batch, request.chunks)
 
     def _apply(self, command: commands.Command) -> Verdict:
         match command:
@@ -463,6 +470,8 @@ class Lifecycle:
             self._enter(lane_of(record.crashes))
             return SUSPENDED
         self._use_permits()
+        if record.streams:
+            streams.reset_step(record, self._context.append)
         record.is_protected = not command.is_interruptible
         record.has_children |= command.operation.kind == journal.START
         if command.operation.kind == journal.COMMIT:
@@ -586,6 +595,7 @@ class Lifecycle:
         record.base = record.position
         record.position += 1
         context.trim(record.uid, record.base)
+        streams.settle(record)
         self._pass_operation()
         _begin_journal(context, record, arguments)
         record.has_compensations = False

@@ -96,6 +96,21 @@ class SignalCount(NamedTuple):
     unread: int
 
 
+class StreamCount(NamedTuple):
+    """A stream with its number of events. See `streams`.
+
+    Attributes:
+        from_body: The values that the body has emitted since the journal's last entry.
+        from_step: Those that the latest attempt of the pending step has emitted.
+    """
+
+    text: str
+    type: str
+    length: int = 0
+    from_body: int = 0
+    from_step: int = 0
+
+
 class PageRange(NamedTuple):
     """The position of the first stored page, and that of the next page to be written."""
 
@@ -153,6 +168,7 @@ class Record(Positional, required=36):
         limiter, ticket, is_granted: The request for a permit under Mesh 0.3.0, which is void.
         signals: The number of unread signals for each name that has any.
         signal_count: The number of signals that have arrived.
+        streams, batches: The streams that have values, and the number of commits of values.
         watchers: The runs that await this one, and are in no page.
         cancellation: A level of cancellation, or 0.
         has_children, has_compensations: Whether a cancellation may have work to do.
@@ -247,6 +263,8 @@ class Record(Positional, required=36):
     is_committed: bool = False
     expiry: int = 0
     tag_count: int = 0
+    streams: tuple[StreamCount, ...] = ()
+    batches: int = 0
 
     @staticmethod
     def from_stored(state: object) -> Record:

@@ -25,6 +25,19 @@ service Signal do
   end
 end
 
+struct Stream do
+  width :: Int
+end
+
+module Stream do
+  pub fn of(width :: Int) -> Stream = Stream { width }
+end
+
+type Change do
+  Reset
+  Emitted(String, Int)
+end
+
 module Workflow do
   pub fn start(n :: Int) = n + 1
 end
@@ -37,4 +50,5 @@ fn main() do
   let Completed = Running { count: 1 }
   println("${Completed.count} ${NotFound("a")} ${Cancelled == Red} ${step(Workflow.start(1))}")
   println("${total(Run.start(), Signal.start())}")
+  println("${Stream.of(3).width} ${Reset} ${Emitted("a", 1)}")
 end

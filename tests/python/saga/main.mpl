@@ -2,6 +2,8 @@ pub fn approval() -> Signal<List<Bool>> = Signal.of("approval")
 
 pub fn note() -> Signal<String> = Signal.of("note")
 
+pub fn progress() -> Stream<String> = Stream.of("progress")
+
 @step pub fn charge(cents :: Int) -> Int = cents + 1
 
 @step(retries: 0) fn fail() -> Int = Workflow.retry("no provider")

@@ -18,6 +18,7 @@ from meshrt.python import (
     IncompatibleBuild,
     MeshError,
     NotConnected,
+    Reset,
     RunBlocked,
     RunCancelled,
     RunNotFound,
@@ -77,6 +78,8 @@ def check_out() -> None:
     run.signal(saga.approval(), [True], id="once")
     assert_type(run.try_signal(saga.approval(), [True]), bool)
     run.signal(saga.note(), 1)  # type: ignore[misc]
+    assert_type(next(run.read(saga.progress(), after=7)), tuple[int, str | Reset])
+    meshrt.python.current_step().emit(saga.progress(), 1)  # type: ignore[misc]
     assert_type(assert_type(run.status(), RunStatus).state, RunState)
     try:
         assert_type(sell.handle("b").result(1000), int)

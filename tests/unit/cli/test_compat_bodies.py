@@ -53,6 +53,9 @@ def build(folder: Path, body: str, prelude: str = PRELUDE) -> Sequence[TypedModu
     ("old", "new", "expected"),
     [
         (A, 'notify("a")', ""),
+        (A, f'Workflow.emit(Stream.of("s"), n); {A}', ""),
+        (A, f'if n > 0 do Workflow.emit(Stream.of("s"), n) end; {A}', ""),
+        (A, f'Workflow.emit(Stream.of("s"), count()); {A}', CHANGED),
         (A, 'let text = "a"; println("${text} ${n}"); text |> mail', ""),
         (f"if count() > n do {A} end", f"let m = count(); if m > n do {A} end", ""),
         ("Workflow.sleep(2 * day)", "Workflow.sleep(172800000)", ""),

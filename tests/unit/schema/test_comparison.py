@@ -51,6 +51,7 @@ end
 end
 
 fn approval() -> Signal<Verdict> = Signal.of("approval")
+fn counts() -> Stream<Int> = Stream.of("counts")
 @step fn ship(_query :: Query) -> Parcel? = None
 @workflow fn checkout(_input :: Input) -> Output? = None
 @workflow fn audit() = 0
@@ -94,6 +95,7 @@ def test_evidence_names_the_rows_that_can_contain_a_type() -> None:
         (("fn ship", "fn post"), kinds.STEP, "Main.ship", "", False),
         (('"approval"', '"consent"'), kinds.SIGNAL, "approval", "Main.Verdict", False),
         (("Signal<Verdict>", "Signal<Int>"), kinds.SIGNAL, "approval", "Main.Verdict", False),
+        (("Stream<Int>", "Stream<Bool>"), kinds.STREAM, "counts", "Int", False),
         (
             (*field("Contents", "id :: Int"), "Contents {}", "Contents { id: 1 }"),
             kinds.STRUCT,

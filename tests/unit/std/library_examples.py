@@ -24,11 +24,17 @@ IN_TEST = [
 IN_WORKFLOW = [
     f"Workflow.{name}"
     for name in ("attempt", "commit", "id", "now", "on_failure", "patched", "receive", "sleep")
-] + ["Workflow.accept_arguments", "Workflow.accept_duration", "Workflow.deprecate_patch"]
+] + [
+    "Workflow.accept_arguments",
+    "Workflow.accept_duration",
+    "Workflow.deprecate_patch",
+    "Workflow.emit",
+]
 IN_STEP = ["Workflow.idempotency_key", "Workflow.idempotency_key/1", "Workflow.retry"]
 WITH_WORKFLOWS = [
     *(f"Workflow.{name}" for name in ("await", "cancel", "handle", "signal", "start", "status")),
     "Workflow.try_cancel",
+    "Workflow.read",
     "Workflow.try_signal",
     "Test.stub",
 ]

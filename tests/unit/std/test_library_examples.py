@@ -71,6 +71,8 @@ end
 WORKFLOWS = """
 fn approval() -> Signal<Bool> = Signal.of("approval")
 
+fn progress() -> Stream<String> = Stream.of("progress")
+
 @step fn charge(cents :: Int) -> String = "paid ${cents}"
 
 @workflow fn checkout(cents :: Int) = charge(cents)

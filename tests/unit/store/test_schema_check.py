@@ -47,7 +47,15 @@ from meshrt.terms.stored import encode_term
 from meshrt.workflows.evidence import add_sources
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry, Operation
-from meshrt.workflows.rules.record import COMPLETED, WAITING, Parent, Record, signal_name
+from meshrt.workflows.rules.record import (
+    COMPLETED,
+    WAITING,
+    Parent,
+    Record,
+    StreamCount,
+    signal_name,
+)
+from meshrt.workflows.rules.streams import rows_of
 from tests.support import forking
 from tests.unit.schema.programs import contract, edited
 
@@ -376,6 +384,16 @@ def test_field_is_disused_while_no_member_declares_it(
     site.start(stays=True)
     trio.run(begin.refresh)
     assert not DISUSED_FIELDS
+
+
+def test_stream_of_an_unfinished_run_is_evidence(site: Site) -> None:
+    stream = "@step fn charge", 'fn log() -> Stream<Plan> = Stream.of("log")\n@step fn charge'
+    site.start(*stream)
+    row = rows_of("u", "log"), msgpack.packb([plan("Paid")])
+    write_run(site, "a", WAITING, row, streams=(StreamCount("log", "Main.Plan", 1),))
+    assert 'the run Main.order "a"' in site.start(*stream, "Stream<Plan>", "Stream<Int>")
+    assert 'the run Main.order "a"' in site.start(*stream, *NO_PAID)
+    assert not site.start()
 
 
 def test_only_unfinished_runs_are_evidence(site: Site) -> None:

@@ -99,6 +99,9 @@ REJECTED = {
     f'fn f() = Workflow.signal({RUN}, Signal.of("a"), 1, id: 1)': "E0001 expected String",
     f'fn f() = Workflow.signal({RUN}, Signal.of("a"), 1, key: "a")': "E0059 no option `key:`",
     'let s = Signal.of("a")': "E0006 the values of this signal",
+    'let s = Stream.of("a")': "E0006 the values of this stream",
+    'fn f() -> Stream<Pid> = Stream.of("a")': "E0075 value of a stream",
+    'fn main() = Workflow.emit(Stream.of("a"), 1)': "E0083 only in a workflow or a step",
 }
 
 

@@ -14,7 +14,7 @@ from meshrt.entities import runtime
 from meshrt.terms.stored import UnreadableState, decode_term, encode_term
 from meshrt.values import Ok, Some
 from meshrt.workflows import client
-from meshrt.workflows.rules import commands, limits, requests, schedule
+from meshrt.workflows.rules import commands, limits, requests, schedule, streams
 from meshrt.workflows.rules.backlog import Waiter
 from meshrt.workflows.rules.journal import Entry, Operation
 from meshrt.workflows.rules.lifecycle import Lifecycle
@@ -143,6 +143,9 @@ MESSAGES = [
     limits.NoteMissing(1),
     limits.Rewind(),
     limits.ReadPage(),
+    commands.Emit(1, 2, 3, (commands.Chunk("out", "Int", 4, b"v", 5, True),)),
+    streams.ReadStream(text="out", after=1),
+    streams.AwaitStream(text="out", after=1),
     limits.Tick(),
     schedule.Fire(parameters="(Int)", result_type="Bool", cron="c", zone="UTC", age=1),
     commands.Begin(operation=STEP, limits=(LIMIT,), role="gpu", is_interruptible=True),
@@ -165,7 +168,9 @@ OLD_MESSAGES = [f"limits {tag}" for tag in ("acquire", "renew", "start", "releas
 
 
 def name_of(message: Positional) -> str:
-    return f"{type(message).__module__.rpartition('.')[2]} {message.TAG}"
+    module = type(message).__module__.rpartition(".")[2]
+    is_for_run = isinstance(message, commands.Emit | streams.ReadStream)
+    return f"{'requests' if is_for_run else module} {message.TAG}"
 
 
 def with_later_field(value: Positional) -> Any:

@@ -14,7 +14,7 @@ from meshrt.node.wire import statuses
 from meshrt.process.core.suspending import Suspending
 from meshrt.terms.stored import encode_term
 from meshrt.values import Ok, Some, workflow_state
-from meshrt.workflows import api, client, gateway
+from meshrt.workflows import api, client, gateway, streams
 from tests.unit.workflows.fake_gateway import Gateway
 from tests.unit.workflows.program import (
     CANCELLED,
@@ -30,6 +30,7 @@ from tests.unit.workflows.program import (
     status,
     try_signal,
 )
+from tests.unit.workflows.stream_helpers import emit, items, offsets, plain, read
 
 
 @pytest.fixture(autouse=True)
@@ -37,9 +38,20 @@ def node(empty_program: None, monkeypatch: pytest.MonkeyPatch) -> Gateway:
     node = Gateway()
     monkeypatch.setattr(f"{gateway.checked_driver.__module__}.TYPES", runtime.TYPES)
     monkeypatch.setattr(api, "current_client", lambda: node)
+    monkeypatch.setattr(streams, "current_client", lambda: node)
     monkeypatch.setattr(gateway, "exchange", node.exchange)
     monkeypatch.setattr(gateway, "call_schema_text", lambda *parts: " ".join(parts))
     return node
+
+
+def test_client_follows_a_stream_and_resumes_it(program: Program, node: Gateway) -> None:
+    run = program.run(emit("a"), receive, emit("b"))
+    results = program.in_background(items, run, 0, HOUR)
+    program.wait(100_000)
+    run.signal()
+    assert plain(results[0]) == ["a", "b"]
+    assert read(program, run, offsets(program, run)[0]) == ["b"]
+    assert node.requests[-1].schema == "stream Main.flow out String"
 
 
 def test_client_starts_signals_reads_and_cancels_a_run(program: Program, node: Gateway) -> None:

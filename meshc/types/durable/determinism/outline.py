@@ -260,7 +260,7 @@ class _Evaluator(Writer):
         if isinstance(ref, FunctionRef) and is_checked(self._modules, ref.module):
             return definitions_of(self._modules[ref.module], ref)[0].kind or ""
         determinism = determinism_of(name) if (name := library_name(ref)) else None
-        if determinism is Determinism.MUTED:
+        if determinism is Determinism.MUTED or name == "Workflow.emit":
             return "output"
         is_recorded = determinism in (Determinism.RECORDED, Determinism.BODY_ONLY)
         return "operation" if is_recorded or isinstance(ref, ClientRef) else ""

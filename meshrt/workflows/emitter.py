@@ -1,0 +1,181 @@
+"""The buffer for the values that an attempt emits to the streams of its run.
+
+The values of a body are committed with its next advance. Those of a step are committed by a process
+of their own, so the step waits only while the buffer is full.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from contextlib import suppress
+from time import monotonic
+from typing import Any, Final
+
+import msgpack
+
+from meshrt.entities.interface.runtime import Driver, encode_name
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import KILLED
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
+from meshrt.terms.stored import serialize
+from meshrt.values.panic import Panic
+from meshrt.values.structs.workflows import Stream
+from meshrt.workflows import client
+from meshrt.workflows.client import Stopped
+from meshrt.workflows.rules.commands import Chunk, Emit
+from meshrt.workflows.rules.journal import MAX_VALUE
+from meshrt.workflows.rules.record import Address, Record
+from meshrt.workflows.rules.streams import MAX_NAMES_SIZE, name_size
+
+BUFFER_SIZE: Final = 256 * 1024
+"""The bytes of a step's values that may wait for a commit, besides those in the current one."""
+
+INTERVAL: Final = 0.05
+"""The seconds between two commits of a step's values, unless the buffer is full.
+
+A commit and the reads that follow it cost as much as hundreds of buffered values.
+"""
+
+_array_header: Final = msgpack.Packer().pack_array_header
+
+
+def check_name(stream: Stream) -> None:
+    """Panic unless a record can store the text of a stream."""
+    encode_name(stream.text, "name of the stream")
+    serialize(stream.text, "the name of the stream", MAX_VALUE)
+
+
+def serialize_value(value: object) -> bytes:
+    """Serialize a value of a stream. Panics if it is too large."""
+    return serialize(value, "the emitted value", MAX_VALUE)
+
+
+class _Values:
+    """The serialized values of one stream. The last `recent` ones were added at `position`."""
+
+    def __init__(self) -> None:
+        self.items: list[bytes] = []
+        self.position = self.recent = 0
+        self.is_replacement = False
+
+
+class Emitter:
+    """The values of the attempt with this `record` that are not committed yet.
+
+    Attributes:
+        batch: The `Record.batches` that the next commit expects.
+        values: The buffer, by the text of the stream.
+        is_used_by_step: Whether a step has emitted a value since the last `flush`.
+    """
+
+    def __init__(self, driver: Driver, address: Address, record: Record) -> None:
+        self._driver = driver
+        self._address = address
+        self._record = record
+        self.batch = record.batches
+        self._types = {stream.text: stream.type for stream in record.streams}
+        self.values: dict[str, _Values] = {}
+        self._size = 0
+        self.is_used_by_step = False
+        self._request: Emit | None = None
+        self._sender: Process | None = None
+        self._waiting: list[Process] = []
+
+    def add(
+        self, stream: Stream, data: bytes, position: int = 0, *, is_replacement: bool = False
+    ) -> None:
+        """Buffer a serialized value, which precedes the journal's entry at `position`."""
+        if self._types.get(stream.text) != stream.type:
+            self._open(stream)
+        if (values := self.values.get(stream.text)) is None:
+            values = self.values[stream.text] = _Values()
+        values.items.append(data)
+        values.recent = values.recent + 1 if values.position == position else 1
+        values.position = position
+        values.is_replacement |= is_replacement
+        self._size += len(data)
+
+    def _open(self, stream: Stream) -> None:
+        if (type_ := self._types.get(stream.text)) is not None:
+            raise Panic(
+                f"the stream `{stream.text}` of this run has the type {type_}, so it cannot take a "
+                f"value of type {stream.type}. Use another text for this stream"
+            )
+        check_name(stream)
+        types = self._types | {stream.text: stream.type}
+        if sum([name_size(*name) for name in types.items()]) > MAX_NAMES_SIZE:
+            raise Panic(
+                f"the run has no room for a further stream, because their names may take only "
+                f"{MAX_NAMES_SIZE} bytes. Use fewer streams, and put the key into the values"
+            )
+        self._types = types
+
+    def take(self, position: int = 0) -> tuple[Chunk, ...]:
+        """Empty the buffer for the next batch. `position` is that of the journal's next entry."""
+        chunks = []
+        for text, values in self.values.items():
+            count = len(values.items)
+            data = _array_header(count) + b"".join(values.items)
+            recent = values.recent if values.position == position else 0
+            chunks.append(
+                Chunk(text, self._types[text], count, data, recent, values.is_replacement)
+            )
+        self.batch += bool(chunks)
+        self.discard()
+        return tuple(chunks)
+
+    def discard(self) -> None:
+        """Empty the buffer."""
+        self.values = {}
+        self._size = 0
+        for process in self._waiting:
+            process.resume(self, None)
+        self._waiting = []
+
+    # Steps.
+
+    def emit(self, me: Process, stream: Stream, data: bytes) -> Generator[Any, Any, None]:
+        """Buffer a value of the running step, as soon as there is room."""
+        while self._size and self._size + len(data) > BUFFER_SIZE:
+            assert self._sender is not None
+            self._sender.resume(self, None)
+            self._waiting.append(me)
+            me.awaiting = self
+            yield
+        self.add(stream, data)
+        if self._sender is None:
+            self.is_used_by_step = True
+            self._sender = spawn(self._send_periodically)
+
+    def flush(self, me: Process) -> Generator[Any, Any, None]:
+        """Commit the remaining values of a step that has exited. Raises `Stopped`."""
+        if self._sender is not None:
+            self._sender.interrupt(KILLED)
+            self._sender = None
+        while self._request or self.values:
+            yield from self._send(me)
+        self.is_used_by_step = False
+
+    def _send_periodically(self, me: Process) -> Generator[Any, Any, None]:
+        with suppress(Stopped):
+            while self.values:
+                due = monotonic() + INTERVAL
+                yield from self._send(me)
+                if not self._waiting:
+                    timer = scheduler.timers.start(
+                        due, lambda _timer: me.resume(self, None), awaited=True
+                    )
+                    me.awaiting = self
+                    try:
+                        yield
+                    finally:
+                        scheduler.timers.cancel(timer)
+            self._sender = None
+
+    def _send(self, me: Process) -> Generator[Any, Any, None]:
+        if self._request is None:
+            record = self._record
+            self._request = Emit(record.member, record.attempt, self.batch, self.take())
+        yield from client.deliver(me, self._driver, self._address, self._request)
+        self._request = None

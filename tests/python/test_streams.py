@@ -1,0 +1,182 @@
+"""Python code that emits to a stream in a step and reads it, and the commands for its store."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import sqlite3
+import subprocess
+import sys
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+from meshrt.python import Mismatch, StreamHandle, current_step, fake_step
+from meshrt.python.convert import to_str
+from meshrt.values.structs.workflows import Stream
+from tests.support import forking
+from tests.support.project_files import write_files
+
+FLOWS = """
+pub struct Token do
+  text :: String
+  at :: Int? = None
+end
+
+pub fn tokens() -> Stream<Token> = Stream.of("tokens")
+
+@step @python("work.talk", :OPTION) fn talk()
+@step @python("work.whisper", :ASYNC) fn whisper()
+
+@workflow pub fn chat() do
+  talk()
+  whisper()
+end
+"""
+
+MAIN = """
+from Flows import chat, tokens
+
+fn main() do
+  for item in Workflow.read(Workflow.start("a", chat), tokens(), 0, 60000) do
+    case item.unwrap() do
+      (_, Emitted(token)) -> println(token.text)
+      (_, reset) -> println("${reset}")
+    end
+  end
+end
+"""
+
+WORK = """
+from concurrent.futures import ThreadPoolExecutor
+
+from meshrt.python import current_step
+from talker.flows import Token, tokens
+
+def talk():
+    step = current_step()
+    step.emit(tokens(), Token(f"attempt {step.attempt}"))
+    if step.attempt == 1:
+        raise ValueError("busy")
+
+async def whisper():
+    step = current_step()
+    await step.aemit(tokens(), Token("async", 7))
+    ThreadPoolExecutor().submit(step.emit, tokens(), Token("thread")).result()
+"""
+
+READER = """
+import asyncio
+
+import meshc.importer
+from meshrt.python import Reset, RunNotFound
+
+meshc.importer.install(".", "talker")
+
+from talker import flows
+from talker.aio import flows as aio
+
+events = list(flows.chat.handle("a").read(flows.tokens(), timeout=60_000))
+assert [event for _, event in events[1:4]] == [
+    Reset(1), flows.Token("attempt 2"), flows.Token("async", 7)
+]
+
+async def rest(after):
+    return [pair async for pair in aio.chat.handle("a").read(aio.tokens(), after=after)]
+
+assert asyncio.run(rest(events[2][0])) == events[3:]
+try:
+    asyncio.run(rest(1))
+except RunNotFound:
+    print("not found")
+"""
+
+EVENTS = "attempt 1\nReset(1)\nattempt 2\nasync\nthread\n"
+
+
+def meshc(root: Path, command: str, store: str = "store.db") -> subprocess.CompletedProcess[str]:
+    return forking.run(
+        [*forking.meshc_with({"meshrt.workflows.attempt._FIRST_BACKOFF": 1}), *command.split()],
+        cwd=root,
+        env={**os.environ, "MESH_CORES": "1", "MESH_STORE": f"sqlite:{store}"},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+
+
+def run_project(root: Path, option: str) -> None:
+    flows = FLOWS.replace("OPTION", option).replace("ASYNC", option.replace("here", "thread"))
+    manifest = '[package]\nname = "talker"\nversion = "0.1.0"\n'
+    write_files(
+        root, {"mesh.toml": manifest, "flows.mpl": flows, "main.mpl": MAIN, "work.py": WORK}
+    )
+    done = meshc(root, "run .")
+    assert done.stdout == EVENTS, done.stderr
+
+
+@pytest.fixture(scope="module")
+def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Provide a project whose run has completed."""
+    root = tmp_path_factory.mktemp("streams")
+    run_project(root, "worker")
+    return root
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("option", ["thread", "here"])
+def test_python_code_emits_in_the_node(tmp_path: Path, option: str) -> None:
+    run_project(tmp_path, option)
+
+
+@pytest.mark.slow
+def test_python_host_reads_typed_events(project: Path) -> None:
+    done = subprocess.run(
+        [sys.executable, "-c", READER],
+        cwd=project,
+        env={**os.environ, "XDG_CACHE_HOME": str(project), "MESH_STORE": "sqlite:store.db"},
+        capture_output=True,
+        text=True,
+        timeout=300,
+        check=False,
+    )
+    assert done.stdout == "not found\n", done.stderr
+
+
+def test_show_lists_the_streams(project: Path) -> None:
+    report = json.loads(meshc(project, "workflows show Flows.chat a --json").stdout)
+    assert report["streams"] == [{"name": "tokens", "type": "Flows.Token", "events": 5}]
+
+
+@pytest.mark.slow
+def test_stream_survives_an_export(project: Path) -> None:
+    assert meshc(project, "store export dump").returncode == 0
+    assert meshc(project, "store import dump", "copy.db").returncode == 0
+    assert meshc(project, "run .", "copy.db").stdout == EVENTS
+
+
+@pytest.mark.parametrize(
+    ("position", "finding"),
+    [(0, ""), (2, "but the previous row ends at event 1"), (5, "the record of the run has 5")],
+)
+def test_verify_finds_a_missing_row(
+    project: Path, tmp_path: Path, position: int, finding: str
+) -> None:
+    for path in project.glob("store.db*"):
+        shutil.copy(path, tmp_path)
+    with closing(sqlite3.connect(tmp_path / "store.db")) as database, database:
+        sql = "DELETE FROM _mesh_store_journal WHERE stream LIKE '%/stream %' AND position = ?"
+        database.execute(sql, (position,))
+    done = meshc(project, "store verify", str(tmp_path / "store.db"))
+    assert (done.returncode, finding in done.stdout) == (bool(finding), True), done
+
+
+def test_fake_step_checks_and_keeps_the_emitted_values() -> None:
+    words = StreamHandle(Stream("words", "String"), to_str, str)
+    with fake_step() as step:
+        current_step().emit(words, "a")
+        with pytest.raises(Mismatch):
+            step.emit(words, 1)
+    assert step.emitted == [(words, "a")]
