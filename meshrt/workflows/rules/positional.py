@@ -45,6 +45,9 @@ class Positional:
     # The position and the class of each field with parts, and whether it is a list.
     _PARTS: ClassVar[list[tuple[int, Any, bool]]]
 
+    # The encoded defaults of the optional fields, from the last one backwards.
+    _DEFAULTS: ClassVar[list[object]]
+
     unknown_fields: Term = field(default=(), kw_only=True)
 
     def __init_subclass__(cls, tag: str = "", required: int | None = None) -> None:
@@ -62,6 +65,11 @@ class Positional:
             for position, annotation in enumerate(annotations.values())
             for part in getattr(annotation, "__args__", [annotation])
             if hasattr(part, "_fields")
+        ]
+        parts = {position for position, _, _ in cls._PARTS}
+        cls._DEFAULTS = [
+            (getattr(cls, name) or ()) if position in parts else getattr(cls, name)
+            for position, name in reversed([*enumerate(cls._NAMES)][cls._REQUIRED :])
         ]
 
     @classmethod
@@ -94,8 +102,8 @@ class Positional:
             else:
                 values[position] = ()
         if not self.unknown_fields:
-            for name in self._NAMES[self._REQUIRED :][::-1]:
-                if getattr(self, name) != getattr(self.__class__, name):
+            for default in self._DEFAULTS:
+                if values[-1] != default:
                     break
                 del values[-1]
         return tuple(values)
