@@ -180,6 +180,10 @@ class Driver:
         return self.host.owner.epochs
 
     @property
+    def acquired(self) -> Sequence[str]:
+        return self.host.acquired
+
+    @property
     def is_delivering(self) -> bool:
         return not self.host.inbox.is_idle
 

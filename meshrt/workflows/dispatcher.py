@@ -106,11 +106,8 @@ class Dispatcher:
         self._executors: dict[Address, Executor] = {}
         self._process: Process | None = None
         self._survey_at = self._offers_at = self._watch_at = 0.0
-        # The inputs of the last survey, and the version of the claims that they have.
+        # The members at the last survey.
         self._members: list[tuple[int, bool, int]] = []
-        self._shards: dict[str, int] = {}
-        self._pins: frozenset[int] = frozenset()
-        self._version: object = None
         # For each evicted member that still has runs, the time at which this node first saw it,
         # and the number of its runs at that time.
         self._evicted: dict[int, tuple[float, int]] = {}
@@ -253,16 +250,8 @@ class Dispatcher:
         if members != self._members:
             self._members = members
             self._survey_now()
-        if membership.version != self._version:
-            shards = self._shards
-            self._shards = dict(self.driver.epochs)
-            self._version = membership.version
-            if self._shards.items() - shards.items():
-                self._survey_now()
-        if self._pins - membership.pins:
-            # The previous owner of a shard has committed the last turn of a run.
+        if self.driver.acquired:
             self._survey_now()
-        self._pins = membership.pins
         if membership.controls != self._controls:
             for name, _ in sorted(membership.controls.items() ^ self._controls.items()):
                 self._changed_steps[name.partition(" ")[2]] = None

@@ -9,7 +9,7 @@ The turn of a record makes the decision. A run that must stay gets a later expir
 
 from __future__ import annotations
 
-from collections.abc import Generator, Sequence
+from collections.abc import Generator, Iterable, Sequence
 from contextlib import suppress
 from functools import partial
 from math import inf
@@ -43,11 +43,8 @@ class Expiry:
         self._due = inf
         self._rests_until = 0.0
         self._is_running = False
-        # The inputs of the last `_on_snapshot`.
-        self._version: object = None
-        self._epochs: dict[str, int] = {}
-        self._pins: frozenset[int] = frozenset()
-        driver.on_snapshot.append(self._on_snapshot)
+        self._expect_now(driver.epochs)
+        driver.on_snapshot.append(lambda: self._expect_now(driver.acquired))
         driver.after_step.append(self._start_if_due)
         driver.idle_checks.append(lambda: not (self._is_running or self._is_due()))
         driver.due_times.append(("expiry of finished runs", self._due_time))
@@ -57,18 +54,10 @@ class Expiry:
         self._times[shard] = min(self._times.get(shard, inf), time)
         self._due = min(self._due, time)
 
-    def _on_snapshot(self) -> None:
-        membership = self.driver.membership
-        # The previous owner of a shard may have finished a run that it had pinned.
-        is_unpinned = bool(self._pins - membership.pins)
-        self._pins = membership.pins
-        if is_unpinned or membership.version != self._version:
-            self._version = membership.version
-            known = {} if is_unpinned else self._epochs
-            self._epochs = dict(self.driver.epochs)
-            for shard, epoch in self._epochs.items():
-                if known.get(shard) != epoch and shard.startswith(_SHARD_PREFIX):
-                    self.expect(shard, 0)
+    def _expect_now(self, shards: Iterable[str]) -> None:
+        for shard in shards:
+            if shard.startswith(_SHARD_PREFIX):
+                self.expect(shard, 0)
 
     def _due_time(self) -> float:
         # An open query would keep a program alive that cannot reach the store.

@@ -66,10 +66,6 @@ class Membership(Protocol):
     pins: frozenset[int]
     controls: Mapping[str, int]
 
-    @property
-    def version(self) -> object:
-        """A value that changes whenever a shard changes its owner."""
-
     def others(self) -> Sequence[Member]:
         """Return the rows of the other members."""
 
@@ -122,6 +118,10 @@ class Driver(Protocol):
     @property
     def epochs(self) -> Mapping[str, int]:
         """The shards that this member serves, each with the epoch of its claim."""
+
+    @property
+    def acquired(self) -> Sequence[str]:
+        """The shards in which the last snapshot has let this member serve further entities."""
 
     @property
     def is_delivering(self) -> bool:

@@ -51,6 +51,7 @@ class Host:
         outbox: The items to send, by node. An empty list still tells the node the `store_id`.
         to_claim, to_release: The names that the next commit claims and releases.
         held: The shards whose claims this member owns.
+        acquired: The shards that the last snapshot has opened, or all open ones if a pin has ended.
         wants_snapshot: Whether the members and claims should be read again soon.
         is_closed: Whether the member is giving up all shards, even if no other can take them.
         awaits_node: Whether the program is configured as a node, and has not started it yet.
@@ -103,6 +104,7 @@ class Host:
         self.to_claim: dict[str, None] = {}
         self.to_release: dict[str, None] = {}
         self.held: dict[str, None] = {}
+        self.acquired: list[str] = []
         # After a failed commit with claims, they are committed apart from the turns. These are the
         # time of the first failure and of the next attempt.
         self._claims_failed_at = inf
@@ -336,12 +338,14 @@ class Host:
             owner.open(claim.name, claim.epoch)
             self.held[claim.name] = None
             ENTITY_SHARD_MOVES.add(("acquired",))
-            self.inbox.scanner.restart()
             released = claim._replace(owner=None, epoch=claim.epoch - 1, released=True)
             if claim.epoch > 1 and before != released:
                 owner.quarantine.took_over(claim.name, now, wall)
+        self.acquired = [claim.name for claim, _ in won]
         if pins_before - membership.pins:
             owner.cache.unpin()
+            self.acquired = list(owner.epochs)
+        if self.acquired:
             self.inbox.scanner.restart()
         self._report_isolation(now)
         self.failures.flush(now)

@@ -31,7 +31,6 @@ class Membership:
         me: This member's row, with the number of its last commit. The id is 0 until it has joined.
         members: The rows of the last snapshot, by id.
         claims: The claims of all shards, by name. There are none until the member has joined.
-        version: A number that changes whenever a shard changes its owner.
         wanted_leases: The names of the leases that this member holds or waits for.
         leases: The claims of leases, by name. A name is missing until a snapshot has shown it.
         known: The version after which the next snapshot reads the changes.
@@ -53,7 +52,6 @@ class Membership:
         self.connections: Mapping[str, float] = {}
         self.client_floors = ClientFloors()
         self.controls: Mapping[str, int] = {}
-        self.version = 0
         self.wanted_leases: Collection[str] = ()
         self.reset()
 
@@ -116,7 +114,6 @@ class Membership:
         self.known = snapshot.version
         if snapshot.is_complete:
             self.claims = {}
-        self.version += bool(snapshot.claims)
         self.claims.update((claim.name, claim) for claim in snapshot.claims)
         if snapshot.leases is not None:
             # Only its own release or its eviction takes a lease from this member.
