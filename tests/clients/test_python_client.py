@@ -130,6 +130,15 @@ def test_client_starts_signals_awaits_and_cancels_runs(bank: Any) -> None:
         bank.grant.handle("grant-3").signal(bank.approval(), True)
 
 
+def test_client_finds_runs_by_their_tags(bank: Any) -> None:
+    tags = {"test": "listing"}
+    run = bank.grant.start("tagged", "bob", 7, priority=1, tags=tags)
+    assert [listed.handle for listed in bank.grant.runs(tags=tags, failed=False)] == [run]
+    assert (bank.grant.count(tags=tags), bank.grant.count(tags=tags, failed=True)) == (1, 0)
+    run.resume()
+    run.cancel()
+
+
 def test_function_with_a_process_uses_the_client_but_not_the_store(bank: Any) -> None:
     try:
         bank.Account.deposit("cid", 9)

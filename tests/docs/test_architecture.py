@@ -107,7 +107,12 @@ def test_scheduler_page_names_only_real_exports() -> None:
 
 
 def test_protocol_lists_every_operation_of_clients() -> None:
-    operations = _sources(r'^@operation\("(.+)"\)', "meshrt/*/gateway.py", "meshrt/node/*.py")
+    operations = _sources(
+        r'^@operation\("(.+)"\)',
+        "meshrt/*/gateway.py",
+        "meshrt/node/*.py",
+        "meshrt/workflows/listing.py",
+    )
     assert set(_first_column("reference/cluster-protocol.md", "Operation")) == operations
 
 

@@ -135,6 +135,44 @@ def operator(
 
 
 @pytest.mark.slow
+def test_tags_and_failures_select_runs_also_after_an_import(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    (tmp_path / "main.mpl").write_text(
+        """
+@workflow fn job(ms :: Int) -> Int ! String do
+  Workflow.sleep(ms)
+  Err("no")
+end
+
+fn main() do
+  for (id, tenant, ms) in [("a", "x = y", 600000), ("b", "bob", 600000), ("c", "x = y", 0)] do
+    Workflow.start(id, job, ms, tags: %{"tenant" => tenant, "id" => id})
+  end
+  let _ = Workflow.await(Workflow.handle("c", job), 60000)
+end
+"""
+    )
+    monkeypatch.chdir(tmp_path)
+    for command in ("run", "main.mpl"), ("store", "export", "export"):
+        assert meshc("sqlite:first.db", tmp_path, *command).returncode == 0
+    monkeypatch.setenv("MESH_STORE", "sqlite:store.db")
+    operator = Operator("sqlite:store.db", capsys)
+    for command in ("import", "export"), ("verify", "main.mpl"):
+        assert operator.fork("store", *command).returncode == 0
+    assert operator.ids("--tag 'tenant=x = y'") == ["a", "c"]
+    assert operator.ids("--tag 'tenant=x = y' --tag id=c") == operator.ids("--failed") == ["c"]
+    assert operator.report("list --failed --count")["counts"][0]["runs"] == 1
+    run = operator.report("show job c")
+    assert run["failed"] and run["tags"][1] == {"name": "tenant", "value": "x = y"}
+    selected = operator.report("cancel --tag 'tenant=x = y' --dry-run")["runs"]
+    assert [row["id"] for row in selected] == ["a"]
+    assert "one value" in operator.error("list --tag id=a --tag id=b")
+    operator.write("DELETE FROM _mesh_store_journal WHERE stream = '#id=a'")
+    assert "it has 1 tags" in operator.fork("store", "verify", "main.mpl").stdout
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("operator", STORES, indirect=True)
 def test_list_and_show_describe_runs_without_the_project(operator: Operator) -> None:
     everything = operator.report("list")["runs"]

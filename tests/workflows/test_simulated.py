@@ -96,3 +96,8 @@ def test_check_fails_without_a_safeguard(safeguard: str, violation: str) -> None
 @pytest.mark.parametrize("ending", ["fails", "is cancelled"])
 def test_saga_survives_a_crash_at_each_commit_boundary(ending: str) -> None:
     assert failures("boundaries")[f"boundaries of a saga that {ending}"] == ""
+
+
+def test_runs_are_listed_after_a_crash() -> None:
+    results = outcomes(str(Path(_PROGRAM).with_name("listing.test.mpl")))
+    assert [result.failure for result in results.values()] == [""]

@@ -22,7 +22,9 @@ from meshrt.values.structs.workflows import RunStatus
 from meshrt.workflows import api, listing, outcomes
 from meshrt.workflows.admin import runs as stored_runs
 from meshrt.workflows.registry import TailCall, Workflow
+from meshrt.workflows.upgrade import log_unflagged_runs
 from tests.unit.workflows.fake_gateway import Gateway
+from tests.unit.workflows.operating import in_trio
 from tests.unit.workflows.program import WEEK, Program, receive, start_with, status
 
 ANN = Map({"tenant": "ann"})
@@ -168,3 +170,14 @@ def test_status_that_an_earlier_release_has_stored_is_readable() -> None:
     fields = msgpack.unpackb(encode_term(current), strict_map_key=False)
     old = {key: fields[key] for key in (codec.STRUCT, "state", "operation", "error", "attempts")}
     assert decode_term(msgpack.packb(old)) == current
+
+
+def test_migration_warns_of_completed_runs(
+    program: Program, caplog: pytest.LogCaptureFixture
+) -> None:
+    run = program.run(receive)
+    program.call(in_trio, log_unflagged_runs, program.store)
+    assert not caplog.text
+    run.signal()
+    program.call(in_trio, log_unflagged_runs, program.store)
+    assert "1 completed runs of an earlier release" in caplog.text

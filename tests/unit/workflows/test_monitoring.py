@@ -16,6 +16,7 @@ from meshrt.entities.definition import EntityType
 from meshrt.entities.rules import instrument as entity_instrument
 from meshrt.observe.collection import collect
 from meshrt.observe.providers import PROVIDERS
+from meshrt.observe.runtime_metrics import WORKFLOW_RUNS
 from meshrt.observe.tracing import services
 from meshrt.observe.tracing.spans import CLIENT, CURRENT, FINISHED, Span, parse_context
 from meshrt.process import Process
@@ -137,6 +138,20 @@ def test_loop_of_tail_calls_continues_in_new_traces(monkeypatch: pytest.MonkeyPa
     successors = [span.attributes.get("mesh.workflow.next_trace_id") for span in finished]
     assert [*filter(None, successors)] == [*ticks][1:]
     assert finished[-1].name == "blocked loop" and "broken" in finished[-1].error
+
+
+@pytest.mark.usefixtures("tracing")
+def test_run_that_returns_an_error_is_failed_in_its_span_and_the_metrics() -> None:
+    def body(me: Process) -> Steps:
+        for id_, result in ("ok", 1), ("err", Err("no")):
+            yield from api.await_run(me, (yield from api.start(me, id_, echo, result)), 10_000)
+        (family,) = (f for f in (yield from me.trio(collect)) if f["name"] == WORKFLOW_RUNS.name)
+        return [*FINISHED], {labels[1]: n for labels, n in family["series"] if labels[0] == "echo"}
+
+    echo = workflow("echo", lambda _me, result: result)
+    finished, events = result_of(body)
+    assert [bool(span.error) for span in finished if span.name == "workflow echo"] == [False, True]
+    assert (events["completed"], events["failed"]) == (2, 1)
 
 
 def test_metrics_count_runs_steps_and_mismatches(monkeypatch: pytest.MonkeyPatch) -> None:
