@@ -33,6 +33,7 @@ IN_WORKFLOW = [
 IN_STEP = ["Workflow.idempotency_key", "Workflow.idempotency_key/1", "Workflow.retry"]
 WITH_WORKFLOWS = [
     *(f"Workflow.{name}" for name in ("await", "cancel", "handle", "signal", "start", "status")),
+    *(f"Workflow.{name}" for name in ("count", "resume", "runs")),
     "Workflow.try_cancel",
     "Workflow.read",
     "Workflow.try_signal",
