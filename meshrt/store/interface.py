@@ -415,7 +415,7 @@ class Commit(NamedTuple):
         release: Names to release. A name that this member does not own is left alone.
         purge: A `Member.age`, or None for no purge. A purge deletes the expired requests, and the
             tombstones in this member's shards that were written at a lower age. One from an earlier
-            life of the cluster has the age 0 if it has replies, and is otherwise deleted at once.
+            life of the cluster has the age 0. One without replies is deleted at any age.
             The store may leave some for the next purge. A request that is held gets a new expiry.
         wants_ids: Whether the receipt has the ids of `messages`.
         views: The changes to the view of each type in `states` that has one.

@@ -161,7 +161,7 @@ WHERE claim.owner IS NULL AND claim.epoch + 1 = excluded.epoch"""
 # written at the start of that life. A map without entries takes one byte.
 OLD_TOMBSTONES: Final = f"""
 deleted = 1
-AND CASE WHEN life = {LIFE} THEN age < {{age}} ELSE {{age}} > 0 OR length(replies) < 2 END
+AND (length(replies) < 2 OR CASE WHEN life = {LIFE} THEN age < {{age}} ELSE {{age}} > 0 END)
 AND (SELECT owner FROM _mesh_store_claims WHERE name = shard) = $1"""
 
 # The statistics of a queue are always outdated, and one entity may have nearly all messages. With

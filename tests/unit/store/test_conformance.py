@@ -695,29 +695,33 @@ async def test_retry_postpones_a_message_and_accepts_any_error_text(nodes: Nodes
     assert errors == [("a\\0b \\udc80 é",)]
 
 
+def tombstone(key: bytes, shard: str = SHARD) -> StateRow:
+    return state(key, None, shard)._replace(replies=b"replies")
+
+
 @conformance
 async def test_purge_deletes_only_expired_requests_and_old_tombstones(nodes: Nodes) -> None:
     node, other = await nodes.join(1), await nodes.join(2)
     other.member = other.member._replace(age=9)
     await other.commit(
-        states=[state(b"foreign", None), state(b"other shard", None, OTHER_SHARD)],
+        states=[tombstone(b"foreign"), tombstone(b"other shard", OTHER_SHARD)],
         claim={OTHER_SHARD: 1},
     )
-    old = [state(b"old", None), state(b"rewritten", None), state(b"live")]
+    old = [tombstone(b"old"), tombstone(b"rewritten"), state(b"live")]
     requests = [request(b"expired"), request(b"renewed"), request(b"valid")]
-    await node.commit(states=[*old, state(b"revived", None)], requests=requests, claim={SHARD: 1})
+    await node.commit(states=[*old, tombstone(b"revived")], requests=requests, claim={SHARD: 1})
     await node.commit(states=[state(b"revived")])
     await expire(node.store, b"expired", b"renewed")
     node.member = node.member._replace(age=10)
-    await node.commit(states=[state(b"recent", None)])
+    await node.commit(states=[tombstone(b"recent"), state(b"no replies", None)])
     assert [member.age for member in (await node.store.view(None)).members] == [10, 9]
     await node.commit(
-        states=[state(b"rewritten", None)],
+        states=[tombstone(b"rewritten")],
         requests=[request(b"renewed")],
         purge=10,
     )
     kept = [b"live", b"other shard", b"recent", b"revived", b"rewritten"]
-    assert [row.key for row in await node.states(b"foreign", b"old", *kept)] == kept
+    assert [row.key for row in await node.states(b"foreign", b"old", b"no replies", *kept)] == kept
     found = await node.store.select("SELECT id FROM _mesh_store_requests ORDER BY id")
     assert found == [(b"renewed",), (b"valid",)]
 
@@ -729,7 +733,7 @@ async def test_purge_deletes_the_tombstones_of_an_earlier_life(nodes: Nodes) -> 
     await former.commit(states=[state(b"earlier", None), state(b"live")])
     await former.store.evict(1, 1)
     node = await nodes.join(2)
-    await node.commit(states=[state(b"recent", None)], claim={SHARD: 1})
+    await node.commit(states=[tombstone(b"recent")], claim={SHARD: 1})
     await node.commit(purge=0)
     assert [row.key for row in await node.states(b"earlier", b"live", b"recent")] == [
         b"live",
