@@ -7,8 +7,9 @@ of all its work. Like a commit, a batch never waits for further items.
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass
 from itertools import islice
-from typing import Any, Final, NamedTuple, TypeVar
+from typing import Any, Final, TypeVar
 
 import outcome
 
@@ -25,7 +26,8 @@ BatchFunction = Callable[[SqlStore, Sequence[Item]], Awaitable[Sequence[Result]]
 _MAX_ITEMS: Final = 512
 
 
-class Shared(NamedTuple):
+@dataclass(frozen=True)
+class Shared:
     """The `BatchFunction` of a query without items. All of its callers receive the same result."""
 
     function: Callable[[SqlStore], Awaitable[Any]]

@@ -25,7 +25,7 @@ class _Store(Protocol):
 
 
 class ShardRecord(Protocol):
-    """A named tuple that stands for `size` entries of an index, up to the one at `position`."""
+    """A named tuple that represents `size` entries of an index, up to the one at `position`."""
 
     @property
     def shard(self) -> str: ...

@@ -111,7 +111,8 @@ _current: Final[RunLocal[RunCensus]] = RunLocal()
 
 
 def _waiting_of(address: Address) -> _Waiting | None:
-    return _current.value and _current.value._waiting.get(shard_of(*address))
+    census = _current.value
+    return None if census is None else census._waiting.get(shard_of(*address))
 
 
 def note_wait(address: Address, change: int) -> None:
