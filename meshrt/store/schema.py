@@ -148,9 +148,9 @@ ALTER TABLE _mesh_store_runs ADD expiry bigint NOT NULL DEFAULT 0;
 ALTER TABLE _mesh_store_runs ADD ticket bigint NOT NULL DEFAULT 0;
 CREATE INDEX _mesh_store_runs_by_lane
     ON _mesh_store_runs (type, state, queue, priority, since, ticket, key)
-    WHERE state IN ('ready', 'suspect', 'isolated');
+    WHERE state || '' IN ('ready', 'suspect', 'isolated');
 CREATE INDEX _mesh_store_runs_by_limiter ON _mesh_store_runs (queue, priority, since, ticket, key)
-    WHERE state = 'queued';
+    WHERE state || '' = 'queued';
 CREATE INDEX _mesh_store_runs_by_expiry ON _mesh_store_runs (shard, expiry, key) WHERE expiry <> 0;
 CREATE INDEX _mesh_store_runs_by_shard ON _mesh_store_runs (shard, (state || ''), key)
     WHERE expiry = 0;

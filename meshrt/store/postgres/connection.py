@@ -28,22 +28,25 @@ _DEFAULTS: Final = FAST_FAILURE | {"fallback_application_name": "mesh store"}
 
 # The settings that every transaction needs. Below `on`, `synchronous_commit` would acknowledge a
 # commit that a crash or a failover loses. A warning is the only sign of a cancelled wait for the
-# replica. A direct connection has them for its session. Through a pooler, that would affect other
-# clients, so they precede each statement in its transaction.
+# replica. The statistics of a queue are always outdated, so a plan must use only index lookups. JIT
+# compilation takes longer than any of the statements. A direct connection has these settings for
+# its session. Through a pooler, that would affect other clients, so they precede each statement in
+# its transaction.
 _SETTINGS: Final = """
 SELECT set_config('lock_timeout', {lock_timeout}::text, {is_local}),
-    set_config('client_min_messages', 'warning', {is_local}),
+    set_config('client_min_messages', 'warning', {is_local}), set_config('jit', 'off', {is_local}),
+    set_config('enable_seqscan', 'off', {is_local}),
+    set_config('enable_bitmapscan', 'off', {is_local}),
     set_config('synchronous_commit', CASE current_setting('synchronous_commit')
         WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, {is_local})"""
 
-# A stricter isolation level would only add serialization failures, which are retried. JIT
-# compilation takes longer than any of the statements, and so does planning. A plan that was made
-# for an empty table is still used after the table has grown, so it must use only index lookups.
+# A stricter isolation level would only add serialization failures, which are retried. Planning
+# takes longer than the statements. A plan that was made for an empty table is still used after the
+# table has grown, so its joins must be index lookups too.
 # A pooler invents its process ID, so the statement has no effect there.
 _CONFIGURE: Final = f"""{_SETTINGS.format(lock_timeout="$2", is_local="false")},
     set_config('default_transaction_isolation', 'read committed', false),
-    set_config('jit', 'off', false), set_config('plan_cache_mode', 'force_generic_plan', false),
-    set_config('enable_seqscan', 'off', false), set_config('enable_bitmapscan', 'off', false),
+    set_config('plan_cache_mode', 'force_generic_plan', false),
     set_config('enable_hashjoin', 'off', false), set_config('enable_mergejoin', 'off', false)
 WHERE pg_backend_pid() = $1"""
 

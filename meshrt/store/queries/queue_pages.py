@@ -4,16 +4,23 @@ from __future__ import annotations
 
 from typing import Final, NamedTuple
 
+from meshrt.store.interface import NEVER
 from meshrt.store.tables import SqlStore
 
-# A query must repeat the condition of a partial index word for word.
-_IN_LANE: Final = "state IN ('ready', 'suspect', 'isolated')"
-_AT_LIMITER: Final = "state = 'queued'"
+# A query must repeat the condition of a partial index word for word. The concatenation keeps the
+# planners from using it for another index, and so do the comparisons of whole rows.
+_IN_LANE: Final = "state || '' IN ('ready', 'suspect', 'isolated')"
+_AT_LIMITER: Final = "state || '' = 'queued'"
+
+_NEXT_LANE: Final = f"""
+SELECT type, state, queue FROM _mesh_store_runs
+WHERE {_IN_LANE} AND (type, state, queue, priority) >= ($1, $2, $3, {NEVER})
+ORDER BY type, state, queue LIMIT 1"""
 
 _PAGE: Final = """
 SELECT priority, since, ticket, key, type FROM _mesh_store_runs
-WHERE {condition} AND (priority, since, ticket, key) >= ($1, $2, $3, $4)
-ORDER BY priority, since, ticket, key LIMIT {size}"""
+WHERE {condition} AND ({queue}, priority, since, ticket, key) >= ({values}, $1, $2, $3, $4)
+AND ({queue}) <= ({values}) ORDER BY {queue}, priority, since, ticket, key LIMIT {size}"""
 
 _IN_SHARD: Final = "(SELECT owner FROM _mesh_store_claims WHERE name = shard) = $8"
 
@@ -40,20 +47,7 @@ class Lane(NamedTuple):
 
 async def next_lane(store: SqlStore, after: tuple[str, str, str]) -> Lane | None:
     """Return the first lane after `after` that has a run on any member, or None."""
-    # SQLite would read past all rows of `after` for one comparison of the three columns.
-    conditions = (
-        "type = $1 AND state = $2 AND queue > $3",
-        "type = $1 AND state > $2",
-        "type > $1",
-    )
-    parts = [
-        f"""SELECT * FROM (
-            SELECT type, state, queue FROM _mesh_store_runs WHERE {_IN_LANE} AND {condition}
-            ORDER BY type, state, queue LIMIT 1) AS part"""
-        for condition in conditions
-    ]
-    sql = f"SELECT * FROM ({' UNION ALL '.join(parts)}) AS lane ORDER BY type, state, queue LIMIT 1"
-    return next(iter(await store.select_records(Lane, sql, *after)), None)
+    return next(iter(await store.select_records(Lane, _NEXT_LANE, *after)), None)
 
 
 async def in_lane(
@@ -64,12 +58,14 @@ async def in_lane(
     size: int,
 ) -> list[QueuedRun]:
     """Return the first `size` runs of a lane in the member's shards, from the rank `start` on."""
-    condition = f"{_IN_LANE} AND type = $5 AND state = $6 AND queue = $7 AND {_IN_SHARD}"
-    sql = _PAGE.format(condition=condition, size=size)
+    condition = f"{_IN_LANE} AND {_IN_SHARD}"
+    sql = _PAGE.format(
+        condition=condition, queue="type, state, queue", values="$5, $6, $7", size=size
+    )
     return sorted(await store.select_records(QueuedRun, sql, *start, *lane, member))
 
 
 async def at_limiter(store: SqlStore, limiter: str, start: _Rank, size: int) -> list[QueuedRun]:
     """Return the first `size` runs that wait for a limiter, from the rank `start` on."""
-    sql = _PAGE.format(condition=f"{_AT_LIMITER} AND queue = $5", size=size)
+    sql = _PAGE.format(condition=_AT_LIMITER, queue="queue", values="$5", size=size)
     return sorted(await store.select_records(QueuedRun, sql, *start, limiter))

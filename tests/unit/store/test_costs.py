@@ -22,7 +22,7 @@ from meshrt.store.interface import (
 )
 from meshrt.store.opening import memory_store
 from meshrt.store.postgres.store import PostgresStore
-from meshrt.store.queries import message_counts, run_counts, run_expiry, view_catalogue
+from meshrt.store.queries import message_counts, queue_pages, run_counts, run_expiry, view_catalogue
 from meshrt.store.queries.view_catalogue import Cursor
 from meshrt.store.shards import shards_of
 from meshrt.store.sqlite.store import SqliteStore
@@ -295,6 +295,43 @@ def test_search_for_expired_runs_reads_only_the_due_ones_of_its_shards(
             async with counting(store) as counts[-1]["first"]:
                 assert await run_expiry.first_runs(store, [SHARD, "none"]) == runs
             assert ([run.key for run in runs], rest) == ([b"k"], {})
+        return counts
+
+    assert_constant(*trio.run(main))
+
+
+@pytest.mark.parametrize("statistics", ["none", "current"])
+def test_page_of_a_queue_does_not_depend_on_the_backlog(store: SqlStore, statistics: str) -> None:
+    start = (5, 100, 0, b"")
+    queues = [("ready", ""), ("ready", "gpu"), ("suspect", ""), ("queued", "a"), ("queued", "b")]
+
+    async def main() -> list[dict[str, list[int]]]:
+        node = await without_autovacuum(store)
+        await node.commit(claim={SHARD: 1})
+        counts: list[dict[str, list[int]]] = []
+        for numbers in range(200), range(200, 2000):
+            await node.commit(
+                runs=[
+                    run_row(f"{n} {state} {queue}".encode(), state=state)._replace(
+                        shard=SHARD, queue=queue, since=n
+                    )
+                    for n in numbers
+                    for state, queue in queues
+                ]
+            )
+            if statistics == "current":
+                await store.select("ANALYZE _mesh_store_runs")
+            counts.append({})
+            lanes = [("", "", "")]
+            async with counting(store) as counts[-1]["lanes"]:
+                while lane := await queue_pages.next_lane(store, lanes[-1]):
+                    lanes.append(lane)
+            async with counting(store) as counts[-1]["lane"]:
+                ready = await queue_pages.in_lane(store, MEMBER.id, lanes[2], start, 3)
+            async with counting(store) as counts[-1]["limiter"]:
+                queued = await queue_pages.at_limiter(store, "b", start, 3)
+            assert [lane[1:] for lane in lanes[1:]] == queues[:3]
+            assert [run.since for run in (*ready, *queued)] == [100, 101, 102] * 2
         return counts
 
     assert_constant(*trio.run(main))
