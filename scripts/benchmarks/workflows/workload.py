@@ -29,7 +29,8 @@ CONCURRENCY = 8
 _START_TIMEOUT = 60.0
 
 
-def _new_order(n: int) -> Order:
+def new_order(n: int) -> Order:
+    """Return an order with a new id, whose items depend on `n`."""
     items = [
         {"sku": f"sku-{(n * 31 + line) % 9973}", "quantity": 1 + line, "cents": 100 + n % 5000}
         for line in range(1 + n % 8)
@@ -62,7 +63,7 @@ async def when_ready(request: Callable[[], Awaitable[Any]], error: type[Exceptio
 async def _repeat(run: Run, mode: str, steps: int, until: float, n: int) -> int:
     runs = 0
     while not runs or time.monotonic() < until:
-        order = _new_order(n + 7 * runs)
+        order = new_order(n + 7 * runs)
         if await run(mode, steps, order) != steps * total(order):
             raise RuntimeError(f"the run {order['id']} has a wrong result")
         runs += 1
