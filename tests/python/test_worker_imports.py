@@ -252,3 +252,27 @@ def test_failed_import_in_a_submodule_is_named(tmp_path: Path) -> None:
     create(tmp_path, SEND.replace("mailer", "app.mailer") + MAIN, **{"app/mailer": "import absent"})
     error = "cannot import `app.mailer`: ModuleNotFoundError: No module named 'absent'"
     assert error in python(tmp_path).stderr
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("roles", "is_restricted", "missing", "starts"),
+    [
+        ("", "0", "embedding", True),
+        ("gpu", "0", "embedding", False),
+        ("gpu", "0", "parsing", False),
+        ("gpu", "1", "parsing", True),
+    ],
+)
+def test_node_needs_only_the_packages_of_its_roles(
+    tmp_path: Path, roles: str, is_restricted: str, missing: str, starts: bool
+) -> None:
+    main = (
+        '@step(on: "gpu") @python("embedding.run") pub fn embed()\n'
+        '@step @python("parsing.run") pub fn parse()\n'
+        'fn main() = println("started")\n'
+    )
+    modules = dict.fromkeys(("embedding", "parsing"), "def run(): ...")
+    create(tmp_path, main, **modules | {missing: "import absent_package"})
+    result = python(tmp_path, MESH_NODE_ROLES=roles, MESH_NODE_ROLES_ONLY=is_restricted)
+    assert (result.stdout == "started\n", "absent_package" in result.stderr) == (starts, not starts)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import select
 import socket
 import threading
+import time
 from collections import Counter
 from contextlib import suppress
 
@@ -16,6 +17,7 @@ class Proxy:
 
     Attributes:
         dropped_answer: Set once the proxy has dropped the answer that `drop_answer` selects.
+        latency: The seconds by which it delays each request, and thus each round trip.
     """
 
     def __init__(self, target: int) -> None:
@@ -23,6 +25,7 @@ class Proxy:
         self._listener = socket.create_server(("127.0.0.1", 0))
         self.port: int = self._listener.getsockname()[1]
         self.dropped_answer = threading.Event()
+        self.latency = 0.0
         self._marker: bytes | None = None
         self._connected = threading.Event()
         self._connected.set()
@@ -92,6 +95,8 @@ class Proxy:
                 elif not is_request and doomed.is_set():
                     self.dropped_answer.set()
                     break
+                if is_request and self.latency:
+                    time.sleep(self.latency)
                 sink.sendall(data)
         self._connected.wait()
         with suppress(OSError):

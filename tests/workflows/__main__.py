@@ -13,7 +13,7 @@ from collections.abc import Callable
 
 from tests.cluster.acceptance import run_command, running, say
 from tests.support.postgres.server import temporary_server
-from tests.workflows import costs, faults, pipeline
+from tests.workflows import costs, faults, pipeline, queues
 from tests.workflows.cluster import Shop
 
 Scenario = Callable[[Shop, float], str]
@@ -45,6 +45,11 @@ _SCENARIOS: dict[str, Scenario] = {
     "unpatched": _sized(faults.unpatched_upgrade, 300, 10),
     "concurrency": _sized(faults.concurrency, 600, 100),
     "rate": _sized(faults.rate, 300, 100),
+    "backlog": _sized(queues.backlog, 100_000, 2000),
+    "tenants": _sized(queues.tenants, 10_000, 100),
+    "large-limit": _sized(queues.large_limit, 10_000, 1000),
+    "scale-out": lambda shop, scale: queues.scale_out(shop, 0, max(30 * scale, 6)),
+    "scale-out-20ms": lambda shop, scale: queues.scale_out(shop, 0.02, max(30 * scale, 6)),
     "await": _sized(faults.await_across_moves, 500, 10),
     "sleeping": _waiting("sleep"),
     "queued-for-step": _waiting("stall-alone"),
@@ -73,7 +78,9 @@ def _run(store: str, names: list[str], scale: float) -> None:
 def main(arguments: list[str]) -> int:
     """Run the scenarios. Return the exit status: 0 if no guarantee was violated."""
     names = [*_SCENARIOS, *_PIPELINES]
-    return run_command("workflows", names, ("outage", "outage-alone"), _run, arguments)
+    return run_command(
+        "workflows", names, ("outage", "outage-alone", "scale-out-20ms"), _run, arguments
+    )
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ import pytest
 from tests.support.conda_forge import Missing
 from tests.support.postgres.replication import replicated_pair
 from tests.support.postgres.server import temporary_server
-from tests.workflows import faults
+from tests.workflows import faults, queues
 from tests.workflows.cluster import Shop
 
 _LEASE = 1.5
@@ -47,4 +47,11 @@ def test_runs_outlast_an_upgrade_without_a_patch_and_a_rollback(tmp_path: Path) 
     with Shop.running(tmp_path, None, _LEASE) as shop:
         shop.grow(2)
         faults.unpatched_upgrade(shop, 4)
+        shop.assert_no_crashes()
+
+
+@pytest.mark.slow
+def test_tenants_keep_their_limits_through_a_kill(tmp_path: Path) -> None:
+    with Shop.running(tmp_path, None, _LEASE) as shop:
+        queues.tenants(shop, 40, kills=1)
         shop.assert_no_crashes()

@@ -218,6 +218,13 @@ def test_permit_that_is_returned_during_its_audit_is_not_taken_back_twice() -> N
     assert not LimiterState.from_term(queue.state).missing
 
 
+def test_forgotten_permit_frees_no_other() -> None:
+    queue = Queue(1).add(0)
+    queue.apply(lambda limiter: limiter._holders.clear())
+    queue.add(1, 2).release(0)
+    assert queue.granted == [0, 1]
+
+
 # Values.
 
 

@@ -77,12 +77,28 @@ end
 
 @step(concurrency: 1) fn stall_alone(id :: String) -> String ! String = stall(id)
 
+@step(concurrency: 2, per: _tenant)
+fn extract(_tenant :: String, id :: String) -> String ! String = post("tenant", id)
+
+@step(concurrency: 10000) fn wide(id :: String) -> String ! String do
+  if id.starts_with("hold") do
+    stall(id)
+  else
+    Ok(id)
+  end
+end
+
+@step fn nap() = Timer.sleep(2000)
+
 @workflow fn job(kind :: String, id :: String) -> String ! String do
   case kind do
     "plain" -> plain(id)
     "twice" -> Ok("${plain(id)?} ${plain("${id}-again")?}")
     "limited" -> limited(id)
     "metered" -> metered(id)
+    "tenant" -> extract(id.split("-")[0], id)
+    "wide" -> wide(id)
+    "nap" -> Ok("${nap()}")
     "poison" -> poison(id)
     "stall" -> stall(id)
     "stall-alone" -> stall_alone(id)
