@@ -19,6 +19,7 @@ from meshc.types.terms.term import TCon, TFun, Type, free_variables, prune
 _CONVERTERS = {
     "RunState": "run_state",
     "RunStatus": "run_status",
+    "ScheduleInfo": "schedule_info",
     "WorkflowError": "workflow_error",
 }
 

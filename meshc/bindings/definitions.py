@@ -20,6 +20,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Iterable
 from dataclasses import dataclass, field
+from functools import partial
 from textwrap import indent
 
 from meshc.bindings.context import BindingContext
@@ -36,11 +37,13 @@ from meshc.types.dictionaries.passing import parameters as dictionary_parameters
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.expressions.request_options import entity_options
 from meshc.types.terms.print import show
-from meshc.types.terms.term import BOOL, INT, STRING, Scheme, TCon, TFun, Type, map_of
+from meshc.types.terms.term import BOOL, INT, STRING, UNIT, Scheme, TCon, TFun, Type, map_of
 from meshc.types.typed import Actor, Function, Service, Struct, Sum
 
 # Only an entity's own handlers can use `timer`.
 _ENTITY_OPTIONS = ("id", "timeout", "after")
+
+_SCHEDULES = TCon("List", (TCon("ScheduleInfo"),))
 
 
 @dataclass
@@ -94,6 +97,7 @@ class Definitions:
         """Return a class whose methods `start` and `handle` return a handle of the type `run`."""
         module, key = self.module, ("fn", function.name, function.arity)
         workflow, result = module.definition(module.typed.name, key), hint(module, run, "got")
+        scheduling = self._schedule_methods(function.name, parameters, workflow)
         taken = {"id"}
         parameters = [("id", STRING), *((_unique(name, taken), t) for name, t in parameters)]
 
@@ -123,7 +127,7 @@ class Definitions:
         methods += self._searches(function.name, workflow, run)
 
         base = module.runtime(WORKFLOWS, "WorkflowClient")
-        lines = (f"@staticmethod\n{ast.unparse(method)}" for method in methods)
+        lines = (f"@staticmethod\n{ast.unparse(method)}" for method in methods + scheduling)
         return self._named_class(f"{module.public(module.typed.name, key)}({base})", lines)
 
     def _searches(self, name: str, workflow: str, run: TCon) -> list[ast.stmt]:
@@ -153,6 +157,32 @@ class Definitions:
         body = routine.call(INT, called, [workflow])
         doc = "Return the number of the matching runs."
         return [runs, routine.definition("count", "int", body, self.hidden, doc)]
+
+    def _schedule_methods(self, name: str, parameters: Parameters, workflow: str) -> list[ast.stmt]:
+        """Return the methods `schedule`, `unschedule` and `schedules` of a workflow's class."""
+        module, taken = self.module, {"name"}
+        parameters = [("name", STRING), *((_unique(other, taken), t) for other, t in parameters)]
+        tags = hint(module, map_of(STRING, STRING), "given")
+        options = {"cron": "str", "zone": "str", "priority": "int", "tags": tags}
+        keywords = [(_unique(option, taken), type_) for option, type_ in options.items()]
+        request = partial(FunctionBuilder, module, name, crosses_threads=True, is_request=True)
+        with_options = module.runtime(WORKFLOWS, "with_options")
+        methods = []
+        for method, routine, result in (
+            ("schedule", request(parameters, options=keywords), UNIT),
+            ("unschedule", request(parameters[:1]), UNIT),
+            ("schedules", request([("after", STRING), ("limit", INT)]), _SCHEDULES),
+        ):
+            routine.required = {keywords[0][0]}
+            function = module.runtime("meshrt.workflows.schedule_api", method)
+            values = ", ".join([function, *map("{}={}".format, options, routine.options)])
+            arguments = routine.arguments()
+            arguments.insert(2 if method == "schedules" else 1, workflow)
+            body = routine.call(result, f"{with_options}({values})", arguments)
+            methods.append(
+                routine.definition(method, hint(module, result, "got"), body, self.hidden)
+            )
+        return methods
 
     def _routine(
         self, name: str, parameters: Parameters, *, first: str = "", crosses_threads: bool = False

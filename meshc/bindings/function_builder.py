@@ -62,6 +62,8 @@ class FunctionBuilder:
         self.parameters = parameters
         self.optional: set[str] = set()
         """The parameters that default to `...`."""
+        self.required: set[str] = set()
+        """The options without a default."""
         self.crosses_threads = crosses_threads
         self.is_request = is_request
         self.is_service = is_service
@@ -125,7 +127,10 @@ class FunctionBuilder:
         if self.options:
             hints += [
                 "*",
-                *(f"{option}: {type_} | None = None" for option, type_ in self.options.values()),
+                *(
+                    f"{option}: {type_}{' | None = None' * (option not in self.required)}"
+                    for option, type_ in self.options.values()
+                ),
             ]
         head = f"def {name}({', '.join(filter(None, [self.first, *hints]))}) -> {result}:"
         lines = f"{doc!r}\n{body}" if doc else body

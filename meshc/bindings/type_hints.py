@@ -38,6 +38,7 @@ _OBJECTS = {
     "Pid": ("meshrt.python.pid_handle", "PidHandle"),
     "RunState": (WORKFLOWS, "RunState"),
     "RunStatus": (WORKFLOWS, "RunStatus"),
+    "ScheduleInfo": (WORKFLOWS, "ScheduleInfo"),
     "WorkflowError": ("meshrt.python.errors", "WorkflowError"),
 }
 

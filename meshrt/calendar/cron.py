@@ -14,9 +14,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import UTC, datetime
 
-from cronsim import CronSim, CronSimError
-
-from meshrt.calendar.zones import Zone
+__mesh_preload__ = ("cronsim", "meshrt.calendar.zones")
 
 # The library searches 50 years from its start, which covers the 28-year cycle of the weekdays.
 _CHECK_FROM_MS = 1_700_000_000_000
@@ -57,6 +55,11 @@ def latest_slot(expression: str, zone: str, not_after_ms: int) -> int:
 
 
 def _slots(expression: str, zone: str, start_seconds: int, *, reverse: bool) -> Iterator[int]:
+    # Most programs with workflows have no schedule.
+    from cronsim import CronSim, CronSimError
+
+    from meshrt.calendar.zones import Zone
+
     try:
         info = UTC if zone == "UTC" else Zone(zone).info
     except LookupError:
@@ -65,4 +68,7 @@ def _slots(expression: str, zone: str, start_seconds: int, *, reverse: bool) -> 
         times = CronSim(expression, datetime.fromtimestamp(start_seconds, info), reverse)
     except CronSimError as error:
         raise CronError("cron", str(error).lower()) from None
+    except ValueError:
+        # The library passes digits such as `²` to `int`.
+        raise CronError("cron", "bad number") from None
     return (int(time.timestamp()) * 1000 for time in times)

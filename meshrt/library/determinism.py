@@ -115,7 +115,7 @@ _TABLES: Final = {
     },
     Determinism.RECORDED: {
         "Entity": "attempt",
-        "Workflow": "await cancel signal start status try_cancel try_signal",
+        "Workflow": "await cancel schedule signal start status try_cancel try_signal unschedule",
     },
     Determinism.BODY_ONLY: {
         "Workflow": """accept_arguments accept_duration attempt commit deprecate_patch now

@@ -235,6 +235,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
             ),
         ),
         LibraryType("RunStatus", ("meshrt.values.structs.workflows.RunStatus",)),
+        LibraryType("ScheduleInfo", ("meshrt.values.structs.workflows.ScheduleInfo",)),
         *(
             LibraryType(name, (f"meshrt.values.structs.workflows.{name}",), ("T",))
             for name in ("Run", "Signal", "Stream")

@@ -202,6 +202,52 @@ def count(
     return (yield from listing.count(me, workflow, tags=tags, state=state, failed=failed))
 
 
+@mesh("Workflow.schedule", "(String, F) -> ()", suspends=True)
+def schedule(
+    me: Process, name: str, workflow: Any, *arguments: Any, **options: Any
+) -> Generator[Any, Any, None]:
+    """Store the schedule `name`, which starts a run of a `@workflow` function at each of its times.
+
+    The workflow's arguments follow its name. The option `cron:` is required, and `zone:` defaults
+    to `"UTC"`. `priority:` and `tags:` are as in `Workflow.start`. The id of a run is the name, `/`
+    and its time in UTC. After downtime, only the latest missed run starts.
+
+    A repeated call replaces the schedule, and neither repeats nor skips a run. In the handler of an
+    entity, the change is committed with the turn. Panics if the expression or the zone is invalid,
+    or if the name belongs to another workflow. `Entity.attempt` catches that.
+
+    Example: Workflow.schedule("fees", checkout, 450, cron: "0 9 29 2 *", zone: "Asia/Tokyo") == ()
+    """
+    from meshrt.workflows import schedule_api
+
+    yield from schedule_api.schedule(me, name, workflow, *arguments, **options)
+
+
+@mesh("Workflow.unschedule", "(String) -> ()", suspends=True)
+def unschedule(me: Process, name: str) -> Generator[Any, Any, None]:
+    """Remove the schedule `name`, if it exists. The runs that it has started continue.
+
+    Example: Workflow.unschedule("no such schedule") == ()
+    """
+    from meshrt.workflows import schedule_api
+
+    yield from schedule_api.unschedule(me, name)
+
+
+@mesh("Workflow.schedules", "(String, Int) -> List<ScheduleInfo>", suspends=True)
+def schedules(me: Process, after: str, limit: int) -> Generator[Any, Any, Any]:
+    """Return the first `limit` schedules of `Workflow.schedule` whose names follow `after`.
+
+    Pass `""` for the first page, and the last name for the next one. `limit` is at most 500. Each
+    item has the fields `name`, `workflow`, `cron`, `zone` and `due`, the time of its next run.
+
+    Example: Workflow.schedules("", 100).all(fn schedule -> schedule.name != "" end)
+    """
+    from meshrt.workflows import schedule_api
+
+    return (yield from schedule_api.schedules(me, after, limit))
+
+
 @mesh("Workflow.receive", "(Signal<T>, Int) -> T?", suspends=True)
 def receive(me: Process, signal: Signal, ms: int) -> Generator[Any, Any, Any]:
     """Return the next value of a signal, or `None` if none arrives within `ms` milliseconds.
@@ -431,8 +477,8 @@ def retry(reason: str, delay: int | None = None) -> NoReturn:
     """Fail the current attempt of a step, without a crash report.
 
     The step is retried after a backoff, or with the option `delay:` after that many milliseconds.
-    Meanwhile it counts towards no limit. If it has no retries left, the run is blocked with
-    `reason`. Only a step can call this function.
+    While it waits, it counts towards no limit. If it has no retries left, the run is blocked
+    with `reason`. Only a step can call this function.
 
     Example: if Workflow.id() == "" do Workflow.retry("the provider is busy") else true end
     """

@@ -28,11 +28,16 @@ Such a type has a quarter of the shards. A program may have dozens of workflows,
 keeps the claims of all shards.
 """
 
+SCHEDULES: Final = "@schedules"
+"""The entity type of named schedules. Any program with a workflow has it, so it has few shards."""
+
 
 @cache
 def shards_of(type_name: str) -> tuple[str, ...]:
     """Return the names of the claims of an entity type."""
     count = SHARDING.count // 4 if type_name.startswith(WORKFLOW_PREFIX) else SHARDING.count
+    if type_name == SCHEDULES:
+        count = max(count // 16, 1)
     return tuple(shard_name(type_name, number) for number in range(count))
 
 

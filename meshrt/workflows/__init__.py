@@ -26,6 +26,9 @@
     limiters     the entity type that enforces the limits of steps
     pages        the rows of a list that is too long for the state of a run
     schedules    the entity type that starts the runs of cron schedules
+    named_schedules  the entity type of the schedules that programs create
+    schedule_list  the reading of those schedules from the store
+    schedule_api the functions for those schedules, also for clients
     queries      the searches for runs, and the reading of journals
     evidence     the rows of runs, for the check of a build against the store
     admission    the refusal of a build that cannot replay the unfinished runs

@@ -420,7 +420,7 @@ class Attempt:
                     raise Blocked(failure.message) from None
                 return self._conclude(operation, journal.RETURNED, data)
             error = _storable(outcome._0)
-            delay = self._live and self._live.context.retry_delay
+            delay = self._live.context.retry_delay if self._live else None
             is_excused = step.failover is None and self._is_in_outage
             if is_excused and delay is None:
                 yield from self.release(me, error)

@@ -26,7 +26,7 @@ from meshrt.node.wire.statuses import with_timeout
 from meshrt.process.core.process import Process
 from meshrt.schema.source_names import handler_title
 from meshrt.store.interface import Message, StoreError, encode_key
-from meshrt.store.shards import shard_of
+from meshrt.store.shards import SCHEDULES, shard_of
 from meshrt.store.tables import SqlStore
 from meshrt.terms.stored import decode_term, encode_term
 from meshrt.values.structs.workflows import Run
@@ -135,6 +135,8 @@ def send(
 
 def call_failure(type: str, handler: str, status: int, text: str) -> EntityCallFailed:
     """Return the panic for a failed request to an entity or a run."""
+    if type == SCHEDULES:
+        return EntityCallFailed(f"Workflow.{handler}", status, text)
     if type.startswith(TYPE_PREFIX):
         return EntityCallFailed(f"Workflow.{handler} of {source_name(type)}", status, text)
     return EntityCallFailed(handler_title(type, handler), status, text)

@@ -23,8 +23,9 @@ from meshrt.schema.source_names import SOURCE_NAMES
 from meshrt.schema.versions import Version
 from meshrt.store.tables import SqlStore
 from meshrt.workflows import gateway as _gateway  # noqa: F401 - it registers the clients' operations
-from meshrt.workflows import limiters, records
+from meshrt.workflows import limiters, named_schedules, records
 from meshrt.workflows import listing as _listing  # noqa: F401 - so does this module
+from meshrt.workflows import schedule_api as _schedule_api  # noqa: F401 - and this one
 from meshrt.workflows.admission import ReplayCheck
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.execution import EXECUTIONS
@@ -84,8 +85,8 @@ def define_workflow(
     records.host(workflow)
     if not is_registered(limits.TYPE):
         limiters.host()
+    named_schedules.host()
     if workflow.cron:
-        # Only these programs load the cron library and the time zones.
         from meshrt.workflows import schedules
 
         schedules.host()

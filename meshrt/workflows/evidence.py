@@ -2,6 +2,7 @@
 
 A run needs the types in its record, its journal, its streams and its unread signals, and in the
 stored casts that start or signal it. A finished run is never replayed, so only its result counts.
+A named schedule counts like the start of its next run.
 """
 
 from __future__ import annotations
@@ -29,6 +30,7 @@ from meshrt.store.tables import SqlStore
 from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry, Operation
+from meshrt.workflows.rules.named_schedule import SetSchedule, decode_request, decode_state
 from meshrt.workflows.rules.record import FINISHED, TYPE_PREFIX, Record, split_signal_name
 from meshrt.workflows.rules.requests import SignalRun, StartRun, decode_change
 
@@ -40,6 +42,25 @@ def _read_cast(row: Message) -> Contents:
         case SignalRun() as signal:
             return [_signal(signal.name)], [signal.data]
     return [], []
+
+
+def _schedule_of(row: StateRow | Message) -> SetSchedule | None:
+    if isinstance(row, Message):
+        return decode_request(row.arguments)
+    state = decode_state(row.state or b"")
+    return state.request if state else None
+
+
+def _scheduled_type(row: StateRow | Message) -> str:
+    schedule = _schedule_of(row)
+    return TYPE_PREFIX + schedule.workflow if schedule else ""
+
+
+def _read_schedule(row: StateRow | Message) -> Contents:
+    schedule = _schedule_of(row)
+    assert schedule is not None
+    start = StartRun.from_term(schedule.start)
+    return [_run(start.parameters, start.result_type)], [start.arguments]
 
 
 def _record_of(row: StateRow) -> Record | None:
@@ -127,7 +148,7 @@ def _facts_of(operation: Operation | None) -> list[Fact]:
         return []
     if operation.kind == journal.RECEIVE:
         return [(SIGNAL, operation.name, operation.types)]
-    if operation.kind in (journal.STEP, journal.CALL):
+    if operation.kind in (journal.STEP, journal.CALL, journal.SCHEDULE):
         return [(STEP, operation.name, operation.types)]
     return [(STEP, operation.target.workflow, operation.types)] if operation.target else []
 
@@ -135,6 +156,10 @@ def _facts_of(operation: Operation | None) -> list[Fact]:
 _RECORDS, _JOURNALS = row_pages.runs_except(FINISHED)
 _source: Final = partial(Source, has_runs=True)
 _SOURCES: Final = (
+    *(
+        _source(rows, VALUE_KINDS | {RUN}, _read_schedule, schedule_owner=_scheduled_type)
+        for rows in (*row_pages.messages_of(SetSchedule.TAG), row_pages.states())
+    ),
     *(
         _source(rows, VALUE_KINDS | {RUN, SIGNAL}, _read_cast)
         for rows in row_pages.messages_of("start", "signal")

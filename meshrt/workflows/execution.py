@@ -46,6 +46,7 @@ from meshrt.workflows.rules.journal import (
     encode_duration,
 )
 from meshrt.workflows.rules.lifecycle import REUSED_CHILD_ID
+from meshrt.workflows.rules.named_schedule import RemoveSchedule, SetSchedule
 from meshrt.workflows.rules.positional import decode_part
 from meshrt.workflows.rules.record import TYPE_PREFIX, Address, Parent, Record
 from meshrt.workflows.rules.requests import CancelRun, SignalRun, StartRun
@@ -385,6 +386,20 @@ class Execution:
         self._cancelled.append(address)
         fields = client.fields_of(address, CancelRun())
         return self._request(me, _operation(journal.CANCEL, address), fields)
+
+    def change_schedule(
+        self, me: Process, address: Address, request: SetSchedule | RemoveSchedule
+    ) -> Later:
+        """Create, replace or remove a named schedule."""
+        if isinstance(request, RemoveSchedule):
+            operation = Operation(journal.UNSCHEDULE, digest=_digest(journal.NOTHING, address.id))
+        else:
+            start = StartRun.from_term(request.start)
+            types = f"{start.parameters} -> {start.result_type}"
+            # As for a start, a build may change the priority and the tags.
+            digest = _digest(start.arguments, (address.id, request.cron, request.zone))
+            operation = Operation(journal.SCHEDULE, request.workflow, types, digest)
+        return self._request(me, operation, client.fields_of(address, request))
 
     def status(self, me: Process, run: Run) -> Later:
         """Return the status of a run."""

@@ -130,10 +130,8 @@ def _change(me: Process, _connection: Connection, request: ClientRequest) -> Ste
         raise malformed(request) from None
     # A record stores these values unchecked. Only a run or an operator may use the other forms.
     match handler, arguments:
-        case StartRun.TAG, tuple((str(), str(), bytes(), tuple(()), *options)):
-            start = StartRun.from_term(arguments[:4])
-            _set_options(request, start, options)
-            change: Change = start
+        case StartRun.TAG, _:
+            change: Change = checked_start(request, arguments)
         case SignalRun.TAG, tuple((str(), bytes())):
             change = SignalRun.from_term(arguments)
         case CancelRun.TAG, tuple((False, "")):
@@ -150,6 +148,16 @@ def _change(me: Process, _connection: Connection, request: ClientRequest) -> Ste
         return (yield from client.to_existing(me, driver, address, send, seconds))
     except EntityCallFailed as failure:
         raise RequestFailed(failure.status, failure.text) from None
+
+
+def checked_start(request: ClientRequest, term: object) -> StartRun:
+    """Return the start that a client has sent as `term`. Raises `RequestFailed`."""
+    match term:
+        case tuple((str(parameters), str(result_type), bytes(data), tuple(()), *options)):
+            start = StartRun(parameters, result_type, data)
+            _set_options(request, start, options)
+            return start
+    raise malformed(request)
 
 
 def _set_options(request: ClientRequest, start: StartRun, fields: list[object]) -> None:

@@ -25,6 +25,7 @@ from meshrt.python.cluster_calls import in_cluster, in_cluster_async
 from meshrt.python.convert import (
     from_datetime,
     to_bool,
+    to_datetime,
     to_int,
     to_plain_map,
     to_str,
@@ -80,6 +81,17 @@ class RunStatus:
     error: str
     attempts: int
     failed: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class ScheduleInfo:
+    """A named schedule. `workflow` is a stored name, and `due` is the time of the next run."""
+
+    name: str
+    workflow: str
+    cron: str
+    zone: str
+    due: datetime
 
 
 class WorkflowClient:
@@ -387,6 +399,8 @@ def _change(me: Process, request: Callable[..., api.Later], *arguments: Any) -> 
 
 # The conversion of each keyword argument of a workflow's methods.
 _OPTIONS: Final[dict[str, Callable[[Any], object]]] = {
+    "cron": to_str,
+    "zone": to_str,
     "priority": to_int,
     "delay": partial(to_timeout, name="delay"),
     "tags": partial(to_plain_map, key=str, item=str),
@@ -405,7 +419,7 @@ def _converted(options: dict[str, object]) -> dict[str, Any]:
     converted = {}
     for name, value in options.items():
         try:
-            if value is not None:
+            if value is not None or name == "cron":
                 converted[name] = _OPTIONS[name](value)
         except Mismatch as error:
             raise Mismatch(f"in the option `{name}`: {error}") from None
@@ -433,6 +447,19 @@ def from_run_status(status: values.RunStatus) -> RunStatus:
     """Convert Mesh's `RunStatus` to the data class."""
     state = from_run_state(status.state)
     return RunStatus(state, status.operation, status.error, status.attempts, status.failed)
+
+
+def from_schedule_info(info: values.ScheduleInfo) -> ScheduleInfo:
+    """Convert Mesh's `ScheduleInfo` to the data class."""
+    return ScheduleInfo(info.name, info.workflow, info.cron, info.zone, from_datetime(info.due))
+
+
+def to_schedule_info(value: Any) -> values.ScheduleInfo:
+    """Invert `from_schedule_info`. Raises `Mismatch` for any other value."""
+    if not isinstance(value, ScheduleInfo):
+        wrong(value, "ScheduleInfo")
+    name, workflow, cron, zone = map(to_str, (value.name, value.workflow, value.cron, value.zone))
+    return values.ScheduleInfo(name, workflow, cron, zone, to_datetime(value.due))
 
 
 def to_workflow_error(value: Any) -> Any:

@@ -70,6 +70,16 @@ _MAX_EARLY_ATTEMPTS: Final = 7
 _MAX_LISTING: Final = 500
 
 
+def check_values(workflow: Workflow, data: bytes, types: tuple[str, str] | None) -> None:
+    """Raise `Incompatible` unless `data` is readable, and any `types` are those of `workflow`."""
+    if types not in (None, (workflow.parameters, workflow.result_type)):
+        raise Incompatible("the workflow has another signature in the owner's build")
+    try:
+        decode_term(data)
+    except UnreadableState as error:
+        raise Incompatible(f"the owner cannot read the arguments: {error}") from None
+
+
 class _Turn:
     """The `lifecycle.Context` of the running turn, whose entity has the state `state`.
 
@@ -133,15 +143,8 @@ class _Turn:
 
         A member's request is stored anyway, because a node with its build can continue the run.
         """
-        if not self._turn.is_for_client:
-            return
-        workflow = WORKFLOWS[self.address.type]
-        if types not in (None, (workflow.parameters, workflow.result_type)):
-            raise Incompatible("the workflow has another signature in the owner's build")
-        try:
-            decode_term(data)
-        except UnreadableState as error:
-            raise Incompatible(f"the owner cannot read the arguments: {error}") from None
+        if self._turn.is_for_client:
+            check_values(WORKFLOWS[self.address.type], data, types)
 
     def hosts(self) -> Sequence[int]:
         membership = self._dispatcher.driver.membership

@@ -113,6 +113,14 @@ def test_request_that_cannot_be_serialized_fails_alone(bank: Any) -> None:
         assert notes.get(60_000) == "delivered"
 
 
+def test_client_creates_lists_and_removes_schedules(bank: Any) -> None:
+    bank.grant.schedule("bonus/bob", "bob", 7, cron="0 0 29 2 *", zone="Asia/Tokyo")
+    (info,) = bank.grant.schedules("", 10)
+    assert (info.name, info.zone, info.due.hour) == ("bonus/bob", "Asia/Tokyo", 15)
+    bank.grant.unschedule("bonus/bob")
+    assert bank.grant.schedules("", 10) == []
+
+
 def test_client_starts_signals_awaits_and_cancels_runs(bank: Any) -> None:
     run = bank.grant.start("grant-1", "bob", 7)
     with pytest.raises(RunTimeout, match=r"^the run has no result after 0 ms$"):

@@ -112,6 +112,7 @@ def test_protocol_lists_every_operation_of_clients() -> None:
         "meshrt/*/gateway.py",
         "meshrt/node/*.py",
         "meshrt/workflows/listing.py",
+        "meshrt/workflows/schedule_api.py",
     )
     assert set(_first_column("reference/cluster-protocol.md", "Operation")) == operations
 

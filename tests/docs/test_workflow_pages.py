@@ -50,4 +50,4 @@ def test_mesh_tests_of_the_pages_pass(tmp_path: Path) -> None:
             (tmp_path / Path(name).name).write_text(text)
     done = meshc(["test", ".", "-j", "1"], tmp_path, dict(os.environ))
     assert done.returncode == 0, done.stdout + done.stderr
-    assert "(6 tests)" in done.stdout
+    assert "(7 tests)" in done.stdout

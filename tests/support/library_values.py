@@ -35,7 +35,7 @@ from meshrt.values.structs.bootstrap_status import BootstrapStatus
 from meshrt.values.structs.form_part import FormPart
 from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
 from meshrt.values.structs.typed_names import Group, Name
-from meshrt.values.structs.workflows import Run, RunStatus, Signal, Stream
+from meshrt.values.structs.workflows import Run, RunStatus, ScheduleInfo, Signal, Stream
 from meshrt.values.workflow_error import Blocked
 from meshrt.values.workflow_state import Queued
 from meshrt.web.http.request_parser import Head, Request
@@ -70,6 +70,7 @@ VALUES: dict[str, Any] = {
     "WorkflowError": Blocked("a"),
     "RunState": Queued,
     "RunStatus": RunStatus(Queued, "", "", 0),
+    "ScheduleInfo": ScheduleInfo("a", "Main.sync", "0 * * * *", "UTC", 0),
     "Run": Run("Main.a", "a", "Int"),
     "Signal": Signal("a", "Int"),
     "Stream": Stream("a", "Int"),

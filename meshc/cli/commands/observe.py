@@ -21,7 +21,11 @@ from meshrt.node.wire.peer_log import printable
 
 _REFRESH_SECONDS = 1.0
 _COLUMNS = ("pid", "process", "status", "mailbox", "time", "restarts", "location")
-_INTERNAL_TYPES = {"@step": "(step limits)", "@schedule": "(schedules)"}
+_INTERNAL_TYPES = {
+    "@step": "(step limits)",
+    "@schedule": "(schedules)",
+    "@schedules": "(named schedules)",
+}
 
 # The minimum number of processes shown, however large the supervision tree is.
 _MIN_PROCESSES = 5

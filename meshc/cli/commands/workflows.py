@@ -6,12 +6,13 @@ import argparse
 from typing import Final
 
 from meshc.cli.output.running import run_action
-from meshc.cli.workflows import control, inspection, queues, signals
+from meshc.cli.workflows import control, inspection, queues, schedules, signals
 
 _READING: Final = {
     "list": inspection.list_runs,
     "show": inspection.show,
     "queues": queues.list_queues,
+    "schedules": schedules.list_schedules,
 }
 _WRITING: Final = {
     "signal": signals.signal,
@@ -20,6 +21,7 @@ _WRITING: Final = {
     "pause": queues.pause,
     "unpause": queues.unpause,
     "limit": queues.limit,
+    "unschedule": schedules.unschedule,
 }
 
 

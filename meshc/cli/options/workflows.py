@@ -24,6 +24,8 @@ _ACTIONS = {
     "pause": "pause a workflow or a step on all nodes",
     "unpause": "let a paused workflow or step continue",
     "limit": "change the limits of a step without a deployment",
+    "schedules": "list the schedules that programs have created, in the order of their names",
+    "unschedule": "remove such a schedule",
     "check": "replay all unfinished runs against a build, without changing anything",
 }
 _STATUSES = ("queued", "running", "waiting", "blocked", "completed", "cancelled")
@@ -43,6 +45,7 @@ def add_options(parser: Parser) -> None:
     )
     adders = {"list": _add_list, "show": _add_show, "signal": _add_signal, "check": _add_check}
     adders |= {"queues": _add_queues, "pause": _add_name, "unpause": _add_name, "limit": _add_step}
+    adders |= {"schedules": _add_schedules, "unschedule": _add_unschedule}
     for name, text in _ACTIONS.items():
         action = actions.add_parser(name, help=text, description=f"{text.capitalize()}.")
         if name in adders:
@@ -136,6 +139,19 @@ def _add_step(action: Parser) -> None:
     for name, text in _LIMITS.items():
         action.add_argument(f"--{name}", type=_POSITIVE, metavar="N", help=text)
     action.add_argument("--reset", action="store_true", help="restore the limits of the code")
+
+
+def _add_schedules(action: Parser) -> None:
+    _add_workflow(action, "?")
+    _add_limit(action, 100, "show at most N schedules")
+    action.add_argument(
+        "--after", type=unicode_text, default="", metavar="NAME", help="start after this name"
+    )
+
+
+def _add_unschedule(action: Parser) -> None:
+    action.add_argument("name", metavar="NAME", type=unicode_text, help="the schedule's name")
+    _add_timeout(action)
 
 
 def _add_check(action: Parser) -> None:

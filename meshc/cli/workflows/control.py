@@ -16,6 +16,7 @@ from meshc.cli.workflows.selection import named_run, run_filter
 from meshrt.store.interface import Address
 from meshrt.store.pace import BATCH
 from meshrt.store.queries import run_index
+from meshrt.store.shards import SCHEDULES
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.workflows.admin import requests, runs
@@ -120,6 +121,7 @@ async def _why_stored(store: SqlStore, addresses: list[Address]) -> str:
     subject = "The request takes" if len(addresses) == 1 else "The requests take"
     if unhosted := {type_ for type_, _ in addresses} - await requests.hosted_types(store):
         names = ", ".join(sorted(type_.removeprefix(TYPE_PREFIX) for type_ in unhosted))
+        names = "a workflow" if names == SCHEDULES else names
         return f"No running program has {names}. {subject} effect when one starts."
     return f"No program has answered in time. {subject} effect later, so do not repeat the command."
 

@@ -27,6 +27,8 @@ _EFFECTS = {
     "Group.publish": "publishes a message",
     "Workflow.start": "starts a run",
     "Workflow.signal": "sends a signal",
+    "Workflow.schedule": "stores a schedule",
+    "Workflow.unschedule": "removes a schedule",
     "Workflow.cancel": "cancels a run",
     "Workflow.resume": "resumes a run",
 }

@@ -15,6 +15,7 @@ from meshc.syntax import tree
 from meshc.syntax.tree.expressions import is_infinity
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.refs import GlobalRef
+from meshc.types.resolution.schedules import check_schedule
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, INT, STRING, Type
 from meshc.types.typed import OptionValue
@@ -165,7 +166,7 @@ def check_options(
         span = options["on"].value.span
         cx.error("E0073", "`on:` must be a role", span, label="invalid value", helps=[help_])
     if "cron" in values:
-        _check_schedule(cx, options, str(values["cron"]), str(values.get("zone", "UTC")))
+        check_schedule(cx, options, str(values["cron"]), str(values.get("zone", "UTC")))
     return values
 
 
@@ -241,24 +242,3 @@ def _constant(cx: Context, node: tree.Node, entered: frozenset[str]) -> OptionVa
                     cx.refs[node] = GlobalRef(cx.scope.name, name)
                     return _constant(cx, let.value, entered | {name})
     return None
-
-
-def _check_schedule(
-    cx: Context, options: dict[str, tree.FieldInit], expression: str, zone: str
-) -> None:
-    # Imported lazily, because few programs have a schedule.
-    from meshrt.calendar import cron, zones
-
-    try:
-        cron.check(expression, zone)
-    except cron.CronError as error:
-        if error.option == "zone":
-            message, label = str(error), "not in the time zone database"
-            helps = did_you_mean(zone, zones.names()) or ['write a name such as "Europe/Berlin"']
-        else:
-            message, label = f"invalid cron expression: {error}", "invalid schedule"
-            helps = [
-                "the fields are minute, hour, day of the month, month and day of the week; "
-                '"0 14 * * *" is every day at 14:00'
-            ]
-        cx.error("E0077", message, options[error.option].value.span, label=label, helps=helps)

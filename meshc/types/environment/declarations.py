@@ -562,6 +562,10 @@ _STRUCT_FIELDS: dict[str, dict[str, Type]] = {
         "attempts": INT,
         "failed": BOOL,
     },
+    "ScheduleInfo": {
+        **dict.fromkeys(("name", "workflow", "cron", "zone"), STRING),
+        "due": TCon("DateTime"),
+    },
     "ContinuityAuthorityStatus": {
         "cluster_role": STRING,
         "promotion_epoch": INT,

@@ -28,7 +28,7 @@ from meshc.types.expressions.clustered_routes import (
 from meshc.types.expressions.remote import check_remote_start, remote_operation, unknown_result
 from meshc.types.expressions.request_options import take_options
 from meshc.types.expressions.structs import access_field
-from meshc.types.expressions.workflows import START, check_durable_operation, durable_operation
+from meshc.types.expressions.workflows import VARIADIC, check_durable_operation, durable_operation
 from meshc.types.resolution.arguments import Argument, check_arguments, infer_all
 from meshc.types.resolution.method_calls import call_method
 from meshc.types.resolution.names import (
@@ -255,7 +255,7 @@ def _parameter_count(cx: Context, env: Env, callee: tree.Expr, arity: int) -> in
             return arity if arity in value.overloads else max(value.overloads)
         if isinstance(value, VariantInfo):
             return len(value.payload)
-        if isinstance(value, LibraryInfo) and value.function.name == START:
+        if isinstance(value, LibraryInfo) and value.function.name in VARIADIC:
             return arity
         return arity_of(getattr(value, "type", None))
     if isinstance(callee, tree.Field) and is_module_name(cx, env, callee.object):
@@ -265,7 +265,7 @@ def _parameter_count(cx: Context, env: Env, callee: tree.Expr, arity: int) -> in
             return arity
         errors = len(cx.diagnostics)
         type_ = member(cx, callee, None, arity)
-        if durable_operation(cx, callee) == START:
+        if durable_operation(cx, callee) in VARIADIC:
             return arity
         return arity_of(type_) if len(cx.diagnostics) == errors else None
     return None

@@ -27,6 +27,8 @@ _OPTIONS: dict[str, tuple[Type, str]] = {
     "timeout": (INT, TIMEOUT_HELP),
     "after": (INT, "a delay must be a number of milliseconds"),
     "timer": (STRING, "the name of a timer must be a string"),
+    "cron": (STRING, 'a cron expression must be a string, such as "0 14 * * *"'),
+    "zone": (STRING, 'a time zone must be a string, such as "Europe/Berlin"'),
     "priority": (INT, "a priority must be an integer, and lower numbers go first"),
     "delay": (INT, "a delay must be a number of milliseconds"),
     "state": (TCon("RunState"), "a state is a variant of `RunState`, such as `Blocked`"),

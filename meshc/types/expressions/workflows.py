@@ -23,14 +23,19 @@ from meshc.types.resolution.arguments import (
     infer_all,
 )
 from meshc.types.resolution.names import definition_named, use
+from meshc.types.resolution.schedules import check_schedule
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, INT, STRING, UNIT, TCon, TFun, TTuple, Type, prune
 
 START = "Workflow.start"
+SCHEDULE = "Workflow.schedule"
 _STUB = "Test.stub"
 _RUNS = "Workflow.runs"
 _COUNT = "Workflow.count"
 _FILTERS = ("tags", "state", "failed")
+
+VARIADIC = (START, SCHEDULE)
+"""The functions whose further arguments are those of the workflow."""
 
 
 class _Form(NamedTuple):
@@ -44,6 +49,12 @@ class _Form(NamedTuple):
 
 _FORMS = {
     START: _Form("workflow", 1, '"id", workflow, arguments…', ("priority", "delay", "tags")),
+    SCHEDULE: _Form(
+        "workflow",
+        1,
+        '"name", workflow, arguments…, cron: "0 14 * * *"',
+        ("cron", "zone", "priority", "tags"),
+    ),
     "Workflow.handle": _Form("workflow", 1, '"id", workflow'),
     _RUNS: _Form("workflow", 0, "workflow, limit", (*_FILTERS, "after_id")),
     _COUNT: _Form("workflow", 0, "workflow", _FILTERS),
@@ -64,7 +75,7 @@ def check_durable_operation(
     if name in (_RUNS, _COUNT):
         return _check_search(cx, env, callee, name, arguments)
     form = _FORMS[name]
-    if len(arguments) < 2 or (len(arguments) > 2 and name != START):
+    if len(arguments) < 2 or (len(arguments) > 2 and name not in VARIADIC):
         _report_count(cx, env, callee, name, arguments)
         return ERROR
     if name != _STUB and _definition(cx, env, arguments[0], "workflow") is not None:
@@ -81,13 +92,28 @@ def check_durable_operation(
         cx.types[callee] = type_ = TFun((signature, signature), UNIT)
         check_argument(cx, env, callee, 1, arguments[1], signature)
         return type_.result
-    params = signature.params if name == START else ()
-    if name == START:
+    params = signature.params if name in VARIADIC else ()
+    if name in VARIADIC:
         assert target.node is not None
+        errors, keywords = cx.errors, arguments[-1].keywords
         arguments = take_library_options(cx, env, callee, arguments, 2 + len(params), form.options)
         check_arguments(cx, env, target.node, signature, arguments[2:])
-    cx.types[callee] = type_ = TFun((STRING, signature, *params), TCon("Run", (signature.result,)))
-    return type_.result
+        if name == SCHEDULE and cx.errors == errors:
+            _check_timing(cx, callee, keywords if callee in cx.typed.timed_calls else ())
+    result = UNIT if name == SCHEDULE else TCon("Run", (signature.result,))
+    cx.types[callee] = TFun((STRING, signature, *params), result)
+    return result
+
+
+def _check_timing(cx: Context, callee: tree.Expr, keywords: Sequence[tree.FieldInit]) -> None:
+    """Report a missing `cron:`, and an invalid literal for that option or for `zone:`."""
+    options = {keyword.name: keyword for keyword in keywords}
+    if "cron" not in options:
+        message, helps = f"`{SCHEDULE}` needs the option `cron:`", [_usage(SCHEDULE)]
+        cx.error("E0077", message, callee.span, label="the schedule has no times", helps=helps)
+        return
+    texts = {k.name: k.value.value for k in keywords if isinstance(k.value, tree.String)}
+    check_schedule(cx, options, texts.get("cron", "* * * * *"), texts.get("zone", "UTC"))
 
 
 def _check_search(
@@ -148,13 +174,14 @@ def _report_count(
     cx: Context, env: Env, callee: tree.Expr, name: str, arguments: Sequence[Argument]
 ) -> None:
     _infer_invalid(cx, env, arguments)
-    message = f"expected {'at least ' * (name == START)}2 arguments, found {len(arguments)}"
+    message = f"expected {'at least ' * (name in VARIADIC)}2 arguments, found {len(arguments)}"
     cx.error("E0003", message, callee.span, label="wrong number of arguments", helps=[_usage(name)])
 
 
 def _report_missing_id(cx: Context, env: Env, name: str, arguments: Sequence[Argument]) -> None:
     _infer_invalid(cx, env, arguments)
-    message = f"the first argument of `{name}` is the id of the run"
+    subject = "name of the schedule" if name == SCHEDULE else "id of the run"
+    message = f"the first argument of `{name}` is the {subject}"
     cx.error("E0076", message, arguments[0].span, label="expected a String", helps=[_usage(name)])
 
 

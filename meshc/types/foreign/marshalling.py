@@ -27,7 +27,9 @@ CONVERTIBLE = frozenset(
 )
 """The standard library types that can be converted."""
 
-WORKFLOW_TYPES = frozenset({"Run", "Signal", "RunStatus", "RunState", "WorkflowError"})
+WORKFLOW_TYPES = frozenset(
+    {"Run", "Signal", "RunStatus", "ScheduleInfo", "RunState", "WorkflowError"}
+)
 """The further types that can be converted when Python calls Mesh."""
 
 NO_TYPE = "the parameter needs a type annotation"

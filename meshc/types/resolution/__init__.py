@@ -16,6 +16,7 @@ json_arguments                String and Json arguments for parameters that decl
 process_callbacks             callbacks that run in another process and may receive messages
 typed_monitors                monitors that deliver a message of the caller's message type
 duplicate_keys                warnings about duplicate keys in literals and keyword arguments
+schedules                     constant cron expressions and time zones
 sendable                      the types that can be sent to other processes and nodes
 stored_types                  the types that entities and workflows can store
 worker_calls                  the `@python` functions that can run in a worker process

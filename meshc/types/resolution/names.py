@@ -98,7 +98,8 @@ _ONLY_CALLED = frozenset(f"Node.{operation}" for operation in get_args(RemoteOpe
 
 # A call of one of these functions has its own typing rule (`meshc.types.expressions.workflows`).
 _NEVER_VALUES = frozenset(
-    {"Workflow.start", "Workflow.handle", "Workflow.runs", "Workflow.count", "Test.stub"}
+    {f"Workflow.{name}" for name in ("start", "schedule", "handle", "runs", "count")}
+    | {"Test.stub"}
 )
 
 _BYTES = TCon("Bytes")

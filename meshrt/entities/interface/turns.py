@@ -10,13 +10,14 @@ from collections.abc import Callable
 from typing import Any, Final, Protocol
 
 from meshrt.entities.rules import turn
+from meshrt.entities.rules.protocol import MAX_NAME
 from meshrt.entities.rules.quarantine import GROUP_SIZE, MAX_CRASHES, group_share
 from meshrt.entities.rules.turn import Incompatible, Refusal, defer_effect
 from meshrt.process.core.process import Process
 from meshrt.store.interface import Address, Key, Message
 
 __all__ = [  # noqa: RUF022 - grouped by subject
-    "Incompatible", "Refusal", "Turn", "current_turn", "defer_effect", "turn_of",
+    "MAX_NAME", "Incompatible", "Refusal", "Turn", "current_turn", "defer_effect", "turn_of",
     # The isolation of work that crashes its OS process.
     "GROUP_SIZE", "MAX_CRASHES", "group_share",
 ]  # fmt: skip

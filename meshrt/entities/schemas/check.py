@@ -7,6 +7,7 @@ therefore causes no row to be read.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from itertools import product
 from typing import Final, NamedTuple
 
 from meshrt.entities.rules.failure_log import key_text
@@ -21,7 +22,7 @@ from meshrt.schema.model import Schema
 from meshrt.schema.record import FORCED, FORCED_DEFAULT
 from meshrt.store.interface import Address
 from meshrt.store.queries import view_catalogue
-from meshrt.store.shards import WORKFLOW_PREFIX
+from meshrt.store.shards import SCHEDULES, WORKFLOW_PREFIX
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import abbreviate
 
@@ -60,6 +61,8 @@ class Finding(NamedTuple):
 def describe(address: Address) -> str:
     """Return the description of an entity or a run in a message."""
     type_, key = address
+    if type_ == SCHEDULES:
+        return f"the schedule {abbreviate(key_text(key), _MAX_KEY)}"
     name = f"{type_.removeprefix(WORKFLOW_PREFIX)} {abbreviate(key_text(key), _MAX_KEY)}".rstrip()
     return f"the run {name}" if type_.startswith(WORKFLOW_PREFIX) else f"the entity {name}"
 
@@ -131,8 +134,12 @@ class Check:
             for type_ in types_of(item)
         }
         places: dict[Location, list[Evidence]] = {}
-        for is_message in (True, False):
-            sources = [item for item in SOURCES if item.rows.has_messages == is_message]
+        for is_message, is_schedule in product((True, False), repeat=2):
+            sources = [
+                item
+                for item in SOURCES
+                if (item.rows.has_messages, bool(item.schedule_owner)) == (is_message, is_schedule)
+            ]
             results = yield from self.search.find(items, sources)
             for item in sorted(results):
                 if example := results[item]:

@@ -9,7 +9,7 @@ from typing import Final
 from meshrt.entities.admission import Candidate
 from meshrt.entities.schemas.check import Finding, Location
 from meshrt.schema.evidence import AWAITED, MESSAGE, RUN, SIGNAL, STATE, Evidence
-from meshrt.store.shards import WORKFLOW_PREFIX
+from meshrt.store.shards import SCHEDULES, WORKFLOW_PREFIX
 from meshrt.store.tables import SqlStore
 from meshrt.system.settings import SCHEMA_CHECK, STORE, WORKFLOW_RETENTION_MS
 
@@ -30,10 +30,17 @@ def refusal_lines(
     for (type_, _), evidence in locations.items():
         if scopes := {item.scope for item in evidence if item.scope}:
             yield _outcome_advice(type_, is_only_awaited=scopes == {AWAITED})
+    schedules = locations.get(Location(SCHEDULES, False), ())
+    for name in sorted({name for item in schedules for name in item.workflows}):
+        yield (
+            f"Schedules of {name} have that data. `meshc workflows schedules {name}` lists them. "
+            "While the old build runs, remove each with `meshc workflows unschedule NAME`."
+        )
     locations = {
         location: rest
         for location, evidence in locations.items()
-        if (rest := [item for item in evidence if not item.scope])
+        if location != Location(SCHEDULES, False)
+        and (rest := [item for item in evidence if not item.scope])
     }
     if locations:
         yield "If that data is no longer needed, remove it:"
@@ -111,6 +118,8 @@ def _removal(location: Location, evidence: Sequence[Evidence]) -> list[list[str]
     if is_workflow:
         # The timers of the runs must stay.
         names = ["start"] * (kinds != {SIGNAL}) + ["signal"] * (kinds != {RUN})
+    elif type_ == SCHEDULES:
+        names = ["schedule"]
     elif kinds != {MESSAGE}:
         return [["discard", type_, "--status", "any"]]
     return [["discard", type_, "--handler", name, "--status", "any"] for name in names]

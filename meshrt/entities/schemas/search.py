@@ -36,7 +36,7 @@ from meshrt.store.interface import (
     StoreFailure,
 )
 from meshrt.store.queries import row_pages
-from meshrt.store.shards import WORKFLOW_PREFIX
+from meshrt.store.shards import SCHEDULES, WORKFLOW_PREFIX
 from meshrt.store.tables import SqlStore
 
 Contents = tuple[Sequence[Fact], Sequence[bytes]]
@@ -53,6 +53,8 @@ class Source(NamedTuple):
         has_runs: Whether the source applies to the types of workflows instead of the others.
         scopes: The values of `Evidence.scope` to which it applies.
         select: None, or a function that returns those rows of a page that a build can read.
+        schedule_owner: None, unless the rows are those of the named schedules. It is then a
+            function that returns the entity type of the runs that a row starts.
     """
 
     rows: row_pages.RowSet
@@ -61,6 +63,7 @@ class Source(NamedTuple):
     has_runs: bool = False
     scopes: tuple[str, ...] = ("",)
     select: Callable[[SqlStore, Schema, Sequence[Any]], Awaitable[Sequence[Any]]] | None = None
+    schedule_owner: Callable[[Any], str] | None = None
 
 
 def _read_message(row: Message) -> Contents:
@@ -170,22 +173,25 @@ class Search:
         for source in sources:
             if source.has_runs != type_.startswith(WORKFLOW_PREFIX):
                 continue
+            stored_type = SCHEDULES if source.schedule_owner else type_
             page = row_pages.Page()
             while relevant := [
                 item
                 for item in evidence
                 if item.kind in source.kinds and item.scope in source.scopes
             ]:
-                page = yield partial(self._read_page, source, type_, relevant, page.end)
+                page = yield partial(self._read_page, source, stored_type, relevant, page.end)
                 self._rows += page.scanned
                 examples: dict[frozenset[Fact], bytes] = {}
                 for row in filter(is_intact, page.rows):
+                    if source.schedule_owner and source.schedule_owner(row) != type_:
+                        continue
                     facts, terms = source.read(row)
                     row_facts = frozenset(facts).union(*map(reader.facts_of, terms))
                     examples.setdefault(row_facts, row.key)
                 for row_facts, key in examples.items():
                     for fact in sorted(row_facts, key=repr):
-                        visit(fact, (type_, key))
+                        visit(fact, (stored_type, key))
                 if not page.end:
                     break
                 self._progress(type_, self._rows)

@@ -66,13 +66,12 @@ def check_unrecorded(
     for type_ in new_types:
         definition = hosted[type_]
 
-        def visit(fact: Fact, address: Address, owner: Entity | Endpoint = definition) -> None:
-            if problem := _row_problem(fact, owner) or _value_problem(fact, build, retired):
+        def visit(fact: Fact, address: Address, type_: str = type_) -> None:
+            if problem := _row_problem(fact, hosted[type_]) or _value_problem(fact, build, retired):
                 kind, name, detail = fact
                 item = Evidence(kind, name, "" if kind == STRUCT else str(detail))
-                stored_type, _ = address
                 examples.setdefault(problem, address)
-                evidence_of.setdefault(problem, set()).add(limited_to(item, stored_type))
+                evidence_of.setdefault(problem, set()).add(limited_to(item, type_))
 
         if type_ in stored:
             yield from search.scan(type_, _EVERYTHING, TermReader(build), visit)

@@ -164,6 +164,16 @@ async def first_cast(store: SqlStore, type: str, shard: str, key: bytes) -> int 
     return rows[0][0] if rows else None
 
 
+async def timers_set_after(
+    store: SqlStore, type: str, time: int, after: bytes, limit: int
+) -> list[bytes]:
+    """Return the first keys above `after` whose named timers were stored later than `time`."""
+    sql = """
+        SELECT key FROM _mesh_store_messages
+        WHERE type = $1 AND timer IS NOT NULL AND sent > $2 AND key > $3 ORDER BY key LIMIT $4"""
+    return [key for (key,) in await store.select(sql, type, time, after, limit)]
+
+
 # Retry and removal.
 
 

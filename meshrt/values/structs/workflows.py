@@ -86,3 +86,19 @@ class RunStatus(Struct):
         self.error = error
         self.attempts = attempts
         self.failed = failed
+
+
+class ScheduleInfo(Struct):
+    """A named schedule. `workflow` is a stored name, and `due` is the time of the next run."""
+
+    __slots__ = ("name", "workflow", "cron", "zone", "due")  # noqa: RUF023 - the order of the fields
+
+    mesh_type = mesh_name = "ScheduleInfo"
+    mesh_derives = _DERIVES
+
+    def __init__(self, name: str, workflow: str, cron: str, zone: str, due: int) -> None:
+        self.name = name
+        self.workflow = workflow
+        self.cron = cron
+        self.zone = zone
+        self.due = due

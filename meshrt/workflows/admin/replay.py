@@ -25,8 +25,10 @@ from meshrt.workflows.journals import JournalReader
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules.journal import PATCH, Entry, Operation
 from meshrt.workflows.rules.lifecycle import input_entry
+from meshrt.workflows.rules.named_schedule import SetSchedule
 from meshrt.workflows.rules.record import FINISHED, FORCED, TYPE_PREFIX, Record, split_signal_name
 from meshrt.workflows.rules.requests import SignalRun, StartRun, decode_change
+from meshrt.workflows.schedule_list import read_page
 
 # The number of timeouts after which the other runs of a workflow are not replayed.
 _MAX_TIMEOUTS: Final = 3
@@ -76,9 +78,14 @@ class Checker:
         self.at_risk: Counter[str] = Counter()
 
     async def verdicts(self) -> AsyncGenerator[Verdict, None]:
-        """Check each stored start and signal, and each unfinished run."""
+        """Check each named schedule, each stored start and signal, and each unfinished run."""
         marks = await read_marks(self._store)
         self._lineages = {w.name: Lineage(w, marks) for w in WORKFLOWS.values()}
+        after = None
+        while after != "":
+            schedules, after = await read_page(self._store, "", after or "")
+            for name, schedule in schedules.items():
+                yield self._check_schedule(name, schedule.request)
         # The casts come first, so that the scan of the runs sees any that is handled in between.
         async for page in messages.scan(self._store, MessageFilter()):
             ids = [
@@ -96,14 +103,26 @@ class Checker:
                 self.runs += 1
                 yield Verdict(run.workflow, run.id, await self._check_advancing(run))
 
+    def _check_schedule(self, name: str, schedule: SetSchedule) -> Verdict:
+        """Check the start of a schedule's next run, which counts like a stored cast."""
+        self.casts += 1
+        run_id = f"{name}/…"
+        if (workflow := WORKFLOWS.get(TYPE_PREFIX + schedule.workflow)) is None:
+            problems = [_unknown_workflow(schedule.workflow)]
+        else:
+            problems = self._check_start(workflow, run_id, StartRun.from_term(schedule.start))
+        return Verdict(schedule.workflow, run_id, problems)
+
+    def _check_start(self, workflow: Workflow, id: str, start: StartRun) -> list[Problem]:
+        record = Record("", start.parameters, start.result_type, b"", None, "", 0)
+        return self._replay(workflow, id, record, [input_entry(record, start.arguments, 0)])
+
     def _check_cast(self, cast: Pending) -> list[Problem]:
         if (workflow := WORKFLOWS.get(cast.type)) is None:
             return [_unknown_workflow(cast.type)]
         match decode_change(cast.handler, cast.arguments):
             case StartRun() as start:
-                record = Record("", start.parameters, start.result_type, b"", None, "", 0)
-                entries = [input_entry(record, start.arguments, 0)]
-                return self._replay(workflow, runs.id_of(cast.key), record, entries)
+                return self._check_start(workflow, runs.id_of(cast.key), start)
             case SignalRun() as signal:
                 return self._check_signal(details.UnreadSignal(signal.name, signal.data))
         return [Problem(f"a stored `{cast.handler}` is damaged")]
@@ -193,6 +212,6 @@ def _unknown_workflow(type: str) -> Problem:
     name = type.removeprefix(TYPE_PREFIX)
     advice = (
         f'if it was renamed, keep its name with `@stored("{name}")`. Otherwise keep it until its '
-        "runs have finished, or cancel them first"
+        "runs have finished, or cancel them first. Also remove its schedules"
     )
     return Problem(f"this build has no workflow {name}", advice=advice)

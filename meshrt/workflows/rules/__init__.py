@@ -11,6 +11,7 @@ backlog     the first runs of a queue, in order
 limits      the permits of a step with `concurrency:` or `rate:`
 lanes       the runs that wait for a slot, and their exchange between nodes
 controls    the names of an operator's pauses and limits
+named_schedule  the requests and the state of a schedule that a program creates
 schedule    the times of a cron schedule that get a run
 slots       the limit on the runs that one node executes
 """

@@ -21,7 +21,7 @@ from meshrt.terms.stored import UnreadableState, encode_term
 MAX_VALUE: Final = 1_024_000
 """The size limit of arguments, a result or a signal, in bytes. A request has room for one."""
 
-_RequestKind = Literal["call", "start", "signal", "cancel", "status"]
+_RequestKind = Literal["call", "start", "signal", "cancel", "status", "schedule", "unschedule"]
 _WaitKind = Literal["await", "sleep", "receive"]
 _OwnKind = Literal["input", "now", "patch", "commit", "tail call", "panic"]
 Kind = Literal["step", _RequestKind, _WaitKind, _OwnKind]
@@ -34,6 +34,8 @@ START: Final = "start"
 SIGNAL: Final = "signal"
 CANCEL: Final = "cancel"
 STATUS: Final = "status"
+SCHEDULE: Final = "schedule"
+UNSCHEDULE: Final = "unschedule"
 AWAIT: Final = "await"
 SLEEP: Final = "sleep"
 RECEIVE: Final = "receive"

@@ -115,6 +115,9 @@ pub fn run(name :: String, payload :: String) -> Bool do
     "step fails" -> outcome("refuse", payload).unwrap().is_err()
     "step times out" -> outcome("stall", payload).unwrap().is_err()
     "step crashes" -> outcome("explode", payload).is_err()
+    "schedule" ->
+      Workflow.schedule(id, flow, "copy", payload, cron: "0 0 29 2 *")
+      Workflow.unschedule(id) == ()
     "signal" ->
       let started = Workflow.start(id, flow, "wait", "")
       Workflow.signal(started, texts(), payload)

@@ -11,6 +11,7 @@ import trio
 from saga import aio, sales, stock
 
 from meshrt.python import (
+    CallRejected,
     MeshError,
     MeshPanic,
     Mismatch,
@@ -87,6 +88,14 @@ assert "`state`" in str(failure(Mismatch, lambda: saga.checkout.runs(state="done
 ids = [saga.ranked.start(f"s{number:03}", number).id for number in range(101)]
 assert [each.id for each in saga.ranked.runs(after_id="r")] == ids
 assert run.cancel() is False
+saga.ranked.schedule("leap", 3, cron="0 0 29 2 *", priority_=1, tags={"kind": "rare"})
+assert [(info.name, info.due.day) for info in saga.ranked.schedules("", 9)] == [("leap", 29)]
+assert saga.broken.schedules("", 9) == []
+assert "belongs to" in str(failure(CallRejected, lambda: saga.broken.unschedule("leap")))
+assert "bad hour" in str(
+    failure(CallRejected, lambda: saga.broken.schedule("a", cron="0 25 * * *"))
+)
+assert "`cron`" in str(failure(Mismatch, lambda: saga.broken.schedule("a", cron=None)))  # type: ignore[arg-type]
 
 assert "found Run<Int>" in str(failure(Mismatch, lambda: saga.wait(blocked)))  # type: ignore[arg-type]
 assert "found Signal<String>" in str(failure(Mismatch, lambda: saga.approve(run, saga.note())))  # type: ignore[arg-type]
@@ -112,6 +121,9 @@ async def use(name: str) -> None:
     assert await aio.ranked.count(tags={"a": "b"}) == 1
     cancelled = await aio.checkout.start(f"{name} 2", "tea", [])
     await cancelled.cancel()
+    await aio.ranked.schedule("leap", 4, cron="0 1 29 2 *", zone="UTC")
+    assert [info.cron for info in await aio.ranked.schedules("", 9)] == ["0 1 29 2 *"]
+    await aio.ranked.unschedule("leap")
     try:
         await cancelled.result(LONG)
     except WorkflowError as error:

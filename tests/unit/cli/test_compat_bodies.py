@@ -79,6 +79,7 @@ def build(folder: Path, body: str, prelude: str = PRELUDE) -> Sequence[TypedModu
         ),
         (f"Workflow.sleep(1); {A}; Workflow.sleep(day)", "Workflow.sleep(day)", CHANGED),
         (f"{A}; {B}", f"{B}; {A}", CHANGED),
+        (A, f'Workflow.unschedule("a"); {A}', CHANGED),
         (f"{A}; {B}", f"{A}; Workflow.commit(); {B}", CHANGED),
         (
             "for d in [1, 9] do Workflow.sleep(d) end",

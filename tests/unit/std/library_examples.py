@@ -34,6 +34,7 @@ IN_STEP = ["Workflow.idempotency_key", "Workflow.idempotency_key/1", "Workflow.r
 WITH_WORKFLOWS = [
     *(f"Workflow.{name}" for name in ("await", "cancel", "handle", "signal", "start", "status")),
     *(f"Workflow.{name}" for name in ("count", "resume", "runs")),
+    *(f"Workflow.{name}" for name in ("schedule", "schedules", "unschedule")),
     "Workflow.try_cancel",
     "Workflow.read",
     "Workflow.try_signal",

@@ -39,7 +39,7 @@ from meshrt.store.interface import (
 )
 from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.queries import row_pages
-from meshrt.store.shards import shard_of
+from meshrt.store.shards import SCHEDULES, shard_of
 from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import SqlStore
 from meshrt.terms.codec import DISUSED_FIELDS, LIST, RETIRED_FIELDS, STRUCT, VARIANT
@@ -47,6 +47,7 @@ from meshrt.terms.stored import encode_term
 from meshrt.workflows.evidence import add_sources
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry, Operation
+from meshrt.workflows.rules.named_schedule import NamedSchedule, SetSchedule
 from meshrt.workflows.rules.record import (
     COMPLETED,
     WAITING,
@@ -423,6 +424,29 @@ def test_only_unfinished_runs_are_evidence(site: Site) -> None:
     assert refusals() == [True, False, True]
     site.write(messages=[message(RUNS, "a", "start", "", ["(Int)", "Bool", b"\x91\x01", []])])
     assert refusals() == [False, True, False]
+
+
+@pytest.mark.parametrize("is_stored_cast", [False, True])
+def test_schedule_stops_a_build_that_cannot_start_its_runs(
+    site: Site, is_stored_cast: bool
+) -> None:
+    def write(name: str, workflow: str) -> None:
+        start = "(Int)", "Bool", msgpack.packb([item("Paid")]), ()
+        term = SetSchedule(workflow, "0 * * * *", "UTC", start).to_term()
+        if is_stored_cast:
+            site.write(messages=[message(SCHEDULES, name, "schedule", "", term)])
+        else:
+            data = encode_term(NamedSchedule(term, 0, (), 0).to_term())
+            site.write(states=[state(SCHEDULES, name, "NamedSchedule", data)])
+
+    write("other", "Main.other")
+    assert (site.start(), site.start(*MORE_PARAMETERS), site.start()) == ("", "", "")
+    write("sync/ann", "Main.order")
+    advice = "discard @schedules --handler schedule" if is_stored_cast else "unschedule NAME"
+    for edits in MORE_PARAMETERS, NO_PAID:
+        refusal = site.start(*edits)
+        assert 'affects at least the schedule "sync/ann"' in refusal
+        assert advice in refusal and "entities delete" not in refusal
 
 
 OUTCOMES = (

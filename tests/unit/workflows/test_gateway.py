@@ -14,7 +14,7 @@ from meshrt.node.wire import statuses
 from meshrt.process.core.suspending import Suspending
 from meshrt.terms.stored import encode_term
 from meshrt.values import Ok, Some, workflow_state
-from meshrt.workflows import api, client, gateway, streams
+from meshrt.workflows import api, client, gateway, schedule_api, streams
 from tests.unit.workflows.fake_gateway import Gateway
 from tests.unit.workflows.program import (
     CANCELLED,
@@ -41,6 +41,9 @@ def node(empty_program: None, monkeypatch: pytest.MonkeyPatch) -> Gateway:
     monkeypatch.setattr(streams, "current_client", lambda: node)
     monkeypatch.setattr(gateway, "exchange", node.exchange)
     monkeypatch.setattr(gateway, "call_schema_text", lambda *parts: " ".join(parts))
+    monkeypatch.setattr(schedule_api, "current_client", lambda: node)
+    monkeypatch.setattr(schedule_api, "exchange", node.exchange)
+    monkeypatch.setattr(schedule_api, "call_schema_text", lambda *parts: " ".join(parts))
     return node
 
 
@@ -143,6 +146,49 @@ def test_unanswered_requests_end_at_their_timeout(program: Program) -> None:
     with pytest.raises(EntityCallFailed):
         program.call(Suspending(partial(api.cancel, seconds=0.1)), run)
     assert program.seconds < deadline
+
+
+def test_client_creates_lists_and_removes_a_schedule(program: Program, node: Gateway) -> None:
+    node.copies = 2
+    flow, schedules = program.workflow(receive), Suspending(schedule_api.schedules)
+    program.do(Suspending(partial(schedule_api.schedule, cron="0 * * * *")), "a", flow)
+    assert [info.name for info in program.do(schedules, "", 9)] == ["a"]
+    program.do(Suspending(schedule_api.unschedule), "a")
+    assert [*program.do(schedules, "", 9)] == []
+    assert node.requests[0].schema == "workflow Main.flow"
+
+
+START = "()", "()", encode_term(()), ()
+
+
+@pytest.mark.parametrize(
+    ("name", "handler", "term"),
+    [
+        ("a", "tick", ()),
+        ("", "schedule", ("Main.flow", "0 * * * *", "UTC", START)),
+        ("a", "schedule", ("Main.other", "0 * * * *", "UTC", START)),
+        ("a", "schedule", ("Main.flow", "0 0 30 2 *", "UTC", START)),
+        ("a", "schedule", ("Main.flow", 5, "UTC", START)),
+        ("a", "schedule", ("Main.flow", "0 * * * *", "\0", START)),
+        ("a", "schedule", ("Main.flow", "0 * * * *", "UTC", START, "later")),
+        ("a", "schedule", ("Main.flow", "0 * * * *", "UTC", ("(Int)", *START[1:]))),
+        ("a", "schedule", ("Main.flow", "0 * * * *", "UTC", ("()", "()", b"\xc1", ()))),
+        ("a", "schedule", ("Main.flow", "0 * * * *", "UTC", (*START[:3], ("t", "i", "u", 0)))),
+        ("a", "schedule", ("Main.flow", "0 * * * *", "UTC", (*START, (), None, 1000))),
+        ("a", "unschedule", (1,)),
+    ],
+    ids=range(12),
+)
+def test_node_checks_a_schedule(
+    program: Program, node: Gateway, name: str, handler: str, term: object
+) -> None:
+    program.workflow(receive)
+    request = Request(
+        "schedule.change", (name, handler, encode_term(term)), 1, Delivery.EXACTLY_ONCE
+    )
+    status, _ = program.do(Suspending(node.exchange), node, request)
+    assert status in (statuses.INCOMPATIBLE, statuses.REFUSED)
+    assert [*program.do(Suspending(schedule_api.schedules), "", 9)] == []
 
 
 def test_client_learns_whether_the_run_had_finished(program: Program, node: Gateway) -> None:

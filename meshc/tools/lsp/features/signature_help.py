@@ -10,7 +10,7 @@ from meshc.tools.ide.symbols import Symbol
 from meshc.tools.ide.token_index import TokenIndex
 from meshc.tools.lsp.markup import safe_markdown
 from meshc.tools.lsp.projects import View
-from meshc.types.expressions.workflows import START
+from meshc.types.expressions.workflows import VARIADIC
 
 _OPENING = kind_set("( [ { %{ IOPEN")
 _CLOSING = kind_set(") ] } ICLOSE")
@@ -32,7 +32,7 @@ def signature_help(view: View, offset: int) -> dict[str, Any] | None:
     overloads = signatures(view.analysis, name.symbol)
     if not overloads:
         return None
-    if name.symbol == Symbol("function", "", START):
+    if name.symbol in [Symbol("function", "", function) for function in VARIADIC]:
         overloads = [_start_signature(view, callee, overloads[0])]
     active = commas + _is_piped(words, callee)
     chosen = next(
@@ -59,7 +59,7 @@ def signature_help(view: View, offset: int) -> dict[str, Any] | None:
 
 
 def _start_signature(view: View, callee: int, start: Signature) -> Signature:
-    """Return the signature of `Workflow.start` for the workflow that the call names, if any."""
+    """Return the signature of a start or a schedule for the workflow that it names, if any."""
     names, words = view.analysis.names, view.analysis.names.words
     position = 1 - _is_piped(words, callee)
     for at in range(callee + 2, len(words.kinds)):
@@ -71,8 +71,10 @@ def _start_signature(view: View, callee: int, start: Signature) -> Signature:
             assert name is not None
             durable = durable_overload(view.analysis, name.symbol, overload)
             if durable is not None and durable.definition.kind == "workflow":
-                parameters = [("id", "String"), ("workflow", overload.name), *overload.parameters]
-                return start._replace(parameters=parameters, result=f"Run<{overload.result}>")
+                first = start.parameters[0]
+                parameters = [first, ("workflow", overload.name), *overload.parameters]
+                result = start.result.replace("<T>", f"<{overload.result}>")
+                return start._replace(parameters=parameters, result=result)
     return start
 
 
