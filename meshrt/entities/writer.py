@@ -538,7 +538,8 @@ class Writer:
             scanner.begin_poll(now, host.settings.heartbeat)
             self._has_polled = True
             queues = await self._store.due_queues(wall)
-            scanner.on_polled([queue for queue in queues if queue.type in host.types], clock.now())
+            hosted = [queue for queue in queues if queue.type in host.types]
+            scanner.on_polled(hosted, clock.now(), inbox.has_backlog)
             return
         queue, cursor = page
         scanner.postpone(queue)

@@ -115,6 +115,10 @@ class Inbox:
         """Return whether more entities of a type may wait for a fetch."""
         return len(self._waiting.get(name, ())) < 2 * _MAX_WAITING
 
+    def has_backlog(self, name: str) -> bool:
+        """Return whether the known entities of a type with messages would fill a fetch."""
+        return len(self._waiting.get(name, ())) + self._busy_entities[name] >= FETCH_LIMIT
+
     def on_keys_found(self, queue: Queue, keys: Iterable[bytes]) -> None:
         """Take the keys that a scan has returned."""
         for key in keys:

@@ -2,7 +2,9 @@
 
 A poll finds the queues with a due message, and a pass over each of them finds the entities. Both
 only back up what a member learns from its own commits and from hints, except for timers, which
-fall due without any event. A member therefore also polls when its own timers fall due.
+fall due without any event, and for the casts that applications store in their own transactions.
+Such a transaction can commit long after it has drawn the id of its cast, so no pass over casts may
+rely on the order of ids. A member also polls when its own timers fall due.
 
 A pass costs time in proportion to the backlog, so the next complete pass waits for a time in
 proportion to that cost. Meanwhile, passes over timers cover only those that have fallen due since.
@@ -105,11 +107,20 @@ class Scanner:
         del self._timer_polls[: bisect_right(self._timer_polls, now)]
         self.poll_at = min([now + interval, *self._timer_polls[:1]])
 
-    def on_polled(self, queues: Sequence[Queue], now: float) -> None:
-        """Begin a pass over each of the `queues` that have a due message, unless it is resting."""
+    def on_polled(
+        self, queues: Sequence[Queue], now: float, has_backlog: Callable[[str], bool]
+    ) -> None:
+        """Begin a pass over each of the `queues` that have a due message, unless it is resting.
+
+        `has_backlog` tells whether a pass over the casts of a type would find many known entities.
+        """
         # The backlog that justified the rest of any other queue is gone.
         rests = self._rests_until
-        self._rests_until = {queue: rests[queue] for queue in queues if queue in rests}
+        self._rests_until = {
+            queue: rests[queue]
+            for queue in queues
+            if queue in rests and (queue.is_timers or has_backlog(queue.type))
+        }
         for queue in queues:
             if self._is_stale:
                 self.rescan(queue)

@@ -37,7 +37,7 @@ class _Shortcuts:
             return False
         if scanner.poll_at <= sim.now:
             scanner.begin_poll(sim.now, heartbeat)
-            scanner.on_polled((), sim.now)
+            scanner.on_polled((), sim.now, lambda _name: False)
         return True
 
     def wait(self, seconds: float) -> float | None:

@@ -14,12 +14,16 @@ def next_page(scanner: Scanner) -> tuple[Queue, Cursor | None] | None:
     return scanner.next_page(lambda _name: True)
 
 
+def poll(scanner: Scanner, queues: list[Queue], now: float, has_backlog: bool = True) -> None:
+    scanner.on_polled(queues, now, lambda _name: has_backlog)
+
+
 def after_pass(queue: Queue, rows: int) -> Scanner:
     """Return a scanner that has completed a pass of two pages at time 0 and wall-clock time 7."""
     scanner = Scanner()
-    scanner.on_polled([queue], 0)
+    poll(scanner, [queue], 0)
     scanner.on_scanned(queue, Scan([], rows // 2, ("s", b"k")), 0, 6)
-    scanner.on_polled([queue], 0)
+    poll(scanner, [queue], 0)
     assert next_page(scanner) == (queue, ("s", b"k"))
     assert (scanner.is_idle, scanner.may_find_casts) == (False, not queue.is_timers)
     scanner.on_scanned(queue, Scan([], rows // 2, None), 0, 7)
@@ -30,9 +34,9 @@ def after_pass(queue: Queue, rows: int) -> Scanner:
 @pytest.mark.parametrize(("rows", "rest"), [(1000, 2), (10**6, 8)])
 def test_passes_over_casts_rest_in_proportion_to_their_cost(rows: int, rest: float) -> None:
     scanner = after_pass(CASTS, rows)
-    scanner.on_polled([CASTS], rest - 0.01)
+    poll(scanner, [CASTS], rest - 0.01)
     assert next_page(scanner) is None
-    scanner.on_polled([CASTS], rest)
+    poll(scanner, [CASTS], rest)
     assert next_page(scanner) == (CASTS, None)
 
 
@@ -41,18 +45,25 @@ def test_resting_queue_of_timers_is_scanned_only_for_new_ones(rows: int, rest: f
     scanner = after_pass(TIMERS, rows)
     # The first page, at time 6, may have finished some shards.
     for wall in (6, 7):
-        scanner.on_polled([TIMERS], rest - 0.01)
+        poll(scanner, [TIMERS], rest - 0.01)
         assert next_page(scanner) == (TIMERS, wall)
         scanner.on_scanned(TIMERS, Scan([], 1000, None), rest - 0.01, wall + 1)
-    scanner.on_polled([TIMERS], rest)
+    poll(scanner, [TIMERS], rest)
     assert next_page(scanner) == (TIMERS, None)
 
 
 def test_rest_ends_when_the_queue_is_empty() -> None:
     scanner = after_pass(CASTS, 1000)
-    scanner.on_polled([], 0)
-    scanner.on_polled([CASTS], 0)
+    poll(scanner, [], 0)
+    poll(scanner, [CASTS], 0)
     assert next_page(scanner) == (CASTS, None)
+
+
+def test_rest_over_casts_ends_when_the_inbox_has_caught_up() -> None:
+    for queue, cursor in (CASTS, None), (TIMERS, 6):
+        scanner = after_pass(queue, 10_000)
+        poll(scanner, [queue], 0, has_backlog=False)
+        assert next_page(scanner) == (queue, cursor)
 
 
 def test_restart_ends_a_rest_and_repeats_a_running_pass() -> None:
@@ -60,7 +71,7 @@ def test_restart_ends_a_rest_and_repeats_a_running_pass() -> None:
     for cursor in (None, ("s", b"k")):
         scanner.restart()
         assert scanner.may_find_casts and not scanner.is_idle
-        scanner.on_polled([CASTS], 0)
+        poll(scanner, [CASTS], 0)
         assert next_page(scanner) == (CASTS, cursor)
         scanner.on_scanned(CASTS, Scan([], 1, None if cursor else ("s", b"k")), 0, 0)
     assert next_page(scanner) == (CASTS, None)
@@ -68,7 +79,7 @@ def test_restart_ends_a_rest_and_repeats_a_running_pass() -> None:
 
 def test_queues_take_turns_and_a_full_type_is_skipped() -> None:
     scanner, other = Scanner(), Queue("Other", False)
-    scanner.on_polled([CASTS, other], 0)
+    poll(scanner, [CASTS, other], 0)
     assert scanner.next_page(lambda name: name != "Box") == (other, None)
     scanner.postpone(CASTS)
     assert next_page(scanner) == (other, None)
