@@ -172,6 +172,10 @@ class Driver:
         return max(self.started_at, self.admission.completed_at)
 
     @property
+    def store_id(self) -> str:
+        return self.host.store_id
+
+    @property
     def life(self) -> int:
         return self.writer.life
 

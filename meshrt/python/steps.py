@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterator
+from collections.abc import Awaitable, Callable, Generator, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import timedelta
@@ -17,6 +17,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.callers import Caller, acting_for
 from meshrt.python.convert import to_str, wrong
+from meshrt.python.databases import Connection, finish, finish_async
 from meshrt.python.errors import NotInStep
 from meshrt.python.stream_handle import StreamHandle
 from meshrt.python.timeouts import to_timeout
@@ -52,6 +53,35 @@ class Step:
         except Panic as refusal:
             self._caller.block(refusal.message)
             raise
+
+    def transaction(self, connection: Connection, function: Callable[[], T]) -> T:
+        """Call `function` in a transaction that takes effect once, however often the step runs.
+
+        The transaction records the result under the step's idempotency key, and a later attempt
+        returns that without calling `function`. An exception rolls back, and is raised again. A
+        step can have one such transaction in each database.
+
+        Args:
+            connection: A connection of psycopg 3, SQLAlchemy, Django or `sqlite3`, or a session of
+                SQLAlchemy, without an open transaction. Its database is PostgreSQL or SQLite.
+            function: The work, which must use `connection`, and must not commit. Its result
+                consists of built-in values, `Decimal`, `UUID` and the types of `datetime`.
+
+        If the commit fails, this method raises an exception that fails the attempt. Do not catch
+        it, because only the next attempt can find out whether the commit was applied.
+        """
+        from meshrt.python.transaction_steps import transact
+
+        result: T = finish(transact(connection, function, self._key, self._caller, is_async=False))
+        return result
+
+    async def atransaction(self, connection: Connection, function: Callable[[], Awaitable[T]]) -> T:
+        """Await `function()` like `transaction`, with an async connection or session."""
+        from meshrt.python.transaction_steps import transact
+
+        steps = transact(connection, function, self._key, self._caller, is_async=True)
+        result: T = await finish_async(steps)
+        return result
 
     def emit(self, stream: StreamHandle[T], value: T) -> None:
         """Append a value to a stream of the step's run, like `Workflow.emit`.

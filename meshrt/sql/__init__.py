@@ -6,6 +6,7 @@ sqlite, postgres               the database drivers
 pool, wait_queue               the connection pool and its queue of waiting processes
 read_only                      pools that accept only queries
 pool_transaction               transactions on a connection from the pool
+step_results                   transactions that a step of a workflow commits once
 execute                        execution of statements through a pool
 rows                           result rows
 row_decoding                   run-time support of `deriving(Row)`

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from meshrt.library.functions import mesh
+from meshrt.values.preemption_marks import preemptible_passthrough
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -470,6 +471,26 @@ def idempotency_key_for(name: str) -> str:
     from meshrt.workflows import api
 
     return api.idempotency_key(name)
+
+
+@mesh(
+    "Workflow.transaction", "(PoolHandle, (PgConn) -> Result<T, E>) -> Result<T, E>", suspends=True
+)
+@preemptible_passthrough
+def transaction(me: Process, pool: Any, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
+    """Call a function in a transaction that takes effect once, however often the step runs.
+
+    The transaction records the result under the step's idempotency key, and a later attempt returns
+    that without calling the function. An `Err` or a panic rolls back the function's changes. A lost
+    connection, a deadlock or a failed commit fails the attempt, so the step is retried. Only a step
+    can call this function, and only once for each database.
+
+    Example: Workflow.transaction(Pool.open("sqlite::memory:", 1, 1, 1000).unwrap(), \
+        fn db -> Pg.execute(db, "CREATE TABLE tea (name TEXT)", []) end) == Ok(0)
+    """
+    from meshrt.workflows import transaction_steps
+
+    return (yield from transaction_steps.transaction(me, pool, function))
 
 
 @mesh("Workflow.retry", "(String) -> Never", process=True)

@@ -447,6 +447,8 @@ class Attempt:
 
     def _context_of(self, step: Step, key: StepKey, number: int) -> StepContext:
         record = self.record
+        attempt = f"{record.member}-{record.attempt}-{number}"
+        key = key._replace(store=self._driver.store_id, attempt=attempt)
         context = StepContext(self._address, key, number)
         context.has_old_keys = self._has_old_keys
         # Clustered work may never return, so its ids and runs would never expire.

@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Sequence
+from functools import partial
+from math import inf
 from threading import get_ident
 from typing import Any, Final, cast
 
+from meshrt.entities.interface.runtime import current_driver
 from meshrt.process.behaviours.running_step import RunningStep, WorkerUse
 from meshrt.process.behaviours.step_key import StepKey
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import Reason
 from meshrt.process.core.scheduler import scheduler
+from meshrt.store.queries.run_index import journal_spans
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Stream
 from meshrt.workflows.emitter import Emitter, serialize_value
@@ -23,6 +27,9 @@ MISPLACED_EMIT: Final = (
     "`Workflow.emit` can be used only in a workflow, or in a step that a workflow calls"
 )
 """The panic of `Workflow.emit` without a run."""
+
+# The seconds for which a step waits for `pending_keys`. An outage must not use up its timeout.
+_TIMEOUT: Final = 2.0
 
 
 class StepContext(RunningStep):
@@ -96,6 +103,16 @@ class StepContext(RunningStep):
         if self.emitter is None:
             raise Panic(MISPLACED_EMIT)
         return self.emitter.emit(me, stream, serialize_value(value))
+
+    def pending_keys(
+        self, me: Process, keys: Sequence[str]
+    ) -> Generator[Any, Any, tuple[str, ...]]:
+        # A key starts with the run's `uid` and the position of the call.
+        calls = {key: key.split("-")[:2] for key in keys}
+        uids = sorted({uid for uid, _ in calls.values()})
+        spans = yield from current_driver().query(me, partial(journal_spans, uids=uids), _TIMEOUT)
+        stops = {span.stream: span.stop for span in spans}
+        return tuple(key for key, (uid, at) in calls.items() if int(at) >= stops.get(uid, inf))
 
     def note_thread(self) -> None:
         context = self.outermost or self

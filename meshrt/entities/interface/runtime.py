@@ -112,6 +112,10 @@ class Driver(Protocol):
         """The monotonic time since which a program without a node waits for its shards, or None."""
 
     @property
+    def store_id(self) -> str:
+        """The identifier of the store, or "" until it is open."""
+
+    @property
     def life(self) -> int:
         """The identifier of the cluster's life, or 0 until the member has joined."""
 
@@ -161,8 +165,8 @@ class Driver(Protocol):
         After a `StoreFailure`, the batch is halved. Otherwise this behaves like `query`.
         """
 
-    async def until(self, condition: Callable[[], object]) -> bool:
-        """Wait until `condition()` holds or the driver stops, and return whether it holds."""
+    async def until(self, condition: Callable[[], object], timeout: float = ...) -> bool:
+        """Wait for `condition()`, a stop or `timeout` seconds. Return whether it then holds."""
 
     def notify(self) -> None:
         """Evaluate the conditions of `until` and the `idle_checks` again."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Sequence
 from contextvars import Context
 from math import ceil, inf
 from time import monotonic
@@ -120,6 +120,12 @@ class RunningStep:
 
     def emit(self, me: Process, stream: Any, value: object) -> Generator[Any, Any, None]:
         """Append a value to a `Stream` of the step's run. Panics if it has no run."""
+        raise NotImplementedError
+
+    def pending_keys(
+        self, me: Process, keys: Sequence[str]
+    ) -> Generator[Any, Any, tuple[str, ...]]:
+        """Return those keys of the store's steps whose calls can run again. Raises `StoreError`."""
         raise NotImplementedError
 
     def note_thread(self) -> None:

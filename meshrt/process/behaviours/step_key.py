@@ -23,11 +23,15 @@ class StepKey(NamedTuple):
     Attributes:
         refusal: The reason why no key may be read, or "".
         name_refusal: The reason why no key may be derived, or "".
+        store: The identifier of the run's store, or "" if no workflow has called the step.
+        attempt: A string that differs between all attempts of the call, also after `resume`.
     """
 
     text: str
     refusal: str = ""
     name_refusal: str = ""
+    store: str = ""
+    attempt: str = ""
 
     def read(self, name: str | None = None) -> str:
         """Return the key, or derive one for the effect `name`.

@@ -31,6 +31,7 @@ IN_WORKFLOW = [
     "Workflow.emit",
 ]
 IN_STEP = ["Workflow.idempotency_key", "Workflow.idempotency_key/1", "Workflow.retry"]
+IN_STEP += ["Workflow.transaction"]
 WITH_WORKFLOWS = [
     *(f"Workflow.{name}" for name in ("await", "cancel", "handle", "signal", "start", "status")),
     *(f"Workflow.{name}" for name in ("count", "resume", "runs")),

@@ -410,6 +410,15 @@ def test_step_must_not_reach_another_step_that_reads_the_key(body: str, chain: s
     )
 
 
+def test_step_must_not_reach_another_step_with_a_recorded_transaction() -> None:
+    (error,) = errors_in(
+        'let pool = Pool.open("sqlite:a.db", 0, 1, 1).unwrap()\n'
+        "@step fn inner() -> Int ! String = Workflow.transaction(pool, fn _ -> Ok(1) end)\n"
+        "@step fn outer() -> Int ! String = inner()"
+    )
+    assert "the chain of calls is outer -> inner -> Workflow.transaction" in error.notes
+
+
 def test_nested_key_is_found_after_an_edit_of_another_module(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

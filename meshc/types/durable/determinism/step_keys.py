@@ -26,6 +26,7 @@ from meshc.types.terms.term import TFun, prune
 
 _KEY: Final = "Workflow.idempotency_key"
 _DERIVED_KEY: Final = f"{_KEY}/1"
+_TRANSACTION: Final = "Workflow.transaction"
 
 # The library functions that call their callback for each item of a collection.
 _ITERATING: Final = ("List.", "Map.", "Set.", "Iter.", "Job.map")
@@ -71,7 +72,7 @@ def _is_relevant(use: Use, modules: Modules) -> bool:
     ref = use.ref
     if isinstance(ref, FunctionRef) and ref.module in modules:
         return any(step.ref == ref for step in modules[ref.module].steps)
-    return library_name(ref) in (_KEY, _DERIVED_KEY)
+    return library_name(ref) in (_KEY, _DERIVED_KEY, _TRANSACTION)
 
 
 def _check_loops(cx: Context, step: str, clauses: list[tree.Clause], modules: Modules) -> None:
@@ -148,7 +149,8 @@ def _nested_reads(outer: FunctionRef, search: _Search) -> Iterator[tuple[Functio
 
 
 def _report(cx: Context, outer: str, inner: str, read: Use) -> None:
-    chain = " -> ".join([outer, *(call.name for call in read.path), _KEY])
+    reader = library_name(read.ref).partition("/")[0]
+    chain = " -> ".join([outer, *(call.name for call in read.path), reader])
     cx.error_along(
         "E0088",
         f"step `{outer}` calls step `{inner}`, which reads its idempotency key",

@@ -1,0 +1,204 @@
+"""Transaction steps: a transaction that records its result under the step's idempotency key.
+
+The transaction first inserts the key. The primary key makes an overlapping attempt wait for the
+outcome, and then find the result. A commit with an unknown outcome fails the attempt, and the next
+one finds out. This is the "idempotent consumer" pattern. Mesh and Python code share this module.
+
+The table is in the application's database, which need not be the store's. Only the store knows
+whether a step can run again, so a purge asks it twice, a day apart, before it deletes a row. That
+day covers an attempt that has stalled before its transaction, and a failover of the store.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Generator, Sequence
+from functools import partial
+from typing import Any, Final, Protocol, TypeVar
+from zlib import crc32
+
+from meshrt import log
+from meshrt.process.behaviours.step_key import KeyRefused, StepKey
+from meshrt.system.wall_clock import wall_clock
+from meshrt.values.panic import Panic
+
+__mesh_preemptible__ = True
+
+T = TypeVar("T")
+
+Steps = Generator[Any, Any, T]
+
+FindPending = Callable[[Sequence[str]], Steps[Collection[str]]]
+"""A function that returns those of some keys whose steps can run again."""
+
+# The milliseconds between two examinations of a row.
+_INTERVAL: Final = 24 * 3_600_000
+
+# One of so many attempts purges a page. Each row is examined twice, so the purges can keep up with
+# four times the rate of new rows.
+_PURGE_PERIOD: Final = 32
+_PURGE_PAGE: Final = 256
+
+TABLE: Final = (
+    """CREATE TABLE IF NOT EXISTS _mesh_step_results (
+    step text PRIMARY KEY, store text NOT NULL, attempt text NOT NULL, result text NOT NULL,
+    due bigint NOT NULL, is_over bigint NOT NULL)""",
+    "CREATE INDEX IF NOT EXISTS _mesh_step_results_due ON _mesh_step_results (store, due)",
+)
+"""The statements that create the table. Several stores can share it, and each purges its rows."""
+
+_CLAIM: Final = """
+INSERT INTO _mesh_step_results VALUES ($1, $2, $3, '', $4, 0)
+ON CONFLICT (step) DO NOTHING RETURNING step"""
+_READ: Final = "SELECT attempt, result FROM _mesh_step_results WHERE step = $1"
+_TAKE_OVER: Final = "UPDATE _mesh_step_results SET attempt = $2 WHERE step = $1"
+_RECORD: Final = """
+UPDATE _mesh_step_results SET result = $3 WHERE step = $1 AND attempt = $2 AND result = ''
+RETURNING step"""
+_DUE: Final = f"""
+SELECT step, is_over FROM _mesh_step_results WHERE store = $1 AND due <= $2
+ORDER BY due LIMIT {_PURGE_PAGE}"""
+_POSTPONE: Final = "UPDATE _mesh_step_results SET due = $1, is_over = $2"
+_DELETE: Final = "DELETE FROM _mesh_step_results"
+
+_SECOND_TRANSACTION: Final = (
+    "a step can have only one recorded transaction in a database, because it has one idempotency "
+    "key. Move the second transaction into a step of its own"
+)
+_ENDED_EARLY: Final = (
+    "the function of a recorded transaction has committed or rolled back by itself, so only some "
+    "of its changes may have been applied. Remove that call"
+)
+
+
+class Database(Protocol):
+    """A connection to PostgreSQL or SQLite. Its methods raise an exception if they fail."""
+
+    def query(self, sql: str, *parameters: object) -> Steps[list[Any]]:
+        """Run a statement with the parameters `$1`, `$2`, …, and return its rows."""
+
+    def transact(self, work: Callable[[], Steps[T]]) -> Steps[T]:
+        """Call `work` in a new transaction, and commit unless it raises an exception."""
+
+
+class Undecided(Panic):
+    """The panic for a transaction that this or an earlier attempt may have committed.
+
+    The attempt must fail, because only another one can find out.
+    """
+
+
+def run_once(
+    database: Database, key: StepKey, body: Callable[[], Steps[str]], find_pending: FindPending
+) -> Steps[str]:
+    """Return the recorded result of the step, or else commit `body` together with its result.
+
+    `body` returns a string that is not empty. Its exceptions roll back, and are raised again.
+
+    Raises:
+        KeyRefused: The step has misused its key. The caller must block the run.
+        Undecided: A statement outside of `body` has failed.
+    """
+    step = key.read()
+    has_claimed = False
+    body_failure: Exception | None = None
+
+    def work() -> Steps[str]:
+        nonlocal has_claimed, body_failure
+        # A step that no workflow has called is never repeated.
+        recorded = (yield from _claim(database, key)) if key.store else None
+        has_claimed = True
+        if recorded is not None:
+            return recorded
+        try:
+            result = yield from body()
+        except Exception as failure:
+            body_failure = failure
+            raise
+        if key.store and not (yield from database.query(_RECORD, step, key.attempt, result)):
+            raise KeyRefused(_ENDED_EARLY)
+        return result
+
+    try:
+        try:
+            result = yield from database.transact(work)
+        except Exception as failure:
+            if has_claimed or not key.store or isinstance(failure, KeyRefused):
+                raise
+            result = yield from _with_new_table(database, work, lambda: has_claimed)
+    except Exception as failure:
+        if failure is body_failure or isinstance(failure, KeyRefused):
+            raise
+        raise Undecided(f"the step's transaction has failed: {_describe(failure)}") from failure
+    if key.store and crc32(f"{step} {key.attempt}".encode()) % _PURGE_PERIOD == 0:
+        try:
+            yield from _purge(database, key.store, find_pending)
+        except Exception as failure:
+            text = f"cannot delete the old results of transaction steps: {_describe(failure)}"
+            log.write("warning", text, logger="mesh.workflows")
+    return result
+
+
+def _claim(database: Database, key: StepKey) -> Steps[str | None]:
+    """Insert the key and return None, or return the result that another attempt has committed."""
+    due = wall_clock.now() + _INTERVAL
+    if (yield from database.query(_CLAIM, key.text, key.store, key.attempt, due)):
+        return None
+    ((attempt, result),) = yield from database.query(_READ, key.text)
+    if not result:
+        raise KeyRefused(
+            f"{_ENDED_EARLY}, repair the data, and delete the row of `_mesh_step_results` whose "
+            f"`step` is {key.text}"
+        )
+    if attempt == key.attempt:
+        raise KeyRefused(_SECOND_TRANSACTION)
+    yield from database.query(_TAKE_OVER, key.text, key.attempt)
+    return str(result)
+
+
+def _with_new_table(
+    database: Database, work: Callable[[], Steps[str]], has_claimed: Callable[[], bool]
+) -> Steps[str]:
+    """Repeat a transaction whose claim has failed, probably because the table is missing."""
+
+    def create() -> Steps[None]:
+        for statement in TABLE:
+            yield from database.query(statement)
+
+    try:
+        yield from database.transact(create)
+    except Exception:
+        # Another step may have created it. Otherwise this error names the missing permission.
+        try:
+            return (yield from database.transact(work))
+        except Exception as failure:
+            if has_claimed() or isinstance(failure, KeyRefused):
+                raise
+        raise
+    return (yield from database.transact(work))
+
+
+def _purge(database: Database, store: str, find_pending: FindPending) -> Steps[None]:
+    """Examine a page of rows. No transaction is open while the store is asked."""
+    now = wall_clock.now()
+    rows = yield from database.transact(partial(database.query, _DUE, store, now))
+    if not rows:
+        return
+    pending = yield from find_pending([step for step, _ in rows])
+    finished = {step: int(is_over) for step, is_over in rows if step not in pending}
+
+    def change(sql: str, steps: list[str], *parameters: object) -> Steps[None]:
+        if steps:
+            marks = ", ".join(f"${len(parameters) + n}" for n in range(1, len(steps) + 1))
+            yield from database.query(f"{sql} WHERE step IN ({marks})", *parameters, *steps)
+
+    def update() -> Steps[None]:
+        due = now + _INTERVAL
+        yield from change(_POSTPONE, sorted(pending), due, 0)
+        yield from change(_POSTPONE, [step for step in finished if not finished[step]], due, 1)
+        yield from change(_DELETE, [step for step in finished if finished[step]])
+
+    yield from database.transact(update)
+
+
+def _describe(failure: Exception) -> str:
+    return str(failure).partition("\n")[0] or failure.__class__.__name__
