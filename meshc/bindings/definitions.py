@@ -103,6 +103,7 @@ class Definitions:
 
         tags = hint(module, map_of(STRING, STRING), "given")
         options = {"priority": "int", "delay": self._duration_hint(), "tags": tags}
+        connection = ("transaction", module.runtime("meshrt.python.databases", "Connection"))
         # A parameter keeps its name, so a new option never changes the meaning of a call.
         routine = FunctionBuilder(
             module,
@@ -110,8 +111,11 @@ class Definitions:
             parameters,
             crosses_threads=True,
             is_request=True,
-            options=[(_unique(name, taken), type_) for name, type_ in options.items()],
+            options=[
+                (_unique(name, taken), type_) for name, type_ in (*options.items(), connection)
+            ],
         )
+        *_, routine.transaction = routine.options
         run_id, *arguments = routine.arguments()
         start = module.runtime("meshrt.workflows.api", "start")
         keywords = map("{}={}".format, options, routine.options)

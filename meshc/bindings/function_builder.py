@@ -64,6 +64,8 @@ class FunctionBuilder:
         """The parameters that default to `...`."""
         self.required: set[str] = set()
         """The options without a default."""
+        self.transaction = ""
+        """The option with the transaction in which a run starts, or ""."""
         self.crosses_threads = crosses_threads
         self.is_request = is_request
         self.is_service = is_service
@@ -100,12 +102,15 @@ class FunctionBuilder:
 
     def in_process(self, convert: str, function: str, arguments: list[str]) -> str:
         """Return an expression that calls `function` in a new process, or as a client."""
-        source, name = "inbound_calls", "in_process"
-        if self.is_request:
-            source, name = "cluster_calls", "in_cluster"
+        source, name = "python.inbound_calls", "in_process"
+        if self.transaction:
+            source, name = "workflows.transactional_start", "start_in"
+            convert = f"{self.transaction}, {convert}"
+        elif self.is_request:
+            source, name = "python.cluster_calls", "in_cluster"
         elif self.is_service:
-            source, name = "client", "call_service"
-        caller = self.module.runtime(f"meshrt.python.{source}", name + "_async" * self.awaits)
+            source, name = "python.client", "call_service"
+        caller = self.module.runtime(f"meshrt.{source}", name + "_async" * self.awaits)
         called = f"{caller}({', '.join([convert, function, *arguments])})"
         return f"await {called}" if self.awaits else called
 

@@ -77,12 +77,19 @@ class ClientCluster:
         )
 
     def start(
-        self, project: str | os.PathLike[str], count: int = 1, *, setup: Setup = None
+        self,
+        project: str | os.PathLike[str],
+        count: int = 1,
+        *,
+        setup: Setup = None,
+        store: str = "",
     ) -> list[str]:
         """Start nodes like `Cluster.start`, and connect as a client of all running nodes.
 
         This also sets `MESH_CONNECT` and `MESH_CLUSTER_COOKIE`, for the test's subprocesses.
+        `store` is a URL that replaces the temporary store, for these nodes and for later ones.
         """
+        self._members.store = store or self._members.store
         names = self._members.start(project, count, setup)
         addresses = ",".join(name.partition("@")[2] for name in self.nodes())
         self._patch.setenv(CONNECT.name, addresses)

@@ -27,7 +27,7 @@ class Members:
 
     def __init__(self, store: str) -> None:
         self.cookie = secrets.token_hex(16)
-        self._store = store
+        self.store = store
         self._running: dict[str, subprocess.Popen[str]] = {}
         self._processes: list[subprocess.Popen[str]] = []
 
@@ -45,7 +45,7 @@ class Members:
         if callable(setup):
             setup = f"{setup.__module__.partition('.')[2] or ENTRY}.{setup.__name__}"
         command = [sys.executable, "-P", "-m", "meshc.pytest_plugin.node_main", os.fspath(project)]
-        environment = os.environ | {STORE.name: self._store}
+        environment = os.environ | {STORE.name: self.store}
         environment[DJANGO_DATABASES.name] = shared_test_databases()
         # The variable would make each node a client.
         environment.pop(CONNECT.name, None)

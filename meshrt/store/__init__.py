@@ -14,6 +14,7 @@ postgres     everything that is specific to PostgreSQL
 opening      selection of the store by `MESH_STORE`
 pace         the sizes of an operator's statements, and the pauses between them
 pools        read-only pools for a program's own queries
+caller_transaction  casts that an application stores in a transaction of its own
 transfer     snapshots, export and import
 
 docs/internals/entity-store.md describes the design, and how to add a database.

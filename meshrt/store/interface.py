@@ -193,7 +193,8 @@ class Message(NamedTuple):
         crashes: The number of recorded attempts in a row that had no outcome. See `quarantine`.
         trace: The trace context of the sender, or "". See `meshrt.entities.spans`.
         id: The store assigns it on insertion and never reuses it. It is greater than the ids of
-            earlier messages in the same commit, and in commits that returned before.
+            earlier messages in the same commit, and in commits that returned before. A message
+            with a smaller id can still appear later, because transactions commit in any order.
     """
 
     type: str

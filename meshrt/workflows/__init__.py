@@ -5,6 +5,7 @@
     registry     the workflows and steps of the program
     api          the implementation of the `Workflow` module
     python       the handles through which Python code uses runs and signals
+    transactional_start  the start of a run in the transaction of a Python caller
     client       requests to runs, from any process
     gateway      the same requests from the clients of a cluster, through a node
     listing      the lists and counts of runs that programs request
@@ -17,6 +18,7 @@
     steps        the process of a running step, and the fakes of tests
     step_context the run and the idempotency key of a running step
     step_tracebacks  the Python tracebacks of a running step
+    transaction_steps  `Workflow.transaction`
     live_steps   the attempts that execute on this node, also after their processes have exited
     executor     the process that runs the attempts of one run
     dispatcher   the choice of the runs that this node executes

@@ -23,7 +23,7 @@ from meshrt.process.behaviours.step_key import KeyRefused
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.test_mode import TEST_MODE
-from meshrt.store.interface import encode_key
+from meshrt.store.interface import Message, encode_key
 from meshrt.terms.stored import serialize
 from meshrt.values.collections.map import Map
 from meshrt.values.panic import Panic, RetryRequested
@@ -66,8 +66,9 @@ def start(
     delay: int = 0,
     tags: Map | None = None,
     seconds: float = client.TIMEOUT,
+    keep: Callable[[Message], None] | None = None,
 ) -> Later:
-    """Implement `Workflow.start`."""
+    """Implement `Workflow.start`. With `keep`, pass it the start as a cast, and send nothing."""
     run = handle(id, workflow)
     address = _address(run)
     data = serialize(arguments, "the arguments", MAX_VALUE)
@@ -78,7 +79,10 @@ def start(
     else:
         if (context := steps.current_context()) is not None:
             request.starter = context.starter
-        yield from _send(me, address, request, seconds)
+        if keep is None:
+            yield from _send(me, address, request, seconds)
+        else:
+            keep(client.message_to(address, request))
     return run
 
 

@@ -11,6 +11,7 @@ from meshrt.entities.interface.runtime import (
     CallFields,
     EntityCallFailed,
     checked_driver,
+    current_driver,
     is_too_large,
     origin_of,
 )
@@ -21,7 +22,8 @@ from meshrt.node.wire import statuses
 from meshrt.node.wire.statuses import TIMED_OUT
 from meshrt.process.core.process import Process
 from meshrt.schema.registry import call_schema_text
-from meshrt.store.interface import encode_key
+from meshrt.store.caller_transaction import identity
+from meshrt.store.interface import StoreError, encode_key
 from meshrt.terms.stored import UnreadableState, decode_term, encode_term
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Stream
@@ -112,7 +114,32 @@ def read_stream(
     return reader.Page(*decode_term(reply))
 
 
+def read_store_identity(me: Process, cluster: Client, seconds: float) -> Generator[Any, Any, str]:
+    """Return `caller_transaction.identity` of the cluster's store. Raises `EntityCallFailed`."""
+    request = Request("workflow.store", (), seconds, Delivery.REPEATABLE)
+    status, reply = yield from exchange(me, cluster, request)
+    if status != statuses.OK:
+        raise EntityCallFailed("Workflow.start", status, reply)
+    return str(reply)
+
+
 # The node.
+
+
+@operation("workflow.store")
+def _store(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
+    if request.args:
+        raise malformed(request)
+    try:
+        driver = current_driver()
+        seconds = timeout_of(request) / 2
+        # The client then checks its build against this one, which the admission records.
+        yield from me.trio(driver.until, lambda: driver.membership.me.types, seconds)
+        return (yield from driver.query(me, identity, seconds))
+    except StoreError as error:
+        raise RequestFailed(statuses.UNAVAILABLE, str(error)) from None
+    except Panic as failure:
+        raise RequestFailed(statuses.REFUSED, failure.message) from None
 
 
 @operation("workflow.change")

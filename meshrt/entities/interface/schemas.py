@@ -5,7 +5,7 @@ A higher layer adds a `Source` to `SOURCES` for each kind of its rows. It does s
 """
 
 from meshrt.entities.schemas.facts import Fact
-from meshrt.entities.schemas.records import History, read_marks, read_schema
+from meshrt.entities.schemas.records import History, parse_schema, read_marks, read_schema
 from meshrt.entities.schemas.search import SOURCES, Contents, Source
 from meshrt.entities.schemas.tasks import complete
 
@@ -16,6 +16,7 @@ __all__ = [
     "History",
     "Source",
     "complete",
+    "parse_schema",
     "read_marks",
     "read_schema",
 ]
