@@ -13,7 +13,7 @@ from collections.abc import Callable
 
 from tests.cluster.acceptance import run_command, running, say
 from tests.support.postgres.server import temporary_server
-from tests.workflows import costs, faults, pipeline, queues
+from tests.workflows import costs, faults, pipeline, queues, transactions
 from tests.workflows.cluster import Shop
 
 Scenario = Callable[[Shop, float], str]
@@ -68,6 +68,10 @@ def _run(store: str, names: list[str], scale: float) -> None:
         if name in _PIPELINES:
             with running(pipeline.Reports, store, temporary_server) as reports:
                 text = _PIPELINES[name](reports, max(round(500 * scale), 30))
+        elif name == "transactions":
+            with running(transactions.Postings, store, temporary_server) as postings:
+                rounds = max(round(10 * scale), 2)
+                text = transactions.out_of_order(postings, max(round(2000 * scale), 48), rounds)
         else:
             with running(Shop, store, temporary_server) as shop:
                 text = _SCENARIOS[name](shop, scale)
@@ -77,10 +81,9 @@ def _run(store: str, names: list[str], scale: float) -> None:
 
 def main(arguments: list[str]) -> int:
     """Run the scenarios. Return the exit status: 0 if no guarantee was violated."""
-    names = [*_SCENARIOS, *_PIPELINES]
-    return run_command(
-        "workflows", names, ("outage", "outage-alone", "scale-out-20ms"), _run, arguments
-    )
+    names = [*_SCENARIOS, *_PIPELINES, "transactions"]
+    need_postgres = "outage", "outage-alone", "scale-out-20ms", "transactions"
+    return run_command("workflows", names, need_postgres, _run, arguments)
 
 
 if __name__ == "__main__":
