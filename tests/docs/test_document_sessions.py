@@ -24,12 +24,14 @@ from tests.support.postgres.psql import psql
 
 PORTS = ["8080", "4101", "4102", "4103", "9464"]
 ONE_CLUSTER = {ROOT / "README.md", ROOT / "docs/how-to/clients.md", ROOT / "docs/how-to/django.md"}
+ONE_CLUSTER |= {ROOT / "docs/how-to/transactions.md"}
 """The documents whose examples share a local cluster."""
 NEEDED = {
     "clients.md": ("django", "fastapi", "gunicorn", "httpx", "uvicorn"),
     "django.md": ("django",),
     "mesh-in-python.md": ("fastapi", "httpx", "mypy"),
     "16-operating.md": ("prometheus_client",),
+    "transactions.md": ("psycopg",),
     "views.md": ("django", "psycopg"),
 }
 
@@ -64,6 +66,8 @@ def test_shell_session_prints_the_documented_output(
     shell = Shell(tmp_path)
     if document.name == "views.md":
         shell.environment |= request.getfixturevalue("sql_shells")
+    elif document.name == "transactions.md":
+        shell.environment["DATABASE_URL"] = request.getfixturevalue("postgres")
     with reserved_ports(len(PORTS)) as free, closing(shell):
         ports = dict(zip(PORTS, map(str, free), strict=True))
         if document in ONE_CLUSTER:
