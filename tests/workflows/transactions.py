@@ -129,7 +129,9 @@ def out_of_order(cluster: Postings, count: int, rounds: int = 10) -> str:
         victim.wait("open", share)
         victim.process.kill()
         if not is_last:
-            random.choice(cluster.nodes).process.kill()
+            process = random.choice(cluster.nodes).process
+            process.kill()
+            process.wait()
         survivor.wait("closed", share)
         cluster.grow(size)
         if not is_last:
