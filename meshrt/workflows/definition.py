@@ -30,7 +30,7 @@ from meshrt.workflows.admission import ReplayCheck
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.execution import EXECUTIONS
 from meshrt.workflows.expiry import current_expiry
-from meshrt.workflows.registry import STEP_ROLES, WORKFLOWS, Step, Workflow
+from meshrt.workflows.registry import STEP_ROLES, STEPS_BY_VALUE, WORKFLOWS, Step, Workflow
 from meshrt.workflows.registry import TailCall as TailCall
 from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.record import TYPE_PREFIX
@@ -119,6 +119,8 @@ def define_step(
     step = Step(name, function, f"{parameters} -> {result_type}", **options)
     if step.on:
         STEP_ROLES.add(step.on)
+    if step.per is not None:
+        STEPS_BY_VALUE.add(name)
 
     def call(me: Process, *arguments: Any) -> Generator[Any, Any, Any]:
         execution = EXECUTIONS.get(me)

@@ -44,7 +44,7 @@ from meshrt.workflows.attempt import WATCH_DELAY, Assignment
 from meshrt.workflows.client import Stopped
 from meshrt.workflows.executor import Executor
 from meshrt.workflows.metrics import RunTally
-from meshrt.workflows.registry import WORKFLOWS, Step
+from meshrt.workflows.registry import STEPS_BY_VALUE, WORKFLOWS, Step
 from meshrt.workflows.revisits import Revisits
 from meshrt.workflows.roles import Roles
 from meshrt.workflows.rules import limits
@@ -159,9 +159,15 @@ class Dispatcher:
 
     # Runs that become ready.
 
-    def admit(self, lane: Lane) -> Slot | None:
+    def admit(self, lane: Lane, *, is_new: bool) -> Slot | None:
         """Return a slot for a run that has just become ready, or None if the run must wait."""
-        return self._slots.take(lane) if self.driver.is_open and self._slots.admits(lane) else None
+        if not self.driver.is_open:
+            return None
+        if self._slots.admits(lane):
+            return self._slots.take(lane)
+        # Only its body knows a run's tenant. In the lane, a burst of one would delay all others.
+        is_brief = is_new and STEPS_BY_VALUE and _is_limited(lane.type)
+        return self._slots.take_brief() if is_brief and not self.is_paused(lane.type) else None
 
     def assign(self, address: Address, assignment: Assignment) -> None:
         """Execute an attempt. Its turn may be uncommitted, because its first advance is fenced."""

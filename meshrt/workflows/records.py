@@ -159,7 +159,9 @@ class _Turn:
         return secrets.token_hex(16)
 
     def admit(self, lane: LaneState, role: str) -> int:
-        self._slot = self._dispatcher.admit(Lane(self.address.type, lane, role))
+        self._slot = self._dispatcher.admit(
+            Lane(self.address.type, lane, role), is_new=not self._state
+        )
         return 0 if self._slot is None else self._slot.attempt
 
     def cast(self, address: Address, request: requests.Request[object]) -> None:

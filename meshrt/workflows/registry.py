@@ -134,3 +134,6 @@ WORKFLOWS: Final[dict[str, Workflow]] = {}
 
 STEP_ROLES: Final[set[str]] = set()
 """The roles that the steps of the loaded modules need."""
+
+STEPS_BY_VALUE: Final[set[str]] = set()
+"""The names of the steps with `per:`."""

@@ -28,9 +28,9 @@ _SLOTS = 16
 _NAP = 2.0
 
 
-def _start(shop: Shop, kind: str, ids: list[str]) -> None:
-    for first in range(0, len(ids), _BATCH):
-        shop.gather(f"start {kind}", ids[first : first + _BATCH])
+def _start(shop: Shop, kind: str, ids: list[str], batch: int = _BATCH) -> None:
+    for first in range(0, len(ids), batch):
+        shop.gather(f"start {kind}", ids[first : first + batch])
 
 
 def _cpu(shop: Shop) -> float:
@@ -52,11 +52,8 @@ def backlog(shop: Shop, runs: int) -> str:
     shop.grow(3)
     shop.settle()
     provider = shop.provider
-    provider.hold()
-    _start(shop, "tenant", [f"big-{number}" for number in range(runs)])
-    shop.wait_for_runs("queued", runs - _TENANT_LIMIT)
-    provider.latency = 0.05
-    provider.release()
+    provider.latency = 0.5
+    _start(shop, "tenant", [f"big-{number}" for number in range(runs)], 4 * _BATCH)
     delays = []
     for tenant in (f"small{number}" for number in range(20)):
         began = time.monotonic()

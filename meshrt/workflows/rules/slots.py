@@ -35,6 +35,9 @@ MAX_RUN_CRASHES: Final = MAX_CRASHES + 1
 _THRESHOLD: Final = 7
 _RESERVE: Final = 8
 
+# The number of brief slots. It exceeds that of the stored starts which a node handles at once.
+_MAX_BRIEF: Final = 4096
+
 
 class Lane(NamedTuple):
     """The runs with one entity type that wait for a slot in one state, on a node with `role`."""
@@ -88,7 +91,7 @@ class Slots:
         self._on_release = on_release
         self._is_limited = is_limited
         self._serves = serves
-        self.used = self._limited = self._suspects = self._attempts = 0
+        self.used = self._limited = self._brief = self._suspects = self._attempts = 0
         self._running: Counter[str] = Counter()
 
     def used_by(self, workflow: str) -> int:
@@ -147,55 +150,65 @@ class Slots:
         self._count(lane, 1)
         return Slot(self, lane, self._attempts)
 
-    def _count(self, lane: Lane, change: int) -> None:
-        workflow = lane.type
+    def take_brief(self) -> Slot | None:
+        """Return a slot beyond the limit, in which a run only finds its first queue, or None."""
+        if self._brief >= _MAX_BRIEF:
+            return None
+        self._attempts += 1
+        self._count(None, 1)
+        return Slot(self, None, self._attempts)
+
+    def _count(self, lane: Lane | None, change: int) -> None:
         self.used += change
-        if self._is_limited(workflow):
-            self._limited += change
-            self._suspects += change * _share(lane)
-        self._running[workflow] += change
-        if not self._running[workflow]:
-            del self._running[workflow]
+        if lane is None:
+            self._brief += change
+        else:
+            if self._is_limited(lane.type):
+                self._limited += change
+                self._suspects += change * _share(lane)
+            self._running[lane.type] += change
+            if not self._running[lane.type]:
+                del self._running[lane.type]
         if change < 0:
             self._on_release()
 
 
 class Slot:
-    """A slot that is taken.
+    """A slot that is taken for a lane, or a brief one for None.
 
     Attributes:
         attempt: A number that no other slot of the node has had.
         state: The state of the lane for which it was taken.
     """
 
-    def __init__(self, slots: Slots, lane: Lane, attempt: int) -> None:
+    def __init__(self, slots: Slots, lane: Lane | None, attempt: int) -> None:
         self._slots = slots
-        self._lane: Lane | None = lane
+        self._lane = lane
+        self._is_taken = True
         self.attempt = attempt
-        self.state = lane.state
+        self.state = READY if lane is None else lane.state
 
     @property
     def is_unfair(self) -> bool:
-        """Whether another workflow should have the slot."""
-        return self._lane is not None and self._slots.is_unfair(self._lane.type)
+        """Whether the run should give up the slot."""
+        return self._lane is None or self._slots.is_unfair(self._lane.type)
 
     def serves(self, role: str) -> bool:
         """Return whether the run may continue here with an operation that needs `role`."""
-        return self._lane is None or self._slots._serves(self._lane._replace(role=role))
+        return self._lane is not None and self._slots._serves(self._lane._replace(role=role))
 
     def clear_suspicion(self) -> None:
         """Record that the run has passed the operation at which its node has crashed."""
-        if (lane := self._lane) is not None and _share(lane):
+        if (lane := self._lane) is not None and self._is_taken and _share(lane):
             self._lane = lane._replace(state=READY)
             self._slots._count(self._lane, 1)
             self._slots._count(lane, -1)
 
     def release(self) -> None:
         """Free the slot. Further calls do nothing."""
-        lane = self._lane
-        self._lane = None
-        if lane is not None:
-            self._slots._count(lane, -1)
+        if self._is_taken:
+            self._is_taken = False
+            self._slots._count(self._lane, -1)
 
 
 def _share(lane: Lane) -> int:

@@ -16,11 +16,6 @@ from meshrt.workflows.rules.requests import StartRun
 from tests.unit.workflows.program import CANCELLED, HOUR, Program, RunHandle, start, status
 
 
-@pytest.fixture(autouse=True)
-def no_roles() -> None:
-    STEP_ROLES.clear()
-
-
 def start_with(program: Program, workflow: Workflow, id: str, **options: Any) -> RunHandle:
     run = program.handle(workflow, id)
     request = StartRun("()", "()", encode_term((id,)), **options)
@@ -52,6 +47,18 @@ def test_each_value_has_its_own_limit_and_leaves_nothing_behind(program: Program
         pay.finish()
     assert (len(program.effects), limiters(program)) == (6, [])
     assert not program.sql("SELECT 1 FROM _mesh_store_messages WHERE type = '@step'")
+
+
+def test_burst_of_one_value_does_not_fill_the_lane(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_WORKFLOW_SLOTS", "1")
+    pay = program.step("pay", is_slow=True, concurrency=1, per=0)
+    flow = program.workflow(pay)
+    runs = [program.start(flow, str(id_), tenant) for id_, tenant in enumerate("aaaab")]
+    other = program.run(program.step("ship"), name="other")
+    assert [run.state for run in (*runs, other)] == ["running", *["queued"] * 3, "ready", "ready"]
+    assert program.effects == ["pay a"]
 
 
 def test_values_take_turns_under_the_overall_limit(program: Program) -> None:
