@@ -16,7 +16,7 @@ from typing import Final
 from meshrt.entities.interface.runtime import Driver
 from meshrt.process.core.run_state import RunLocal
 from meshrt.store.interface import Address, Positions
-from meshrt.store.queries import run_counts
+from meshrt.store.queries import run_counts, run_index
 from meshrt.store.shard_pages import LAST_KEY
 from meshrt.store.shards import shard_of, shards_of
 from meshrt.store.tables import SqlStore
@@ -62,7 +62,7 @@ class RunCensus:
         if self._passes:
             await self._read(store, next(iter(self._passes)))
         else:
-            self._plan(await run_counts.groups(store, _STATES), should_count)
+            self._plan(await run_index.lanes(store, _STATES), should_count)
         self._passes = {state: after for state, after in self._passes.items() if after}
         if self._passes:
             return False
@@ -75,12 +75,12 @@ class RunCensus:
             self.runs[waiting.type, WAITING] += waiting.runs
         return True
 
-    def _plan(self, groups: list[run_counts.Group], should_count: Callable[[str], bool]) -> None:
+    def _plan(self, lanes: list[run_index.Lane], should_count: Callable[[str], bool]) -> None:
         driver = self._driver
         known = self._waiting
         self._waiting = {}
         passes: dict[str, dict[str, tuple[str, bytes]]] = {state: {} for state in _STATES}
-        for type_, state in sorted(groups):
+        for type_, state in lanes:
             for shard in filter(should_count, shards_of(type_)):
                 if state == WAITING:
                     epoch = driver.epochs.get(shard)

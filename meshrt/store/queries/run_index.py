@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
+from meshrt.store.interface import NEVER
 from meshrt.store.statements import Parameters, literals
 from meshrt.store.tables import SqlStore
 
@@ -13,6 +14,17 @@ PAGE_SIZE: Final = 256
 
 
 _SELECT: Final = "SELECT type, key, since, member, queue, priority FROM _mesh_store_runs"
+
+# This is a loose index scan, like `tables.distinct_types`. With `state = $1`, PostgreSQL could
+# filter the primary key instead.
+_NEXT_TYPE: Final = f"""
+SELECT CASE WHEN state = $1 THEN type END FROM _mesh_store_runs
+WHERE (state, type, since) >= ($1, {{}}, {NEVER}) ORDER BY state, type, since LIMIT 1"""
+_LANES: Final = f"""
+WITH RECURSIVE types (type) AS (
+    SELECT ({_NEXT_TYPE.format("''")}) UNION ALL
+    SELECT ({_NEXT_TYPE.format("types.type")}) FROM types WHERE type IS NOT NULL)
+SELECT type, $1 AS state FROM types WHERE type IS NOT NULL"""
 
 _IS_OWNER: Final = "(SELECT owner FROM _mesh_store_claims WHERE name = shard) = $1"
 
@@ -50,9 +62,8 @@ def _one_of(states: Sequence[str]) -> str:
 
 
 async def lanes(store: SqlStore, states: Sequence[str]) -> list[Lane]:
-    """Return the lanes of `states` that have a run, on any member."""
-    sql = f"SELECT type, state FROM _mesh_store_runs WHERE {_one_of(states)} GROUP BY state, type"
-    return await store.select_records(Lane, sql)
+    """Return the lanes of `states` that have a run, on any member. It reads one run of each."""
+    return sorted(await store.select_each(Lane, _LANES, [(state,) for state in states]))
 
 
 async def waiting_runs(

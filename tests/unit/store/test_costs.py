@@ -22,7 +22,14 @@ from meshrt.store.interface import (
 )
 from meshrt.store.opening import memory_store
 from meshrt.store.postgres.store import PostgresStore
-from meshrt.store.queries import message_counts, queue_pages, run_counts, run_expiry, view_catalogue
+from meshrt.store.queries import (
+    message_counts,
+    queue_pages,
+    run_counts,
+    run_expiry,
+    run_index,
+    view_catalogue,
+)
 from meshrt.store.queries.view_catalogue import Cursor
 from meshrt.store.shards import shards_of
 from meshrt.store.sqlite.store import SqliteStore
@@ -357,7 +364,7 @@ def test_count_of_runs_reads_only_one_state_of_its_shards(store: SqlStore, stati
                 await store.select("ANALYZE _mesh_store_runs")
             counts.append({})
             async with counting(store) as counts[-1]["groups"]:
-                groups = await run_counts.groups(store, ["queued", "blocked"])
+                groups = await run_index.lanes(store, ["queued", "blocked"])
             async with counting(store) as counts[-1]["count"]:
                 page = await run_counts.count_page(store, {SHARD: ("queued", b"")})
             assert groups == [("Cart", "queued")]
