@@ -449,10 +449,12 @@ end
   Workflow.sleep(86400000)
 end
 
+fn note(text :: String) = %{{"note" => text}}
+
 fn main() do
   let _ = Node.start(Env.args().get(0), "{COOKIE}")
-  let _ = Workflow.start("{MARKUP}", job, Env.args().get(1))
-  let _ = Workflow.start("open", waiter, false)
+  let _ = Workflow.start("{MARKUP}", job, Env.args().get(1), tags: note("{MARKUP}"))
+  let _ = Workflow.start("open", waiter, false, tags: note("a=b"))
   let _ = Workflow.start("committed", waiter, true)
   println("ready")
 end
@@ -476,7 +478,7 @@ def test_page_resumes_cancels_and_pauses_after_confirmation(
                 click(page, "dialog[open] [value=confirm]", label)
 
             confirm("tr[data-key='Main.job'] button", "Pause")
-            wait_for_text(page, "td.queue", "workflow job paused")
+            wait_for_text(page, "td.subject", "workflow job paused")
             click(page, "tbody .pid", MARKUP)
             wait_for_text(page, ".failure", "not yet")
             repaired.touch()
@@ -484,12 +486,19 @@ def test_page_resumes_cancels_and_pauses_after_confirmation(
             wait_for_text(page, ".title", "for the end of the pause of job")
             assert page.value("document.querySelectorAll(':is(main, dialog) img').length") == 0
             click(page, "nav a", "Workflows")
-            confirm("tr:has(.queue) button", "Unpause")
-            click(page, "tbody .pid", MARKUP)
+            confirm("tr[data-key='workflow Main.job'] button", "Unpause")
+            click(page, "td.number a.failed", "1")
+            page.wait("document.querySelectorAll('tbody .pid').length === 1")
+            click(page, "tr:has(span.failed) .pid", MARKUP)
             wait_for_text(page, "dd", 'Err("a secret at https://***@example.com")')
+            click(page, "dd a.badge", f"note={MARKUP}")
+            wait_for_text(page, ".filters", "note=<img")
+            wait_for_text(page, "tbody:has(tr:only-child) .pid", MARKUP)
 
             click(page, "nav a", "Workflows")
-            click(page, "tbody .pid", "open")
+            page.wait("document.querySelectorAll('tbody .pid').length === 3")
+            page.type("[name=tag]", "note=a=b")
+            click(page, "tbody:has(tr:only-child) .pid", "open")
             click(page, ".run button", "Cancel run")
             click(page, "dialog[open] button", "Go back")
             confirm(".run button", "Cancel run")

@@ -471,12 +471,10 @@ def test_pauses_and_limits_are_stored_without_a_running_program(operator: Operat
         ("step", "Main.first", False, {"concurrency": 2, "rate": 3}),
         ("step", "Main.second", True, {}),
     ]
-    assert "waits_for: the end of the pause of added\n" in operator.run("show added a")[1]
-    assert "the end of the pause of added" in operator.run("list")[1]
     assert "It was not paused. Paused are: Main.added" in operator.report("unpause done")["note"]
     for line in "unpause added", "unpause Main.second", "limit first --reset":
         assert operator.run(line)[0] == 0
-    assert controls() == [] and "waits_for" not in operator.run("list")[1]
+    assert controls() == []
 
 
 def test_misspelled_name_stores_no_control(operator: Operator) -> None:

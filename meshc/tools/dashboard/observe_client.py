@@ -91,7 +91,6 @@ _SUMMARY = {
     "created": (int,),
     "is_failed": bool,
     "waits_for": str,
-    "tags": [{"name": str, "value": str}],
 }
 _QUEUE = {
     "kind": str,
@@ -123,6 +122,7 @@ _RUN = {
     **_SUMMARY,
     **dict.fromkeys(("is_cancelled", "has_more_children", "shows_values"), bool),
     "node": str,
+    "tags": [{"name": str, "value": str}],
     "parent": (_LINK,),
     "arguments": str,
     "result": (str,),

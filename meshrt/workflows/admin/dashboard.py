@@ -16,6 +16,7 @@ import trio
 
 from meshrt import log
 from meshrt.crash.python_traceback import positions_only
+from meshrt.library.run_options import tags_problem
 from meshrt.observe.crash_context import Previews
 from meshrt.observe.value_preview import message_name
 from meshrt.process.core.run_state import RunLocal
@@ -43,6 +44,9 @@ from meshrt.workflows.rules.requests import CancelRun, ResumeRun
 
 MAX_ROWS: Final = 500
 """The largest number of runs or entries in a reply."""
+
+# The status under which the completed runs with an `Err` are counted and listed.
+_FAILED: Final = "failed"
 
 # The bytes beyond which a value is described by its size. Deserializing it would stall the node.
 _MAX_VALUE: Final = 16_384
@@ -171,10 +175,18 @@ def _log_change(action: str, subject: str) -> None:
 
 
 async def _list_runs(store: SqlStore, fields: dict[str, str], limit: int) -> Reply:
-    if (status := fields.get("status")) not in (None, *runs.STATUSES):
-        raise ValueError(f"the status must be one of {', '.join(runs.STATUSES)}")
-    statuses = () if status is None else (status,)
-    criteria = runs.Filter(fields.get("workflow", ""), statuses, prefix=fields.get("prefix", ""))
+    if (status := fields.get("status")) not in (None, *runs.STATUSES, _FAILED):
+        raise ValueError(f"the status must be one of {', '.join(runs.STATUSES)}, {_FAILED}")
+    tags = [(fields["tag"], fields.get("value", ""))] if "tag" in fields else []
+    if problem := tags_problem(tags):
+        raise ValueError(problem)
+    criteria = runs.Filter(
+        fields.get("workflow", ""),
+        () if status in (None, _FAILED) else (fields["status"],),
+        prefix=fields.get("prefix", ""),
+        tags=tags,
+        failed=status == _FAILED if status in (_FAILED, COMPLETED) else None,
+    )
     after = Cursor.parse(fields["after"]) if "after" in fields else None
     page = await runs.list_runs(store, criteria, limit + 1, after)
     # Unlike the recorded schemas, that of this build need not be parsed for each query.
@@ -183,7 +195,7 @@ async def _list_runs(store: SqlStore, fields: dict[str, str], limit: int) -> Rep
     )
     paused = [queue.name for queue in found if queue.is_paused]
     return {
-        "counts": [count._asdict() for count in await runs.count_runs(store)],
+        "counts": [count._asdict() for count in await _counts(store)],
         "queues": [
             asdict(queue) | {"deepest": [key._asdict() for key in queue.deepest]} for queue in found
         ],
@@ -193,6 +205,12 @@ async def _list_runs(store: SqlStore, fields: dict[str, str], limit: int) -> Rep
         ],
         "next": page[-2].cursor.text if len(page) > limit else None,
     }
+
+
+async def _counts(store: SqlStore) -> list[runs.Count]:
+    failed = await runs.count_runs(store, runs.Filter(failed=True))
+    others = await runs.count_runs(store, runs.Filter(failed=False))
+    return sorted([*others, *(count._replace(status=_FAILED) for count in failed)])
 
 
 def _summary(run: StoredRun) -> Reply:
@@ -206,7 +224,6 @@ def _summary(run: StoredRun) -> Reply:
         "created": record and record.created,
         "operation": str((record and record.shown_operation) or ""),
         "error": run.error,
-        "tags": [],
         "is_failed": run.is_failed,
     }
 
@@ -216,6 +233,7 @@ def _describe(stored: details.Details, record: Record, show: _Show) -> Reply:
     parent = record.parent
     return _summary(stored.run) | {
         "node": record.node,
+        "tags": [{"name": name, "value": value} for name, value in stored.tags],
         "parent": _link(parent.type, parent.id) if parent else None,
         "arguments": _arguments(stored.input, show),
         "result": _value(record.result, show) if record.state == COMPLETED else None,

@@ -13,7 +13,6 @@ from meshrt.store.tables import SqlStore
 from meshrt.workflows.rules.controls import PAUSE, Setting, control_name
 from meshrt.workflows.rules.journal import STEP
 from meshrt.workflows.rules.record import (
-    FINISHED,
     PUBLIC_STATES,
     QUEUED,
     TYPE_PREFIX,
@@ -127,15 +126,14 @@ async def list_queues(store: SqlStore, kinds: Mapping[str, str], key_limit: int)
 
 
 def waits_for(workflow: str, record: Record | None, paused: Collection[str]) -> str:
-    """Return the pause or the role that holds up a run of a workflow, or ""."""
-    if record is None or record.state in FINISHED:
+    """Return the pause or the role that holds up a queued run of a workflow, or ""."""
+    if record is None or record.state not in _STATES:
         return ""
-    is_queued = record.state in _STATES
     operation = record.operation
-    step = operation.name if is_queued and operation and operation.kind == STEP else ""
+    step = operation.name if operation and operation.kind == STEP else ""
     for name in workflow, step:
         if name in paused:
             return f"the end of the pause of {short_name(name)}"
-    if is_queued and record.state != QUEUED and record.queue:
+    if record.state != QUEUED and record.queue:
         return f"a node with the role {record.queue}"
     return ""

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import json
+from functools import partial
 from typing import Any
 
 import pytest
 
 from meshrt.process.core.suspending import Suspending
-from meshrt.values import Ok
+from meshrt.values import Err, Ok
+from meshrt.values.collections.map import Map
 from meshrt.workflows import api
 from meshrt.workflows.admin import dashboard, requests
 from tests.unit.workflows.operating import in_trio
@@ -59,3 +61,19 @@ def test_dashboard_pauses_no_unknown_name(program: Program) -> None:
     program.run(receive)
     assert ask(program, "control", action="pause", name="Main.flwo")["outcome"] == "refused"
     assert ask(program, "runs")["queues"] == []
+
+
+def test_dashboard_sets_failed_runs_apart_and_finds_tags(program: Program) -> None:
+    def ids(**fields: str) -> list[str]:
+        return [run["id"] for run in ask(program, "runs", **fields)["runs"]]
+
+    flow = program.workflow(lambda is_good: Ok(1) if is_good else Err("bad"))
+    program.start(flow, "good", True)
+    tagged = Suspending(partial(api.start, tags=Map.from_transient({"tenant": "ann"})))
+    program.do(tagged, "bad", flow, False)
+    counts = [(count["status"], count["runs"]) for count in ask(program, "runs")["counts"]]
+    assert counts == [("completed", 1), ("failed", 1)]
+    assert (ids(status="completed"), ids(status="failed")) == (["good"], ["bad"])
+    assert (ids(tag="tenant", value="ann"), ids(tag="tenant", value="an")) == (["bad"], [])
+    with pytest.raises(ValueError, match="NUL"):
+        ids(tag="tenant", value="\0")

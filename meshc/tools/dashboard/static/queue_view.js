@@ -19,7 +19,7 @@ const details = ({limits, keys, deepest}) => html("span.badges",
 
 export const queues = all => card("Queues", "Runs that wait for a slot, a role or a step", all.length ? table([
   ["Queue", queue => [html("span.muted", `${queue.kind} `), html("b", printable(shortName(queue.name), 60)), pausedBadge(queue),
-    html("div.narrow", details(queue))], "queue"],
+    html("div.narrow", details(queue))], "subject"],
   ["Depth", queue => number(queue.runs), "number"],
   ["Oldest wait", ({oldest}) => html("span", {title: oldest !== null && instant(oldest)}, wait(oldest)), "number"],
   ["Changed limits and deepest keys", details, "fill.wide.details"],

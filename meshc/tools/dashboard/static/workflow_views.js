@@ -26,8 +26,8 @@ const reason = run => run.waits_for ? `for ${printable(run.waits_for, 100)}` : R
 const statusText = (run, classes) =>
   [statusBadge(run.is_failed ? "failed" : run.status), reason(run) && html(`span.muted.${classes}`, ` ${reason(run)}`)]
 const tagText = ({name, value}, limit) => `${printable(name, limit)}=${printable(value, limit)}`
-const tagLinks = (tags, limit) => html("span.badges",
-  tags.map(tag => html("a.badge", {href: listLink({tag: tag.name, value: tag.value})}, tagText(tag, limit))))
+const tagLinks = tags => html("span.badges",
+  tags.map(tag => html("a.badge", {href: listLink({tag: tag.name, value: tag.value})}, tagText(tag, 200))))
 const runAnchor = run => html("a", {href: runLink(run)}, `${shortName(run.workflow)} `, html("code", printable(run.id, 60)))
 
 /** Return a running node that has workflows. Every such node reads the same store. */
@@ -56,14 +56,18 @@ const listLink = filter =>
 function counts({counts: all, queues}) {
   const byWorkflow = Map.groupBy(all, count => count.workflow)
   const queueOf = name => queues.find(queue => queue.kind === "workflow" && queue.name === name) ?? {name}
+  const count = (workflow, status) => byWorkflow.get(workflow).find(count => count.status === status)?.runs
+  // A narrow window has no room for a column for each status.
+  const badges = workflow => html("div.narrow", html("span.badges", STATUSES.filter(status => count(workflow, status)).map(status =>
+    html(`a.badge.${status}`, {href: listLink({workflow, status})}, `${number(count(workflow, status))} ${status}`))))
   const cell = status => workflow => {
-    const runs = byWorkflow.get(workflow).find(count => count.status === status)?.runs
+    const runs = count(workflow, status)
     return runs ? html(`a.${["blocked", "failed"].includes(status) ? `badge.${status}` : ""}`, {href: listLink({workflow, status})}, number(runs))
       : html("span.muted", "0")
   }
   return byWorkflow.size > 0 && card("Workflows", "Finished runs count until they expire", table([
-    ["Workflow", workflow => [html("a.plain", {href: listLink({workflow})}, html("b", shortName(workflow))), pausedBadge(queueOf(workflow))]],
-    ...STATUSES.map(status => [capitalize(status), cell(status), "number"]),
+    ["Workflow", workflow => [html("a.plain", {href: listLink({workflow})}, html("b", shortName(workflow))), pausedBadge(queueOf(workflow)), badges(workflow)], "subject"],
+    ...STATUSES.map(status => [capitalize(status), cell(status), "number.wide"]),
     ...state.allowsControl ? [["", workflow => pauseButton(queueOf(workflow)), "number"]] : [],
   ], [...byWorkflow.keys()], workflow => workflow))
 }
@@ -78,7 +82,7 @@ function list({runs, next}) {
       html("div.choices", choice(null, "All"), STATUSES.map(name => choice(name, capitalize(name)))),
       html("div.searches",
         html("form", {role: "search"}, html("input", {type: "search", name: "prefix", placeholder: "Start of the id", "aria-label": "Filter the runs by the start of their ids"})),
-        html("form", {role: "search"}, html("input", {type: "search", name: "tag", placeholder: "Tag, as name=value", "aria-label": "Filter the runs by a tag",
+        html("form", {role: "search"}, html("input", {type: "search", name: "tag", placeholder: "Tag: name=value", "aria-label": "Filter the runs by a tag",
           pattern: ".+=.*", title: "name=value"})))),
     html("div.filters", workflow && chip("workflow", shortName(workflow)), prefix && chip("prefix", `${printable(prefix, 30)}…`),
       tag && chip("tag", tagText({name: tag, value}, 20))),
@@ -87,7 +91,6 @@ function list({runs, next}) {
         ["Id", run => html("a.pid", {href: runLink(run)}, printable(run.id, 40) || "(empty)")],
         ["Workflow", run => shortName(run.workflow)],
         ["Status", run => statusText(run, "wide")],
-        ...runs.some(run => run.tags.length) ? [["Tags", run => tagLinks(run.tags, 24), "wide"]] : [],
         ["Since", run => html("span", {title: instant(run.since)}, `${duration((now - run.since) / 1000)} ago`), "number.muted"],
         ["Duration", run => span(run.created && (isFinished(run) ? run.since : now) - run.created), "number.wide"],
         ["Operation", run => printable(run.operation, 40), "wide"],
@@ -123,7 +126,7 @@ function runView(run) {
         field("Started", instant(run.created), !isFinished(run) && html("span.muted", `, ${span(now - run.created)} ago`)),
         isFinished(run) && field("Duration", span(run.since - run.created)),
         run.restarted !== null && field("Last tail call", instant(run.restarted)),
-        run.tags.length > 0 && field("Tags", tagLinks(run.tags, 200)),
+        run.tags.length > 0 && field("Tags", tagLinks(run.tags)),
         run.node !== "" && field("Node", run.node),
         field("Arguments", html("code", printable(run.arguments, 1000))),
         run.result !== null && field("Result", html("code", printable(run.result, 1000))),
