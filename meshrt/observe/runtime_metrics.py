@@ -217,6 +217,13 @@ WORKFLOW_UNFINISHED = _gauge(
 WORKFLOW_QUEUE_AGE = _gauge(
     "mesh_workflow_queue_age_seconds", "Longest wait of a queued run.", "workflow"
 )
+WORKFLOW_QUEUE_DEPTH = _gauge(
+    "mesh_workflow_queue_depth", "Runs that wait for a slot, a role or a step.", "kind", "queue"
+)
+WORKFLOW_QUEUE_WAIT = _gauge(
+    "mesh_workflow_queue_wait_seconds", "Longest wait in one such queue.", "kind", "queue"
+)
+WORKFLOW_PAUSED = _gauge("mesh_workflow_paused", "1 for each paused workflow or step.", "queue")
 WORKFLOW_SLOTS = _gauge("mesh_workflow_used_slots", "Runs that this node executes.", "workflow")
 WORKFLOW_SLOT_LIMIT = _optional_gauge(
     "mesh_workflow_slots", "Runs that this node can execute at once."

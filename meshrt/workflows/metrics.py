@@ -13,11 +13,13 @@ from meshrt.store.interface import Store
 from meshrt.store.tables import SqlStore
 from meshrt.workflows.census import RunCensus
 from meshrt.workflows.registry import WORKFLOWS
+from meshrt.workflows.rules.controls import PAUSE, control_name
 from meshrt.workflows.rules.record import (
     FINISHED,
     PUBLIC_STATES,
     QUEUED,
     SETTLED,
+    queue_of,
     short_name,
 )
 from meshrt.workflows.rules.slots import Slots
@@ -32,10 +34,13 @@ class RunTally:
 
     def __init__(self, slots: Slots) -> None:
         self._slots = slots
-        self._census = RunCensus(current_driver())
+        self._driver = current_driver()
+        self._census = RunCensus(self._driver)
         # The runs by entity type and status, and the time of the oldest queued run of each type.
         self._runs: Counter[tuple[str, str]] = Counter()
         self._oldest: dict[str, float] = {}
+        # The same by the kind and the name of a queue. A queue that has emptied keeps its series.
+        self._queues: dict[tuple[str, str], tuple[int, float]] = {}
 
     async def count_page(self, store: Store, should_count: Callable[[str], bool]) -> bool:
         assert isinstance(store, SqlStore)
@@ -43,15 +48,25 @@ class RunTally:
             return False
         self._runs = Counter()
         self._oldest = {}
+        self._queues = dict.fromkeys(self._queues, (0, inf))
         for (type_, state), runs in self._census.runs.items():
             self._runs[type_, PUBLIC_STATES[state]] += runs
         for count in self._census.counts:
             if PUBLIC_STATES[count.state] == QUEUED:
                 self._oldest[count.type] = min(self._oldest.get(count.type, inf), count.since)
+                queue = queue_of(count.type, count.state, count.queue)
+                depth, oldest = self._queues.get(queue, (0, inf))
+                self._queues[queue] = depth + count.size, min(oldest, count.since)
         return True
 
     def samples(self, age: Callable[[float], float]) -> Iterator[metrics.Sample]:
         yield metrics.WORKFLOW_SLOT_LIMIT, (), self._slots.limit
+        for (kind, queue), (depth, oldest) in self._queues.items():
+            yield metrics.WORKFLOW_QUEUE_DEPTH, (kind, short_name(queue)), depth
+            yield metrics.WORKFLOW_QUEUE_WAIT, (kind, short_name(queue)), age(oldest)
+        for control in self._driver.membership.controls:
+            if (paused := control.removeprefix(control_name(PAUSE, ""))) != control:
+                yield metrics.WORKFLOW_PAUSED, (short_name(paused),), 1
         for type_ in dict.fromkeys([*WORKFLOWS, *(type_ for type_, _ in self._runs)]):
             name = short_name(type_)
             for status in _STATUSES:

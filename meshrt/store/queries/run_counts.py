@@ -6,6 +6,7 @@ from typing import Final, NamedTuple
 
 from meshrt.store import shard_pages
 from meshrt.store.interface import Positions
+from meshrt.store.queries.run_queues import queue_without_key
 from meshrt.store.statements import Row
 from meshrt.store.tables import SqlStore
 
@@ -14,16 +15,16 @@ _PAGE_SIZE: Final = 4096
 # With a plain `state` and outdated statistics, PostgreSQL would read that state in all shards.
 _COUNT: Final = """
 WITH page AS (
-    SELECT shard, state, key, type, since FROM _mesh_store_runs
+    SELECT shard, state, key, type, since, {queue} AS queue FROM _mesh_store_runs
     WHERE shard = $1 AND expiry = 0 AND state || '' = $4 AND key > $5
     ORDER BY key LIMIT $2 + 0)
 SELECT shard, state, (SELECT key FROM page ORDER BY key DESC LIMIT 1) AS last_key, type,
-    count(*) AS size, min(since) AS since
-FROM page GROUP BY shard, state, type"""
+    count(*) AS size, min(since) AS since, queue
+FROM page GROUP BY shard, state, type, queue"""
 
 
 class RunCount(NamedTuple):
-    """The number of runs in a page of a shard, and their earliest `since`."""
+    """The runs in a page of a shard with one `queue_without_key`, and their earliest `since`."""
 
     shard: str
     state: str
@@ -31,6 +32,7 @@ class RunCount(NamedTuple):
     type: str
     size: int
     since: int
+    queue: str
 
     @property
     def position(self) -> Row:
@@ -40,4 +42,5 @@ class RunCount(NamedTuple):
 
 async def count_page(store: SqlStore, after: Positions) -> tuple[list[RunCount], Positions]:
     """Count the next runs. A position is a state, and the key after which its runs are counted."""
-    return await shard_pages.read_page(store, RunCount, _COUNT, after, _PAGE_SIZE)
+    sql = _COUNT.format(queue=queue_without_key(store))
+    return await shard_pages.read_page(store, RunCount, sql, after, _PAGE_SIZE)

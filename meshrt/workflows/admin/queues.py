@@ -15,9 +15,9 @@ from meshrt.workflows.rules.journal import STEP
 from meshrt.workflows.rules.record import (
     PUBLIC_STATES,
     QUEUED,
-    TYPE_PREFIX,
     Record,
     is_clustered_work,
+    queue_of,
     short_name,
 )
 
@@ -56,13 +56,6 @@ class Queue:
     limits: dict[str, int] = field(default_factory=dict)
     keys: int = 0
     deepest: list[KeyQueue] = field(default_factory=list)
-
-
-def queue_of(type: str, state: str, queue: str) -> tuple[str, str]:
-    """Return the `kind` and the `name` of the queue for the fields of a `QueueRow`."""
-    if not queue:
-        return "workflow", type.removeprefix(TYPE_PREFIX)
-    return "step" if state == QUEUED else "role", queue
 
 
 async def read_controls(store: SqlStore) -> dict[str, dict[str, int]]:

@@ -422,6 +422,13 @@ def source_name(name: str) -> str:
     return short_name(type_title(TYPE_PREFIX + name.removeprefix(TYPE_PREFIX)))
 
 
+def queue_of(type: str, state: str, queue: str) -> tuple[str, str]:
+    """Return the kind and the name of a run's queue. `queue` is as in `RunRow`, without a key."""
+    if not queue:
+        return "workflow", type.removeprefix(TYPE_PREFIX)
+    return "step" if state == QUEUED else "role", queue
+
+
 def signal_name(text: str, type_: str) -> str:
     """Return the name under which the signals of `Signal.of(text)` with this type are stored."""
     return f"{text} :: {type_}"

@@ -368,7 +368,7 @@ def test_count_of_runs_reads_only_one_state_of_its_shards(store: SqlStore, stati
             async with counting(store) as counts[-1]["count"]:
                 page = await run_counts.count_page(store, {SHARD: ("queued", b"")})
             assert groups == [("Cart", "queued")]
-            assert page == ([(SHARD, "queued", b"k", "Cart", 1, 3)], {})
+            assert page == ([(SHARD, "queued", b"k", "Cart", 1, 3, "")], {})
         return counts
 
     assert_constant(*trio.run(main))
