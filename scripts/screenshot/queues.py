@@ -41,7 +41,8 @@ def running_documents(program: Path) -> Iterator[str]:
 
 def main() -> None:
     """Take the screenshot."""
-    program = Path(__file__).with_name("documents.mpl")
+    # The page shows this path in an error.
+    program = Path(__file__).with_name("documents.mpl").relative_to(Path.cwd())
     with running_browser() as browser, running_documents(program) as url:
         page = browser.open(f"{url}&view=workflows")
         page.resize(1100, 1100)

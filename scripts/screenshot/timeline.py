@@ -59,7 +59,7 @@ def main() -> None:
     ):
         page = browser.open(f"{url}&view=workflows&of=Main.checkout&run=order-17")
         page.resize(1100, 900)
-        page.wait("document.querySelector('.badge.completed')")
+        page.wait("document.querySelector('.badge.failed')")
         bottom = page.value("document.querySelector('.timeline').getBoundingClientRect().bottom")
         clip = {"x": 0, "y": 0, "width": 1100, "height": round(bottom) + 30, "scale": 1}
         screenshot = page.command("Page.captureScreenshot", clip=clip)

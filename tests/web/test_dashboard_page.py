@@ -483,7 +483,7 @@ def test_page_resumes_cancels_and_pauses_after_confirmation(
             wait_for_text(page, ".failure", "not yet")
             repaired.touch()
             confirm(".run button", "Resume run")
-            wait_for_text(page, ".title", "for the end of the pause of job")
+            wait_for_text(page, ".title", "for job to be unpaused")
             assert page.value("document.querySelectorAll(':is(main, dialog) img').length") == 0
             click(page, "nav a", "Workflows")
             confirm("tr[data-key='workflow Main.job'] button", "Unpause")

@@ -78,7 +78,7 @@ async def handle_query(subject: str, request: str, limit: int) -> Reply:
     """Return `reply_to` a query from the program's store. Raises ValueError with the reason."""
     if _lock.value is None:
         _lock.value = trio.Lock()
-    # A change must not wait behind the slow lists of other pages.
+    # A change must not wait for the slow lists of other pages.
     is_change = subject == "control"
     timeout = _CHANGE_TIMEOUT if is_change else _TIMEOUT
     with trio.move_on_after(timeout):

@@ -119,14 +119,14 @@ async def list_queues(store: SqlStore, kinds: Mapping[str, str], key_limit: int)
 
 
 def waits_for(workflow: str, record: Record | None, paused: Collection[str]) -> str:
-    """Return the pause or the role that holds up a queued run of a workflow, or ""."""
+    """Return the pause or the role for which a queued run of a workflow waits, or ""."""
     if record is None or record.state not in _STATES:
         return ""
     operation = record.operation
     step = operation.name if operation and operation.kind == STEP else ""
     for name in workflow, step:
         if name in paused:
-            return f"the end of the pause of {short_name(name)}"
+            return f"{short_name(name)} to be unpaused"
     if record.state != QUEUED and record.queue:
         return f"a node with the role {record.queue}"
     return ""

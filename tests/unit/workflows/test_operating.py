@@ -8,11 +8,15 @@ from typing import Any
 
 import pytest
 
+from meshc.cli.options.workflows import add_options
+from meshc.cli.parser import Parser
+from meshc.cli.workflows import inspection
+from meshrt.observe.collection import collect
 from meshrt.process.core.suspending import Suspending
 from meshrt.values import Err, Ok
 from meshrt.values.collections.map import Map
 from meshrt.workflows import api
-from meshrt.workflows.admin import dashboard, requests
+from meshrt.workflows.admin import dashboard, queues, requests
 from tests.unit.workflows.operating import in_trio
 from tests.unit.workflows.program import CANCELLED, Program, receive
 
@@ -77,3 +81,60 @@ def test_dashboard_sets_failed_runs_apart_and_finds_tags(program: Program) -> No
     assert (ids(tag="tenant", value="ann"), ids(tag="tenant", value="an")) == (["bad"], [])
     with pytest.raises(ValueError, match="NUL"):
         ids(tag="tenant", value="\0")
+
+
+def scrape(program: Program, name: str) -> dict[tuple[str, ...], float]:
+    (family,) = (f for f in program.call(in_trio, collect) if f["name"] == f"mesh_workflow_{name}")
+    return {tuple(labels): value for labels, value in family["series"]}
+
+
+def parse(*arguments: str) -> Any:
+    add_options(parser := Parser())
+    return parser.parse_args(arguments)
+
+
+def test_keys_of_a_step_are_listed_but_share_one_series(program: Program) -> None:
+    pay = program.step("pay", is_slow=True, concurrency=1, per=0)
+    flow = program.workflow(pay)
+    for id_, tenant in enumerate(["ann"] * 2 + ["b b"] * 3):
+        program.start(flow, str(id_), tenant)
+    program.advance(5000)
+    (queue,) = ask(program, "runs")["queues"]
+    assert (queue["kind"], queue["name"], queue["runs"]) == ("step", "Main.pay", 3)
+    assert [(key["key"], key["runs"]) for key in queue["deepest"]] == [("b b", 2), ("ann", 1)]
+    assert scrape(program, "queue_depth") == {("step", "pay"): 3}
+    assert scrape(program, "queue_wait_seconds") == {("step", "pay"): 5}
+    while pay.running:
+        pay.finish()
+    program.wait(10_000)
+    assert scrape(program, "queue_depth") == {("step", "pay"): 0}
+
+
+@pytest.mark.parametrize(("kind", "name"), [("workflow", "flow"), ("step", "pay")])
+def test_listings_and_metrics_name_a_pause(program: Program, kind: str, name: str) -> None:
+    flow = program.workflow(program.step("pay"))
+    program.restart()
+    program.call(in_trio, queues.write_control, program.store, "pause", f"Main.{name}", 1)
+    program.wait(2000)
+    run = program.start(flow)
+    options = parse("show", "flow", "a")
+    reason = f"{name} to be unpaused"
+    assert program.call(in_trio, inspection.show, program.store, options)["waits_for"] == reason
+    listing = program.call(in_trio, inspection.list_runs, program.store, parse("list"))
+    assert listing["runs"][0]["waits_for"] == ask(program, "runs")["runs"][0]["waits_for"] == reason
+    assert scrape(program, "paused") == {(name,): 1}
+    assert scrape(program, "queue_depth") == {(kind, name): 1}
+    assert ask(program, "control", action="unpause", name=f"Main.{name}") == {"outcome": "applied"}
+    program.wait(2000)
+    assert run.result == Ok(None)
+
+
+def test_run_that_needs_a_role_is_in_its_queue(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_NODE_ROLES", "web")
+    program.run(program.step("embed", on="gpu"))
+    reply = ask(program, "runs")
+    assert [(queue["kind"], queue["name"]) for queue in reply["queues"]] == [("role", "gpu")]
+    assert reply["runs"][0]["waits_for"] == "a node with the role gpu"
+    assert scrape(program, "queue_depth") == {("role", "gpu"): 1}
