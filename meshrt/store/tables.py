@@ -650,6 +650,14 @@ class SqlStore(Store, ABC):
         rows = await self.select("SELECT name, value FROM _mesh_store_controls")
         return dict(sorted(self.records(_ControlRow, rows)))
 
+    async def hosted_types(self) -> set[str]:
+        """Return the types of all members. Unlike `view`, this also reads an earlier schema."""
+        rows = await self.select("SELECT types FROM _mesh_store_members")
+        lists = [_decode_list(str(text), str) for (text,) in rows]
+        if None in lists:
+            raise self.corrupt("a member has an invalid list")
+        return {name for names in lists for name in names or ()}
+
     def _member(self, row: _MemberRow) -> Member:
         types = _decode_list(row.types, str)
         unreachable = _decode_list(row.unreachable, int)

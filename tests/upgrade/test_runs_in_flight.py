@@ -77,3 +77,9 @@ def test_call_is_blocked_if_its_nested_step_has_become_a_function(tmp_path: Path
     assert "may have called was removed" in first and "effect nested" not in first
     meshc(store, "workflows", "resume", "flow", "nested")
     assert "result Ok(Ok(0))" in meshc(store, "run", str(tmp_path)).stdout
+
+
+def test_runs_are_listed_before_the_migration(tmp_path: Path) -> None:
+    old = OldStore(f"sqlite:{tmp_path}/store.db", 4)
+    done = meshc(old.setting, "workflows", "list")
+    assert "flow" in done.stdout and old.version() == 4

@@ -148,7 +148,7 @@ async def upgrade(store: SqlStore, options: argparse.Namespace) -> Report:
     ]
     if options.type is not None and not counts:
         raise await not_found(store, options.type, f"the store has no entity of {options.type}")
-    hosted = {type for member in (await store.view(None)).members for type in member.types}
+    hosted = await store.hosted_types()
     if counts and not any(count.type in hosted for count in counts):
         raise Rejected(f"no running program hosts {counts[0].type}. Start the program first")
     timeout = options.timeout_ms / 1000

@@ -112,14 +112,14 @@ async def deliver(
     if outcomes.applied:
         return {"request": "applied"}
     note = await _why_stored(store, outcomes.stored)
-    if request == CancelRun(True) and address[0] not in await requests.hosted_types(store):
+    if request == CancelRun(True) and address[0] not in await store.hosted_types():
         note += f" If none will, remove the run with `meshc entities delete '{address[0]}' ID`."
     return {"request": "stored", "note": note}
 
 
 async def _why_stored(store: SqlStore, addresses: list[Address]) -> str:
     subject = "The request takes" if len(addresses) == 1 else "The requests take"
-    if unhosted := {type_ for type_, _ in addresses} - await requests.hosted_types(store):
+    if unhosted := {type_ for type_, _ in addresses} - await store.hosted_types():
         names = ", ".join(sorted(type_.removeprefix(TYPE_PREFIX) for type_ in unhosted))
         names = "a workflow" if names == SCHEDULES else names
         return f"No running program has {names}. {subject} effect when one starts."

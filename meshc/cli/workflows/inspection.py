@@ -20,7 +20,7 @@ from meshc.cli.workflows.selection import missing, named_run, run_filter
 from meshc.tools.values.term_text import term_text
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
-from meshrt.workflows.admin import details, queues, requests, runs
+from meshrt.workflows.admin import details, queues, runs
 from meshrt.workflows.admin.runs import Cursor, StoredRun
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry
@@ -65,7 +65,7 @@ async def list_runs(store: SqlStore, options: argparse.Namespace) -> Report:
 
 async def _unhosted(store: SqlStore, rows: Iterable[StoredRun | runs.Count]) -> Report:
     """Return a warning about the unfinished runs whose workflows no member has."""
-    hosted = await requests.hosted_types(store)
+    hosted = await store.hosted_types()
     unfinished = {row.workflow for row in rows if row.status in runs.UNFINISHED}
     names = ", ".join(sorted(name for name in unfinished if TYPE_PREFIX + name not in hosted))
     text = f"No running program has {names}. The runs continue when one starts."

@@ -11,7 +11,6 @@ from meshc.tools.values.term_text import term_text
 from meshrt.store.interface import encode_key
 from meshrt.store.queries import state_table
 from meshrt.store.tables import SqlStore
-from meshrt.workflows.admin import requests
 from meshrt.workflows.rules.named_schedule import TYPE, RemoveSchedule
 from meshrt.workflows.rules.record import TYPE_PREFIX
 from meshrt.workflows.rules.requests import StartRun
@@ -42,7 +41,7 @@ async def list_schedules(store: SqlStore, options: argparse.Namespace) -> Report
     report = limited_table("schedules", rows[: options.limit + 1], options.limit)
     if report["more"]:
         report["next"] = rows[options.limit - 1]["name"]
-    hosted = await requests.hosted_types(store)
+    hosted = await store.hosted_types()
     used = {row["workflow"] for row in rows[: options.limit]}
     if names := ", ".join(sorted(name for name in used if TYPE_PREFIX + name not in hosted)):
         report["warning"] = f"No running program has {names}. The schedules wait until one starts."

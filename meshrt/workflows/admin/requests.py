@@ -104,11 +104,6 @@ def objection(request: CancelRun | ResumeRun, run: StoredRun) -> str:
     return f"is already running its compensations. {FORCE}"
 
 
-async def hosted_types(store: SqlStore) -> set[str]:
-    """Return the entity types of all members. A member may have crashed."""
-    return {type_ for member in (await store.view(None)).members for type_ in member.types}
-
-
 async def send(
     store: SqlStore, addresses: Sequence[Address], request: Request[object]
 ) -> dict[int, Address]:
@@ -132,7 +127,7 @@ async def await_outcomes(
     A request for a workflow that no member has is not awaited.
     """
     outcomes = Outcomes([], [], {})
-    hosted = await hosted_types(store)
+    hosted = await store.hosted_types()
     ids = sorted(requests)
     due = trio.current_time() + timeout
     for start in range(0, len(ids), BATCH):
