@@ -253,7 +253,6 @@ class Nested:
         self._session = session
         self.in_transaction = False
         self.dialect: Dialect = session.dialect
-        self.query = session.query
         self.test = session.test
         self.reset = session.reset
 
@@ -264,6 +263,11 @@ class Nested:
     @property
     def is_aborted(self) -> bool:
         return self._session.is_aborted
+
+    def query(
+        self, me: Process, sql: str, parameters: Sequence[str]
+    ) -> Generator[Any, Any, Variant]:
+        return self._session.query(me, sql, parameters)
 
     def execute(
         self, me: Process, sql: str, parameters: Sequence[str]

@@ -38,11 +38,12 @@ _INTERVAL: Final = 24 * 3_600_000
 _PURGE_PERIOD: Final = 32
 _PURGE_PAGE: Final = 256
 
+# With `IF NOT EXISTS`, the second statement would wait for all open steps, and block new ones.
 TABLE: Final = (
-    """CREATE TABLE IF NOT EXISTS _mesh_step_results (
+    """CREATE TABLE _mesh_step_results (
     step text PRIMARY KEY, store text NOT NULL, attempt text NOT NULL, result text NOT NULL,
     due bigint NOT NULL, is_over bigint NOT NULL)""",
-    "CREATE INDEX IF NOT EXISTS _mesh_step_results_due ON _mesh_step_results (store, due)",
+    "CREATE INDEX _mesh_step_results_due ON _mesh_step_results (store, due)",
 )
 """The statements that create the table. Several stores can share it, and each purges its rows."""
 
@@ -100,10 +101,12 @@ def run_once(
     """
     step = key.read()
     has_claimed = False
-    body_failure: Exception | None = None
+    creation = ""
+    # The exception itself would form a cycle with this frame.
+    body_failure_id = 0
 
     def work() -> Steps[str]:
-        nonlocal has_claimed, body_failure
+        nonlocal has_claimed, body_failure_id
         # A step that no workflow has called is never repeated.
         recorded = (yield from _claim(database, key)) if key.store else None
         has_claimed = True
@@ -112,7 +115,7 @@ def run_once(
         try:
             result = yield from body()
         except Exception as failure:
-            body_failure = failure
+            body_failure_id = id(failure)
             raise
         if key.store and not (yield from database.query(_RECORD, step, key.attempt, result)):
             raise KeyRefused(_ENDED_EARLY)
@@ -124,11 +127,14 @@ def run_once(
         except Exception as failure:
             if has_claimed or not key.store or isinstance(failure, KeyRefused):
                 raise
-            result = yield from _with_new_table(database, work, lambda: has_claimed)
+            # A missing table is the most likely cause.
+            creation = yield from _create_table(database)
+            result = yield from database.transact(work)
     except Exception as failure:
-        if failure is body_failure or isinstance(failure, KeyRefused):
+        if id(failure) == body_failure_id or isinstance(failure, KeyRefused):
             raise
-        raise Undecided(f"the step's transaction has failed: {_describe(failure)}") from failure
+        text = _describe(failure) + ("" if has_claimed else creation)
+        raise Undecided(f"the step's transaction has failed: {text}") from failure
     if key.store and crc32(f"{step} {key.attempt}".encode()) % _PURGE_PERIOD == 0:
         try:
             yield from _purge(database, key.store, find_pending)
@@ -155,10 +161,8 @@ def _claim(database: Database, key: StepKey) -> Steps[str | None]:
     return str(result)
 
 
-def _with_new_table(
-    database: Database, work: Callable[[], Steps[str]], has_claimed: Callable[[], bool]
-) -> Steps[str]:
-    """Repeat a transaction whose claim has failed, probably because the table is missing."""
+def _create_table(database: Database) -> Steps[str]:
+    """Create the table unless it exists. Return a sentence about any other failure, or ""."""
 
     def create() -> Steps[None]:
         for statement in TABLE:
@@ -166,15 +170,10 @@ def _with_new_table(
 
     try:
         yield from database.transact(create)
-    except Exception:
-        # Another step may have created it. Otherwise this error names the missing permission.
-        try:
-            return (yield from database.transact(work))
-        except Exception as failure:
-            if has_claimed() or isinstance(failure, KeyRefused):
-                raise
-        raise
-    return (yield from database.transact(work))
+    except Exception as failure:
+        if "already exists" not in (text := _describe(failure)):
+            return f". Creating its table of results has failed too: {text}"
+    return ""
 
 
 def _purge(database: Database, store: str, find_pending: FindPending) -> Steps[None]:

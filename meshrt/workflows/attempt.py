@@ -162,6 +162,7 @@ class Attempt:
         self._error = self._traceback = ""
         self._has_old_keys = False
         self._was_interrupted = False
+        self._started_steps = 0
         self._has_children = assignment.record.has_children
         self._is_stopping_children = False
         self.is_forced = False
@@ -447,7 +448,8 @@ class Attempt:
 
     def _context_of(self, step: Step, key: StepKey, number: int) -> StepContext:
         record = self.record
-        attempt = f"{record.member}-{record.attempt}-{number}"
+        self._started_steps += 1
+        attempt = f"{record.member}-{record.attempt}-{self._started_steps}"
         key = key._replace(store=self._driver.store_id, attempt=attempt)
         context = StepContext(self._address, key, number)
         context.has_old_keys = self._has_old_keys

@@ -85,7 +85,9 @@ class _Watched(Nested):
         super().__init__(session)
         self.in_transaction = True
         self.conflict = ""
-        self.query = lambda *statement: self._watch(session.query(*statement))
+
+    def query(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps[Any]:
+        return self._watch(super().query(me, sql, parameters))
 
     def execute(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps[Any]:
         outcome = yield from self._watch(super().execute(me, sql, parameters))

@@ -64,7 +64,7 @@ WITHOUT_PAYLOAD = {
     "Supervisor": "child count",
     "Timer": "now_ms now_us",
     "Workflow": "accept_arguments accept_duration commit deprecate_patch handle id "
-    "idempotency_key now patched schedules transaction try_cancel",
+    "idempotency_key now patched schedules try_cancel",
     "Ws": "allow_origin leave protocol protocols",
 }
 

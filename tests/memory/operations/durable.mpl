@@ -56,6 +56,17 @@ end
   text
 end
 
+@step(retries: 0) fn record(text :: String, crashes :: Bool) -> String ! String do
+  let pool = Pool.open("sqlite::memory:", 1, 1, long())?
+  Workflow.transaction(pool, fn _ ->
+    Ok(if crashes do
+      crash(text)
+    else
+      text
+    end)
+  end)
+end
+
 fn texts() -> Signal<String> = Signal.of("texts")
 
 @workflow fn flow(kind :: String, text :: String) -> String ! String do
@@ -65,6 +76,8 @@ fn texts() -> Signal<String> = Signal.of("texts")
     "refuse" -> Workflow.attempt(fn -> refuse(text) end)
     "stall" -> Workflow.attempt(fn -> stall(text) end)
     "explode" -> Ok(explode(text))
+    "record" -> record(text, false)
+    "abort" -> record(text, true)
     "sleep" ->
       Workflow.sleep(1)
       Ok(Workflow.receive(texts(), 1).unwrap_or(text))
@@ -115,6 +128,8 @@ pub fn run(name :: String, payload :: String) -> Bool do
     "step fails" -> outcome("refuse", payload).unwrap().is_err()
     "step times out" -> outcome("stall", payload).unwrap().is_err()
     "step crashes" -> outcome("explode", payload).is_err()
+    "transaction" -> outcome("record", payload) == Ok(Ok(payload))
+    "transaction crashes" -> outcome("abort", payload).is_err()
     "schedule" ->
       Workflow.schedule(id, flow, "copy", payload, cron: "0 0 29 2 *")
       Workflow.unschedule(id) == ()

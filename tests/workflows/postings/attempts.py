@@ -45,12 +45,22 @@ def failure_of(function, *arguments):
     raise AssertionError("expected an exception")
 
 
+def fail_without_locking_the_table():
+    """Let a claim time out while the key is locked. A wait for the table would time out too."""
+    with connected("psycopg") as (db, execute, _):
+        execute("SET lock_timeout = 1")
+        error = failure_of(attempt("psycopg", 4).transaction, db, int)
+        assert "lock timeout" in error and "Creating" not in error, error
+
+
 def overlap(library, threads):
     """Return the results of two attempts, of which the second begins while the first is open."""
     has_inserted = Event()
 
     def wait_for_the_other():
         has_inserted.set()
+        if library == "psycopg":
+            fail_without_locking_the_table()
         while IS_POSTGRES and not scalar("SELECT count(*) FROM pg_locks WHERE NOT granted"):
             pass
 

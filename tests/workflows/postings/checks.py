@@ -137,6 +137,11 @@ def hosted():
     with admin.transaction():
         run = fulfil.start("hosted", "mesh", transaction=admin)
     assert run.result(60_000) == "hosted"
+    admin.execute("CREATE SEQUENCE n")
+    assert fulfil.start("disconnected", "mesh").result(60_000) == "disconnected"
+    assert admin.execute(
+        "SELECT count(*), (SELECT last_value FROM n) FROM postings"
+    ).fetchone() == (2, 2)
 
 
 def on_sqlite():

@@ -10,6 +10,11 @@ let pool = Pool.open(Env.get("DATABASE_URL", ""), 0, 4, 60000).unwrap()
   end
   Workflow.transaction(pool, fn db ->
     Pg.execute(db, "INSERT INTO postings VALUES ($1)", [Workflow.id()])?
+    # The sequence makes only the first attempt lose its connection.
+    if Workflow.id() == "disconnected" do
+      Pg.query(db, "SELECT pg_terminate_backend(pg_backend_pid()) WHERE nextval('n') = 1", [])?
+      ()
+    end
     Timer.sleep(Random.int(0..50))
     Ok(Workflow.id())
   end).unwrap()
