@@ -30,6 +30,7 @@ CLIENT_CASES = [
     "durable: workflow",
     "durable: step crashes",
     "durable: signal",
+    "durable: stream",
     "durable: await times out and run is cancelled",
 ]
 

@@ -6,6 +6,7 @@ record      the stored record of a run
 requests    the requests to a record
 options     the priority, the delay and the tags of a start
 commands    the commands of an attempt, and the verdicts on them
+streams     the logs of the values that a run emits
 lifecycle   the transitions of a record
 backlog     the first runs of a queue, in order
 limits      the permits of a step with `concurrency:` or `rate:`

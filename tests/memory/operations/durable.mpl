@@ -69,6 +69,10 @@ end
 
 fn texts() -> Signal<String> = Signal.of("texts")
 
+fn parts() -> Stream<String> = Stream.of("parts")
+
+@step fn announce(text :: String) = Workflow.emit(parts(), text)
+
 @workflow fn flow(kind :: String, text :: String) -> String ! String do
   Workflow.on_failure(fn -> copy(text) end)
   case kind do
@@ -78,6 +82,10 @@ fn texts() -> Signal<String> = Signal.of("texts")
     "explode" -> Ok(explode(text))
     "record" -> record(text, false)
     "abort" -> record(text, true)
+    "emit" ->
+      Workflow.emit(parts(), text)
+      announce(text)
+      Ok("")
     "sleep" ->
       Workflow.sleep(1)
       Ok(Workflow.receive(texts(), 1).unwrap_or(text))
@@ -138,6 +146,8 @@ pub fn run(name :: String, payload :: String) -> Bool do
       Workflow.signal(started, texts(), payload)
       Workflow.await(started, long()) == Ok(Ok(payload))
         and not Workflow.try_signal(started, texts(), payload)
+    "stream" -> Workflow.read(Workflow.start(id, flow, "emit", payload), parts(), 0, long()).count()
+      == 2
     "await times out and run is cancelled" ->
       let started = Workflow.start(id, flow, "wait", payload)
       let timed_out = Workflow.await(started, 1).is_err()

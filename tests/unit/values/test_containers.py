@@ -19,6 +19,7 @@ from meshrt.testing.snapshots import take_snapshot
 from meshrt.values import List, Map, Ok, Panic, Queue, Set, Some, Struct, equal
 from meshrt.values.containers import container_of
 from meshrt.values.printer import format_value
+from meshrt.values.stream_event import Emitted
 from tests.support.library_values import VALUES
 
 
@@ -42,10 +43,11 @@ HOLDERS: dict[str, tuple[Callable[[Any], Any], str]] = {
     "Tuple": (lambda part: (0, part), "(0, ?)"),
     "Option": (Some, "Some(?)"),
     "Result": (Ok, "Ok(?)"),
+    "StreamEvent": (Emitted, "Emitted(?)"),
     "struct": (Box, "Box { content: ? }"),
 }
 # The values of these types do not store values of their type arguments.
-WITHOUT_PARTS = {"Iter", "Pid", "Name", "Group", "Run", "Signal"}
+WITHOUT_PARTS = {"Iter", "Pid", "Name", "Group", "Run", "Signal", "Stream"}
 
 each_type = pytest.mark.parametrize("name", VALUES)
 
