@@ -31,6 +31,7 @@ class Caller:
         call: In a worker, the number of the call.
         is_over: A function that returns whether the step or the worker's call is over.
         cleanups: In a node, the `WorkerUse.cleanups` of the step.
+        offer: In a node, the step's `RunningStep.offer`.
         emitted: For a fake step, the streams and the values that it has emitted.
     """
 
@@ -42,6 +43,7 @@ class Caller:
     call: int | None = None
     is_over: Callable[[], bool] = lambda: False
     cleanups: dict[object, Cleanup] = field(default_factory=dict)
+    offer: Callable[[Any, object], bool] = lambda _stream, _value: False
     emitted: list[tuple[Any, Any]] | None = None
 
 
@@ -61,6 +63,7 @@ def caller_of(process: Process) -> Caller | None:
         process,
         is_over=lambda: step.workers.is_over,
         cleanups=step.workers.cleanups,
+        offer=step.offer,
     )
 
 

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import timedelta
 from threading import get_ident
-from typing import Any, TypeVar
+from typing import Any, Final, TypeVar
 
 from meshrt.library.run_options import number_problem
 from meshrt.process.behaviours.running_step import step_of
@@ -93,17 +93,17 @@ class Step:
             CallRejected: The attempt is over.
             MeshPanic: No workflow has called the step, or the value is too large.
         """
-        from meshrt.python.inbound_calls import in_process
-
         if call := self._emit_or_defer(stream, value):
+            from meshrt.python.inbound_calls import in_process
+
             with acting_for(self._caller):
                 in_process(bool, *call)
 
     async def aemit(self, stream: StreamHandle[T], value: T) -> None:
         """Like `emit`, but wait in asyncio or Trio."""
-        from meshrt.python.inbound_calls import in_process_async
-
         if call := self._emit_or_defer(stream, value):
+            from meshrt.python.inbound_calls import in_process_async
+
             with acting_for(self._caller):
                 await in_process_async(bool, *call)
 
@@ -111,14 +111,14 @@ class Step:
         """Emit a value, or return the call with which a process must do so."""
         if not isinstance(stream, StreamHandle):
             wrong(stream, "Stream")
-        call = Suspending(_emit), stream.stream, stream.to_mesh(value)
+        call = _EMIT, stream.stream, stream.to_mesh(value)
         running = scheduler.running if get_ident() == scheduler.thread else None
         if self._caller.emitted is not None:
             self._caller.emitted.append((stream, value))
         elif running is not None and running is self._caller.process:
             # A `:here` call runs in the process of the step.
             call[0](*call[1:])
-        else:
+        elif not self._caller.offer(*call[1:]):
             return call
         return ()
 
@@ -134,6 +134,9 @@ def _emit(me: Process, stream: Stream, value: object) -> Generator[Any, Any, Non
     if (step := step_of(me)) is None:
         raise stopped_attempt()
     return step.emit(me, stream, value)
+
+
+_EMIT: Final = Suspending(_emit)
 
 
 class Retry(RetryRequested):

@@ -6,8 +6,10 @@ of their own, so the step waits only while the buffer is full.
 
 from __future__ import annotations
 
-from collections.abc import Generator
+from collections.abc import Callable, Generator
 from contextlib import suppress
+from os import getpid
+from threading import Lock
 from time import monotonic
 from typing import Any, Final
 
@@ -31,11 +33,14 @@ from meshrt.workflows.rules.streams import MAX_NAMES_SIZE, name_size
 BUFFER_SIZE: Final = 256 * 1024
 """The bytes of a step's values that may wait for a commit, besides those in the current one."""
 
-INTERVAL: Final = 0.05
+INTERVAL: Final = 0.1
 """The seconds between two commits of a step's values, unless the buffer is full.
 
 A commit and the reads that follow it cost as much as hundreds of buffered values.
 """
+
+# `Emitter.offer` runs in Python threads. The lock is never held across a wait.
+_LOCK: Final = Lock()
 
 _array_header: Final = msgpack.Packer().pack_array_header
 
@@ -81,6 +86,7 @@ class Emitter:
         self._request: Emit | None = None
         self._sender: Process | None = None
         self._waiting: list[Process] = []
+        self._pid = 0
 
     def add(
         self, stream: Stream, data: bytes, position: int = 0, *, is_replacement: bool = False
@@ -114,7 +120,7 @@ class Emitter:
     def take(self, position: int = 0) -> tuple[Chunk, ...]:
         """Empty the buffer for the next batch. `position` is that of the journal's next entry."""
         chunks = []
-        for text, values in self.values.items():
+        for text, values in self.discard().items():
             count = len(values.items)
             data = _array_header(count) + b"".join(values.items)
             recent = values.recent if values.position == position else 0
@@ -122,44 +128,69 @@ class Emitter:
                 Chunk(text, self._types[text], count, data, recent, values.is_replacement)
             )
         self.batch += bool(chunks)
-        self.discard()
         return tuple(chunks)
 
-    def discard(self) -> None:
-        """Empty the buffer."""
-        self.values = {}
-        self._size = 0
+    def discard(self) -> dict[str, _Values]:
+        """Empty the buffer, and return its contents."""
+        with _LOCK:
+            values = self.values
+            self.values = {}
+            self._size = 0
         for process in self._waiting:
             process.resume(self, None)
         self._waiting = []
+        return values
 
     # Steps.
 
     def emit(self, me: Process, stream: Stream, data: bytes) -> Generator[Any, Any, None]:
         """Buffer a value of the running step, as soon as there is room."""
-        while self._size and self._size + len(data) > BUFFER_SIZE:
+        while True:
+            with _LOCK:
+                if self._has_room(data):
+                    self.add(stream, data)
+                    break
             assert self._sender is not None
             self._sender.resume(self, None)
             self._waiting.append(me)
             me.awaiting = self
             yield
-        self.add(stream, data)
         if self._sender is None:
             self.is_used_by_step = True
+            self._pid = getpid()
             self._sender = spawn(self._send_periodically)
+
+    def _has_room(self, data: bytes) -> bool:
+        return not self._size or self._size + len(data) <= BUFFER_SIZE
+
+    def offer(self, stream: Stream, data: bytes, is_over: Callable[[], bool]) -> bool:
+        """Buffer a value of a step from any thread, or return False if that needs `emit`.
+
+        Waking the scheduler would cost more than all other work for a value.
+        """
+        if self._pid != getpid():
+            # A forked child would fill its own copy of the buffer.
+            return False
+        with _LOCK:
+            is_open = self._sender is not None and self._types.get(stream.text) == stream.type
+            if not is_open or is_over() or not self._has_room(data):
+                return False
+            self.add(stream, data)
+            return True
 
     def flush(self, me: Process) -> Generator[Any, Any, None]:
         """Commit the remaining values of a step that has exited. Raises `Stopped`."""
         if self._sender is not None:
             self._sender.interrupt(KILLED)
-            self._sender = None
+            with _LOCK:
+                self._sender = None
         while self._request or self.values:
             yield from self._send(me)
         self.is_used_by_step = False
 
     def _send_periodically(self, me: Process) -> Generator[Any, Any, None]:
         with suppress(Stopped):
-            while self.values:
+            while self._keeps_sender():
                 due = monotonic() + INTERVAL
                 yield from self._send(me)
                 if not self._waiting:
@@ -171,7 +202,12 @@ class Emitter:
                         yield
                     finally:
                         scheduler.timers.cancel(timer)
-            self._sender = None
+
+    def _keeps_sender(self) -> bool:
+        with _LOCK:
+            if not self.values:
+                self._sender = None
+            return self._sender is not None
 
     def _send(self, me: Process) -> Generator[Any, Any, None]:
         if self._request is None:

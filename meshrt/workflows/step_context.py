@@ -114,6 +114,15 @@ class StepContext(RunningStep):
         stops = {span.stream: span.stop for span in spans}
         return tuple(key for key, (uid, at) in calls.items() if int(at) >= stops.get(uid, inf))
 
+    def offer(self, stream: Stream, value: object) -> bool:
+        try:
+            data = serialize_value(value)
+        except Panic:
+            return False
+        return self.emitter is not None and self.emitter.offer(
+            stream, data, lambda: self.workers.is_over
+        )
+
     def note_thread(self) -> None:
         context = self.outermost or self
         is_first = not context.has_used_thread

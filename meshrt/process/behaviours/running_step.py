@@ -128,6 +128,10 @@ class RunningStep:
         """Return those keys of the store's steps whose calls can run again. Raises `StoreError`."""
         raise NotImplementedError
 
+    def offer(self, stream: Any, value: object) -> bool:
+        """Do the work of `emit` in any thread, or return False if that needs a process."""
+        raise NotImplementedError
+
     def note_thread(self) -> None:
         """Record that the step calls Python in a thread of the node, which can stall the node.
 

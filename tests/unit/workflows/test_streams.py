@@ -21,6 +21,7 @@ from meshrt.workflows.definition import define_step
 from meshrt.workflows.registry import WORKFLOWS, TailCall
 from meshrt.workflows.rules.commands import Chunk, Emit
 from meshrt.workflows.rules.journal import MAX_VALUE
+from meshrt.workflows.steps import current_context
 from tests.unit.workflows.program import (
     CANCELLED,
     HOUR,
@@ -208,6 +209,17 @@ def test_step_that_loses_its_node_is_reset(program: Program) -> None:
     assert (set(old), reset, new) == ({"old"}, Reset(len(old)), "new")
 
 
+def test_step_that_a_shutdown_stops_is_reset(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # The second value is still in the buffer when the run is handed back.
+    monkeypatch.setattr(emitter, "INTERVAL", 3600.0)
+    run = program.run(step(then(emit("a"), partial(pause, 1), emit("b"), hang), emit("new")))
+    program.restart()
+    program.wait(1000)
+    assert read(program, run) == ["a", Reset(1), "new"]
+
+
 def test_values_of_a_stale_attempt_are_fenced(program: Program) -> None:
     run = program.run(step(hang))
     record = run.record
@@ -245,6 +257,26 @@ def test_full_buffer_makes_the_step_wait(program: Program) -> None:
     program.reconnect_store()
     program.wait(3000)
     assert read(program, run) == [value] * 20
+
+
+def test_thread_adds_to_the_buffer_only_while_its_step_runs(program: Program) -> None:
+    offers: list[Any] = []
+
+    def keep_offer() -> None:
+        offers.append(current_context().offer)
+        # No process would send the first value, check a new stream, or wait for room.
+        assert not offers[0](OUT, "first")
+        emit("a")()
+        assert not offers[0](Stream("other", "Int"), 1)
+        assert not offers[0](OUT, "x" * emitter.BUFFER_SIZE)
+        assert offers[0](OUT, "b")
+
+    def offer_late() -> None:
+        emit("c")()
+        assert not offers[0](OUT, "late")
+
+    run = program.run(step(keep_offer), step(offer_late, name="next"))
+    assert read(program, run) == ["a", "b", "c"]
 
 
 def test_emit_rejects_a_second_type_and_too_many_streams(program: Program) -> None:
