@@ -12,7 +12,7 @@ def of(text: str, type_: str | None = None) -> Stream:
     """Return the stream with this text for values of type `T`.
 
     Each run has its own log for a stream. `Workflow.emit` appends a value, and `Workflow.read`
-    follows the log. `T` must be storable. Within a run, a text has only one type, so define each
+    follows the log. `T` must be storable. Within a run, a name has only one type, so define each
     stream once, in a function with a result type.
 
     Example: (fn tokens :: Stream<String> -> tokens == Stream.of("a") end)(Stream.of("a"))

@@ -38,7 +38,7 @@ def name_size(text: str, type_: str) -> int:
 
 def rows_of(uid: str, text: str) -> str:
     """Return the `JournalRow.stream` of a stream of the run with this `uid`."""
-    # A text column does not accept NUL. The space tells `evidence` that each row is a term.
+    # PostgreSQL's `text` does not accept NUL. The space tells `evidence` that each row is a term.
     return f"{uid}/stream {text.encode('unicode_escape').decode()}"
 
 

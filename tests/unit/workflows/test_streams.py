@@ -65,7 +65,7 @@ def rows(program: Program) -> int:
 
 
 def edit(run: RunHandle) -> None:
-    """Give the workflow another version."""
+    """Change the version of the workflow."""
     workflow = WORKFLOWS[run.address.type]
     WORKFLOWS[workflow.type] = workflow._replace(version=workflow.version._replace(digest="new"))
 
