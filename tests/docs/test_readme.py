@@ -272,7 +272,7 @@ EXECUTED = {
     "toml": {
         *("docs/reference/command-line.md", "docs/how-to/editors.md"),
         *("docs/guide/13-projects-and-tools.md", "docs/how-to/python.md", "docs/how-to/django.md"),
-        "docs/how-to/python-steps.md",
+        *("docs/how-to/python-steps.md", "docs/how-to/streams.md"),
     },
     "lua": {"docs/how-to/editors.md"},
     "json": {"docs/guide/13-projects-and-tools.md"},
