@@ -13,6 +13,7 @@
     lease_driver   runs the bodies of leases
     member_jobs    runs the jobs that outlast stalls and outages
     writer         the sequence of store operations
+    query_batches  the reads that several processes share
     admission      the steps that a member passes before it hosts its types
     database       `Entity.database()`, the read-only pool for queries
     view_waits     the wait of its queries for a view that is being filled

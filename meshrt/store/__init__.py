@@ -2,6 +2,7 @@
 
 interface    the operations of a member, their records and the errors
 shards       the shard of a key
+shard_pages  paged reads of some shards
 checksums    detection of damaged rows
 schema       the tables and indexes, and their migrations
 statements   statements, their parameters and their untyped rows

@@ -35,6 +35,7 @@
     evidence     the rows of runs, for the check of a build against the store
     admission    the refusal of a build that cannot replay the unfinished runs
     patches      the history of patches, which a replay needs
+    expiry       the deletion of finished runs
     revisits     the search for the runs that a deployment lets continue
     upgrade      the calls to which Mesh 0.3.0 may have given nested keys
     metrics      the census of the unfinished runs

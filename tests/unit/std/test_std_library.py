@@ -32,7 +32,7 @@ def check_entry(entry: LibraryFunction) -> None:
         return
     assert found is entry.function
     remote = ("Node.spawn", "Node.spawn_link", "Node.call", "Node.call_within")
-    if entry.name in (*remote, "HTTP.clustered", "Workflow.start"):
+    if entry.name in (*remote, "HTTP.clustered", "Workflow.start", "Workflow.schedule"):
         # Lowering passes extra arguments to these functions.
         return
     # The compiler supplies the parameters that have a default.

@@ -155,10 +155,12 @@ def test_finished_run_does_not_expire_before_its_last_page_of_watchers() -> None
     owner.rules.advance(owner.progress(), Finish(b""))
     for watcher in watchers:
         assert owner.casts[-1] == NotifyPage(2)
-        owner.rules.wake()
+        owner.now = owner.record.expiry
+        owner.rules.check_expiry()
         assert not owner.is_deleted
         owner.rules.notify_page([watcher], 2)
-    owner.rules.wake()
+    owner.now = owner.record.expiry
+    owner.rules.check_expiry()
     assert (owner.is_deleted, owner.casts[-1]) == (True, Notify())
 
 

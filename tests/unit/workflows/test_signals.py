@@ -22,8 +22,8 @@ from tests.unit.workflows.program import GO, WEEK, Program, RunHandle, receive, 
 
 
 def shown(program: Program) -> tuple[int, list[str]]:
-    query = json.dumps({"workflow": "Main.flow", "id": "a"})
-    run = program.call(in_trio, dashboard.reply_to, program.store, "run", query, 100, True)["run"]
+    query = json.dumps({"workflow": "Main.flow", "id": "a", "values": "show"})
+    run = program.call(in_trio, dashboard.reply_to, program.store, "run", query, 100)["run"]
     return run["signal_count"], [row["value"] for row in run["signal_values"]]
 
 
