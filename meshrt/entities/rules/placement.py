@@ -113,7 +113,8 @@ class Placement:
         for name in membership.me.types:
             candidates = [member for member in members if name in member.types]
             staying = [member for member in candidates if not member.leaving]
-            if nodes := tuple(sorted(member.node for member in staying or candidates)):
+            # A member that has not noticed its eviction may share its name with its successor.
+            if nodes := tuple(sorted({member.node for member in staying or candidates})):
                 for shard, node in zip(shards_of(name), homes_of(name, nodes), strict=True):
                     self._homes[shard] = node, not staying
                     self._compare(shard)

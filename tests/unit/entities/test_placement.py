@@ -7,7 +7,10 @@ from math import ceil
 
 import pytest
 
-from meshrt.entities.rules.placement import homes_of
+from meshrt.entities.rules.membership import Membership
+from meshrt.entities.rules.placement import Placement, homes_of
+from meshrt.entities.rules.settings import Settings
+from meshrt.store.interface import Member, MembershipSnapshot, Version
 from meshrt.store.shards import shards_of
 from tests.unit.entities.entity_cluster import Cluster, behaviour
 
@@ -41,6 +44,15 @@ def test_join_or_leave_moves_few_shards_between_the_other_nodes(count: int) -> N
 def test_types_use_different_nodes_if_nodes_outnumber_shards() -> None:
     loads = Counter(node for number in range(20) for node in homes_of(f"T{number}", nodes(20)))
     assert len(loads) == 20 and max(loads.values()) <= 2 * 8
+
+
+def test_evicted_member_survives_a_snapshot_with_its_successor() -> None:
+    membership = Membership(Settings())
+    membership.me = Member(1, "a", ("Box",))
+    membership.connections = {"b": 0}
+    members = [Member(2, "a", ("Box",)), Member(3, "b", ("Box",))]
+    membership.update(MembershipSnapshot(members, Version()), 0)
+    assert list(Placement(membership).shards_to_release(0)) == []
 
 
 @pytest.mark.usefixtures("few_shards")
