@@ -175,6 +175,7 @@ def test_failed_step_gives_up_its_permit(program: Program, retries: int) -> None
     [
         ({}, "blocked"),
         ({"concurrency": 1}, "running"),
+        ({"per": 0, "rate": 9, "total_concurrency": 1}, "running"),
         ({"failover": Failover(str, True, False)}, "running"),
     ],
 )
@@ -182,7 +183,7 @@ def test_only_an_exclusive_step_waits_for_its_threads(
     program: Program, options: dict[str, Any], state: str
 ) -> None:
     pay = program.step("pay", is_slow=True, timeout=100, retries=0, **options)
-    run = program.run(pay)
+    run = program.start(program.workflow(pay), "a", "ann")
     program.call(begin_work, pay.processes[0])
     program.wait(1500)
     assert (pay.running, run.state) == ([], state)
