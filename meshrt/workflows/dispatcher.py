@@ -151,11 +151,13 @@ class Dispatcher:
                 return f"`{name}` is paused. Run `meshc workflows unpause {name}`"
         return self._roles.problem(record.needed_role) if _is_limited(type) else ""
 
+    def _is_held(self, type: str) -> bool:
+        return type in self._held_back or self.is_paused(type)
+
     def _serves(self, lane: Lane) -> bool:
-        if lane.type in self._held_back or self.is_paused(lane.type):
-            return False
         # Clustered work has a placement of its own.
-        return self._roles.serves(lane.role) or not _is_limited(lane.type)
+        has_role = self._roles.serves(lane.role) or not _is_limited(lane.type)
+        return has_role and not self._is_held(lane.type)
 
     # Runs that become ready.
 
@@ -283,7 +285,7 @@ class Dispatcher:
 
     def _next_lane(self) -> Lane | None:
         """Return a lane that must be read, or else one of whose runs should get a slot."""
-        return next(self._lanes.unread(), None) or self._slots.next_lane(self._lanes.is_ready)
+        return next(self._lanes.unread(), None) or self._slots.next_lane(self._lanes.ready())
 
     def _wake(self) -> None:
         if self._process is None and self._has_work():
@@ -341,6 +343,9 @@ class Dispatcher:
         self._offers_at = 0.0
         self._has_active_runs = None
         self._offers = set()
+        for stale in [*itertools.filterfalse(self._serves, self._lanes.waiting)]:
+            # No claim of this node removes the runs that have left such a lane.
+            del self._lanes.waiting[stale]
         lane = None
         while lane := (yield from client.query(me, driver, partial(queries.next_lane, after=lane))):
             if lane.type in WORKFLOWS:
@@ -377,15 +382,22 @@ class Dispatcher:
             yield from client.deliver(me, self.driver, address, request)
 
     def _find_offers(self, me: Process) -> Generator[Any, Any, None]:
+        follows_survey = not self._offers_at
         find = partial(queries.offered_runs, types=[*WORKFLOWS])
         runs = yield from client.query(me, self.driver, find)
         tried = self._offers
         self._offers = set(runs)
         for run in runs:
             lane = Lane(run.type, READY, run.queue)
-            if run not in tried and run.type in WORKFLOWS and self._serves(lane):
-                waiter = Waiter(run.priority, run.since, 0, run.key, run.type)
+            waiter = Waiter(run.priority, run.since, 0, run.key, run.type)
+            if run in tried or self._is_held(run.type):
+                continue
+            if self._serves(lane):
                 self._lanes.backlog(lane).insert([waiter])
+            elif follows_survey and (slot := self._slots.take_brief()):
+                # A run blocks only when all hosts have refused it, also those without its role. If
+                # the replay succeeds, the run is offered again, so this must not happen often.
+                self.claim(waiter.address, slot)
         pause = self.driver.settings.heartbeat * (1 if runs else _OFFER_HEARTBEATS)
         self._offers_at = monotonic() + pause if runs or self.driver.membership.others() else inf
 

@@ -143,9 +143,16 @@ class Lanes:
             if waiting.backlog.cursor and not waiting.backlog.head:
                 yield lane
 
-    def is_ready(self, lane: Lane) -> bool:
-        """Return whether `take` can be called, once the lane is not `unread`."""
-        return self.waiting[lane].reply_due == inf
+    def ready(self) -> list[Lane]:
+        """Return the lanes that allow `take`, in the order of their runs. None may be `unread`."""
+        lanes = [lane for lane, waiting in self.waiting.items() if waiting.reply_due == inf]
+        return sorted(lanes, key=self._rank) if len(lanes) > 1 else lanes
+
+    def _rank(self, lane: Lane) -> tuple[int, bool, Waiter]:
+        waiting = self.waiting[lane]
+        head = min([*waiting.backlog.front[:1], *[donor.head for donor in waiting.donors.values()]])
+        # Fewer nodes can take a run that needs a role.
+        return head.priority, not lane.role, head
 
     def take(self, lane: Lane, room: int, now: float) -> Waiter | None:
         """Return the first run of a lane, or request up to `room` from the node that has it."""

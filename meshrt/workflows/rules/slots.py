@@ -21,7 +21,7 @@ together. A step that kills its OS process is thus alone when it does so for the
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterable
 from typing import Final, NamedTuple
 
 from meshrt.entities.interface.turns import GROUP_SIZE, MAX_CRASHES, group_share
@@ -116,21 +116,20 @@ class Slots:
             room = min(room, (GROUP_SIZE - self._suspects) // share)
         return max(room, 0)
 
-    def next_lane(self, is_eligible: Callable[[Lane], bool] | None = None) -> Lane | None:
-        """Return the waiting lane with room whose workflow has the fewest slots, or None."""
-        lanes = filter(self.has_room, filter(is_eligible, self._waiting))
-        return min(lanes, key=self._rank, default=None)
+    def next_lane(self, lanes: Iterable[Lane]) -> Lane | None:
+        """Return the first lane with room among those whose workflows have the fewest slots."""
+        return min(filter(self.has_room, lanes), key=self._rank, default=None)
 
     def admits(self, lane: Lane) -> bool:
         """Return whether a newly ready run may take a slot before those that wait."""
         if not self.has_room(lane) or lane in self._waiting:
             return False
-        first = self.next_lane() if self._waiting else None
+        first = self.next_lane(self._waiting) if self._waiting else None
         return first is None or self._rank(lane) < self._rank(first)
 
-    def _rank(self, lane: Lane) -> tuple[int, int, bool]:
-        # A suspect has waited longer than the others, and needs more room. Fewer nodes have a role.
-        return self._running[lane.type], -_share(lane), not lane.role
+    def _rank(self, lane: Lane) -> tuple[int, int]:
+        # A suspect has waited longer than the others, and needs more room.
+        return self._running[lane.type], -_share(lane)
 
     def is_unfair(self, workflow: str) -> bool:
         """Return whether a run of `workflow` should release its slot for another workflow."""

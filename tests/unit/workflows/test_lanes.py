@@ -48,7 +48,7 @@ class Cluster:
         while LANE in lanes.waiting:
             if run := lanes.take(LANE, 1, 0):
                 return run.since
-            assert not lanes.is_ready(LANE)
+            assert not lanes.ready()
             self.deliver()
         return None
 
@@ -87,7 +87,7 @@ def test_silent_node_delays_a_lane_only_briefly() -> None:
     lanes = cluster.nodes["b"]
     assert lanes.take(LANE, 1, 0) is None
     lanes.expire(0.5)
-    assert lanes.is_ready(LANE)
+    assert lanes.ready() == [LANE]
     assert lanes.take(LANE, 1, 0.5) == waiter(5000)
     cluster.nodes["c"].expire(3)
     assert not cluster.nodes["c"].waiting

@@ -168,6 +168,53 @@ def test_run_continues_when_a_build_has_removed_its_role(
     assert run.result == Ok(None)
 
 
+def test_lanes_of_one_workflow_are_served_by_priority_and_then_in_order(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_NODE_ROLES", "web")
+    monkeypatch.setenv("MESH_WORKFLOW_SLOTS", "1")
+    steps = {"g": program.step("embed", on="gpu"), "t": program.step("train", on="tpu")}
+    steps["n"] = program.step("save")
+    flow = program.workflow(lambda id_: steps[id_[0]](id_))
+    for id_ in "g1", "t1", "g2", "t2":
+        start_with(program, flow, id_)
+    monkeypatch.setenv("MESH_NODE_ROLES_ONLY", "1")
+    program.restart()
+    start_with(program, flow, "n1", priority=0)
+    monkeypatch.delenv("MESH_NODE_ROLES_ONLY")
+    monkeypatch.setenv("MESH_NODE_ROLES", "gpu,tpu")
+    program.restart()
+    assert [effect[-2:] for effect in program.effects] == ["n1", "g1", "t1", "g2", "t2"]
+
+
+def test_survey_forgets_a_cancelled_run_that_has_waited_for_a_role(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_NODE_ROLES", "web")
+    program.run(program.step("embed", on="gpu")).cancel()
+    program.add_peer(7)
+    warnings: list[str] = []
+    monkeypatch.setattr(program.driver, "warn", warnings.append)
+    program.wait_with_peers(1500)
+    assert warnings == []
+
+
+@pytest.mark.parametrize(("is_changed", "state"), [(True, "blocked"), (False, "ready")])
+def test_node_without_the_role_still_answers_an_offer(
+    program: Program, monkeypatch: pytest.MonkeyPatch, is_changed: bool, state: str
+) -> None:
+    monkeypatch.setenv("MESH_NODE_ROLES", "web")
+    run = program.run(program.step("embed", on="gpu"))
+    if is_changed:
+        program.workflow(program.step("train", on="gpu"))
+    # The only node with the role has refused the run.
+    program.sql("UPDATE _mesh_store_runs SET state = 'offered'")
+    program.requests.clear()
+    program.restart()
+    program.wait(2000)
+    assert (run.state, program.requests.count("claim"), program.effects) == (state, 1, [])
+
+
 # Controls.
 
 

@@ -62,7 +62,7 @@ def test_free_slot_goes_to_the_workflow_with_the_fewest() -> None:
     waiting += [A, B]
     assert first.is_unfair
     first.release()
-    assert (slots.next_lane(), slots.admits(A), second.is_unfair) == (B, False, False)
+    assert (slots.next_lane(waiting), slots.admits(A), second.is_unfair) == (B, False, False)
 
 
 def test_suspects_run_in_smaller_groups() -> None:
@@ -179,7 +179,7 @@ def test_new_run_overtakes_only_a_workflow_with_more_slots() -> None:
     slots.take(A)
     assert slots.admits(B)
     waiting.append(Lane("a", SUSPECT))
-    assert slots.next_lane() == Lane("a", SUSPECT)
+    assert slots.next_lane(waiting) == Lane("a", SUSPECT)
 
 
 @pytest.mark.parametrize(
