@@ -318,8 +318,6 @@ class Limiter:
         return default
 
     def _free_permits(self) -> int:
-        if not self._is_for_value and control_name(PAUSE, self._step) in self._effects.controls:
-            return 0
         held = sum([holders.held for holders in self._holders.values()])
         unused = sum([holders.unused for holders in self._holders.values()])
         starts = sum([bucket.starts for bucket in self._state.buckets])
@@ -330,6 +328,9 @@ class Limiter:
             free = min(free, rate - unused - starts)
         if self._is_for_value:
             free = min(free, _WINDOW + (held - unused) + starts - unused)
+        if control_name(PAUSE, self._step) in self._effects.controls:
+            # A value needs one holder, whose start wakes its limiter even if no `Tick` comes.
+            free = min(free, int(self._is_for_value and not held))
         return max(free, 0)
 
     def _is_absent(self, type: str) -> bool:

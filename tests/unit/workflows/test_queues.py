@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 import pytest
@@ -10,7 +11,7 @@ from meshrt.process.core.suspending import Suspending
 from meshrt.store.queries import controls
 from meshrt.terms.stored import encode_term
 from meshrt.values import Ok
-from meshrt.workflows import client
+from meshrt.workflows import api, client
 from meshrt.workflows.registry import STEP_ROLES, Workflow
 from meshrt.workflows.rules.requests import StartRun
 from tests.unit.workflows.program import CANCELLED, HOUR, Program, RunHandle, start, status
@@ -290,3 +291,15 @@ def test_operator_can_limit_a_step_without_limits(program: Program) -> None:
     assert len(program.effects) == 2
     program.advance(1000)
     assert len(program.effects) == 3
+
+
+@pytest.mark.parametrize("setting", ["concurrency", "rate"])
+def test_value_collects_no_permits_during_a_pause(program: Program, setting: str) -> None:
+    flow = program.workflow(program.step("pay", is_slow=True, per=0, **{setting: 9}))
+    program.restart()
+    control(program, "pause Main.pay", 1)
+    for id_, priority in zip("abcde", (9, 9, 9, 1, 1), strict=True):
+        program.do(Suspending(partial(api.start, priority=priority)), id_, flow, "ann", id_)
+    control(program, f"{setting} Main.pay", 3)
+    control(program, "pause Main.pay", None)
+    assert sorted(program.effects) == ["pay ann a", "pay ann d", "pay ann e"]
