@@ -56,6 +56,7 @@ from meshrt.workflows.rules.record import (
     WAITING,
     Address,
     LaneState,
+    Limit,
     PageRange,
     Permit,
     Record,
@@ -462,9 +463,10 @@ class Lifecycle:
             record.has_current_keys = True
         if record.must_cancel:
             return CANCEL
+        requested = record.limits
         record.limits = command.limits
         record.role = command.role
-        if not self._has_permits(command.is_paused):
+        if not self._has_permits(requested, command.is_paused):
             return SUSPENDED
         if command.must_yield:
             self._enter(lane_of(record.crashes))
@@ -653,13 +655,16 @@ class Lifecycle:
             self._return_permits()
         return any(permit[:2] == (limiter, number) for permit in record.permits)
 
-    def _has_permits(self, is_paused: bool) -> bool:
+    def _has_permits(self, requested: Sequence[Limit], is_paused: bool) -> bool:
         """Return whether the executor has a permit for each limit, and otherwise queue the run."""
         record = self._record
         valid = 0
         for permit, limit in zip(record.permits, record.limits[: -is_paused or None], strict=False):
             # The limiter may have taken the permit back while the workflow had no host.
             if permit.limiter != limit.limiter or record.member not in permit.hosts:
+                break
+            # A deployment may have lowered the limit, and only a request tells the limiter.
+            if limit not in requested:
                 break
             valid += 1
         if valid < len(record.limits):

@@ -303,3 +303,17 @@ def test_value_collects_no_permits_during_a_pause(program: Program, setting: str
     control(program, f"{setting} Main.pay", 3)
     control(program, "pause Main.pay", None)
     assert sorted(program.effects) == ["pay ann a", "pay ann d", "pay ann e"]
+
+
+@pytest.mark.parametrize("options", [{}, {"per": 0}])
+def test_backlog_does_not_start_at_the_rate_of_the_previous_build(
+    program: Program, options: dict[str, int]
+) -> None:
+    flow = program.workflow(program.step("pay", rate=4, **options))
+    for id_ in "abcdefgh":
+        program.start(flow, id_, "ann", id_)
+    program.workflow(program.step("pay", rate=1, **options))
+    program.restart()
+    for started in "abcde", "abcdef":
+        program.advance(1000)
+        assert "".join(effect[-1] for effect in program.effects) == started
