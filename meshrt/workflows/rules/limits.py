@@ -383,6 +383,9 @@ class Limiter:
         is_idle = self._is_for_value and not (self.backlog or self._holders)
         if state.buckets and (self.backlog or is_idle):
             due = state.buckets[-1 if is_idle else 0].expiry
+            if not is_idle:
+                # A value's limiter misses a change of the controls while its shard has no owner.
+                due = min(due, self._now + _MAX_AUDIT_INTERVAL)
             # A timer that seems overdue may be far ahead, if the clock jumped before its commit.
             if state.timer <= self._now or due < state.timer:
                 state.timer = due

@@ -194,6 +194,15 @@ def test_early_tick_sets_the_timer_again() -> None:
     assert queue.due == 1000
 
 
+def test_limiter_that_has_missed_a_raised_rate_applies_it_long_before_the_period_is_over() -> None:
+    queue = Queue(rate=1, key="~pay ann", period=86_400_000).add(0, 1)
+    queue.start(0)
+    queue.release(0, is_used=True)
+    queue.controls["rate pay"] = 2
+    queue.tick(queue.due)
+    assert (queue.granted, queue.now) == ([0, 1], 960_000)
+
+
 # Audits.
 
 
