@@ -234,7 +234,7 @@ class Dispatcher:
             return
         if isinstance(message, Demand):
             self._lanes.on_demand(node, message)
-        elif message.runs or self._serves(message.lane):
+        elif message.runs or (self._serves(message.lane) and self._roles.has(message.lane.role)):
             self._lanes.on_supply(node, message, monotonic())
         self._wake()
 
@@ -325,7 +325,7 @@ class Dispatcher:
             self.claim(waiter.address, self._slots.take(lane))
 
     def _tick_limiters(self, me: Process, after: str, before: str) -> Generator[Any, Any, None]:
-        """Give a turn to each limiter of this node whose key is between the two."""
+        """Send a tick to each limiter of this node whose key is between the two."""
         while True:
             find = partial(queries.limiter_keys, after=after, before=before)
             keys = yield from client.query(me, self.driver, find)

@@ -430,7 +430,7 @@ class Execution:
     def emit(self, me: Process, stream: Stream, value: object) -> Generator[Any, Any, None]:
         """Append a value to a stream, unless an earlier attempt has done so.
 
-        This is no operation. An advance commits all values that precede its entries and its
+        This is not an operation. An advance commits all values that precede its entries and its
         operation, so a replay only has to count those that follow the last of them.
         """
         if self.is_replaying or (attempt := self._attempt) is None:

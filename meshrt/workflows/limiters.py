@@ -65,13 +65,14 @@ class _Turn:
 
     def grant(self, waiter: Waiter, number: int) -> None:
         permit = Permit(self.address.id, number, hosts_of(self._driver, waiter.type))
-        client.cast(self._turn, waiter.address, Grant(permit))
+        client.cast(self._turn, waiter.address, Grant(permit, self.limiter.is_shared))
 
     def dismiss(self, waiter: Waiter) -> None:
         client.cast(self._turn, waiter.address, Dismiss(self.address.id))
 
     def check(self, holder: Waiter, number: int) -> None:
-        client.cast(self._turn, holder.address, CheckPermit(self.address.id, number))
+        request = CheckPermit(self.address.id, number, self.limiter.is_shared)
+        client.cast(self._turn, holder.address, request)
 
     def request_page(self) -> None:
         client.cast(self._turn, self.address, limits.ReadPage())

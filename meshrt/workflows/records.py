@@ -436,7 +436,7 @@ def _wake(turn: _Turn, _request: requests.Wake) -> None:
 @_handles(requests.Grant)
 def _grant(turn: _Turn, request: requests.Grant) -> None:
     permit = request.permit
-    if turn.record is None or not turn.rules.grant(permit):
+    if turn.record is None or not turn.rules.grant(permit, request.is_shared):
         limiter = Address(limits.TYPE, permit.limiter)
         turn.cast(limiter, limits.ReturnPermit(turn.address.type, permit.number))
 
@@ -448,7 +448,8 @@ def _old_grant(_turn: _Turn, _request: requests.OldGrant) -> None:
 
 @_handles(requests.CheckPermit)
 def _check_permit(turn: _Turn, request: requests.CheckPermit) -> None:
-    if turn.record is None or not turn.rules.check_permit(request.limiter, request.number):
+    permit = request.limiter, request.number
+    if turn.record is None or not turn.rules.check_permit(*permit, request.is_shared):
         turn.cast(Address(limits.TYPE, request.limiter), limits.NoteMissing(request.number))
 
 

@@ -16,12 +16,17 @@ class Roles:
         self._has_all = TEST_MODE.is_active and not self._roles
         self._is_restricted = NODE_ROLES_ONLY.is_enabled()
 
+    def has(self, role: str) -> bool:
+        """Return whether this node runs the steps that need `role`, which is "" for none."""
+        if not role:
+            return self._has_all or not self._is_restricted
+        return self._has_all or role in self._roles
+
     def serves(self, role: str) -> bool:
-        """Return whether this node executes the runs that need `role`, which is "" for none."""
-        if self._has_all or role in self._roles:
-            return True
-        # If this build has removed the role, a replay finds the new one.
-        return not (self._is_restricted or role in STEP_ROLES)
+        """Return whether this node executes those of its own runs that need `role`."""
+        # If this build has removed the role, a replay finds the new one. Only the owner does that,
+        # or two builds would pass the run back and forth.
+        return self.has(role) or (bool(role) and role not in STEP_ROLES)
 
     def problem(self, role: str) -> str:
         """Return the reason why no node executes the runs that need `role`, or ""."""

@@ -332,9 +332,6 @@ class Lifecycle:
             return
         if record.state in (WAITING, RETRYING):
             context.set_timer(None)
-        if state in LANES and context.is_paused:
-            # Another workflow may share the step.
-            self._return_permits()
         # Behind a burst of later runs, a holder would keep its permit unused until all had queued.
         # The holders of one value's permits would instead overtake those of a later value.
         has_permit = record.permits and not record.permits[0].limiter.startswith(VALUE_PREFIX)
@@ -628,8 +625,8 @@ class Lifecycle:
 
     # Permits.
 
-    def grant(self, permit: Permit) -> bool:
-        """Take a permit, and return whether the run needs it."""
+    def grant(self, permit: Permit, is_shared: bool = False) -> bool:
+        """Apply `Grant`, and return whether the run has taken the permit."""
         record = self._record
         if not record.limits:
             # Mesh 0.3.0 has queued the run, if it is queued.
@@ -637,7 +634,10 @@ class Lifecycle:
         if (record.state, record.queue) != (QUEUED, permit.limiter):
             return False
         record.permits += (permit,)
-        if len(record.permits) < len(record.limits):
+        if is_shared and self._context.is_paused:
+            self.activate()
+            self._return_permits()
+        elif len(record.permits) < len(record.limits):
             self._enqueue(len(record.permits))
         else:
             self.activate()
@@ -648,10 +648,10 @@ class Lifecycle:
         if (self._record.state, self._record.queue) == (QUEUED, limiter):
             self.activate()
 
-    def check_permit(self, limiter: str, number: int) -> bool:
-        """Return whether the run has a permit. It returns one that it cannot use during a pause."""
+    def check_permit(self, limiter: str, number: int, is_shared: bool) -> bool:
+        """Apply `CheckPermit`, and return whether the run has the permit."""
         record = self._record
-        if record.state in LANES and self._context.is_paused:
+        if record.state in LANES and is_shared and self._context.is_paused:
             self._return_permits()
         return any(permit[:2] == (limiter, number) for permit in record.permits)
 

@@ -333,8 +333,13 @@ class Limiter:
             free = min(free, int(self._is_for_value and not held))
         return max(free, 0)
 
+    @property
+    def is_shared(self) -> bool:
+        """Whether the holders and waiters may belong to several workflows."""
+        return not self._state.only_type
+
     def _is_absent(self, type: str) -> bool:
-        return not self._state.only_type and self._effects.is_absent(type)
+        return self.is_shared and self._effects.is_absent(type)
 
     def _grant(self, waiter: Waiter) -> None:
         # A limiter that was deleted must not use the number of a forgotten permit again.

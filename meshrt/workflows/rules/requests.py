@@ -148,21 +148,26 @@ class Wake(Request[None], tag="wake"):
     """Handle the run's timer."""
 
 
-class Grant(Request[None], tag="permit"):
-    """Take a permit, or return it unless the run waits for that limiter."""
+class Grant(Request[None], tag="permit", required=1):
+    """Take a permit, or return it unless the run waits for that limiter.
+
+    `is_shared` means that other workflows may wait for it, so that a paused run must not keep it.
+    """
 
     permit: Permit
+    is_shared: bool = False
 
 
 class OldGrant(Request[None], tag="grant"):
     """Ignore a permit of Mesh 0.3.0."""
 
 
-class CheckPermit(Request[None], tag="check_permit"):
-    """Tell a limiter if the run does not have the permit with this number."""
+class CheckPermit(Request[None], tag="check_permit", required=2):
+    """Tell a limiter if the run does not have a permit. `is_shared` is as in `Grant`."""
 
     limiter: str
     number: int
+    is_shared: bool = False
 
 
 class Dismiss(Request[None], tag="dismiss"):

@@ -12,8 +12,12 @@ from meshrt.store.queries import controls
 from meshrt.terms.stored import encode_term
 from meshrt.values import Ok
 from meshrt.workflows import api, client
+from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.registry import STEP_ROLES, Workflow
+from meshrt.workflows.rules.backlog import Waiter
+from meshrt.workflows.rules.lanes import Supply
 from meshrt.workflows.rules.requests import StartRun
+from meshrt.workflows.rules.slots import Lane
 from tests.unit.workflows.program import CANCELLED, HOUR, Program, RunHandle, start, status
 
 
@@ -216,6 +220,19 @@ def test_node_without_the_role_still_answers_an_offer(
     assert (run.state, program.requests.count("claim"), program.effects) == (state, 1, [])
 
 
+def test_run_of_another_owner_is_not_taken_for_a_role_that_this_build_lacks(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_NODE_ROLES", "web")
+    flow = program.workflow(int)
+    dispatcher = program.do(current_dispatcher)
+    head = Waiter(5, 0, 0, b"sa", flow.type)
+    for role in "old", "web":
+        supply = Supply(Lane(flow.type, "ready", role), head)
+        program.call(dispatcher._on_hint, "peer", encode_term((supply.TAG, supply.to_term())))
+    assert [lane.role for lane in dispatcher._lanes.waiting] == ["web"]
+
+
 # Controls.
 
 
@@ -235,6 +252,16 @@ def test_pause_holds_the_next_operation_through_a_restart(
     assert error_of(program, runs[0]) == f"`{name}` is paused. Run `meshc workflows unpause {name}`"
     control(program, f"pause Main.{name}", None)
     assert [run.result for run in runs] == [Ok(None)] * 2
+
+
+def test_backlog_of_a_paused_workflow_stays_in_the_queue_of_its_value(program: Program) -> None:
+    pay = program.step("pay", is_slow=True, concurrency=1, per=0)
+    flow = program.workflow(pay)
+    runs = [program.start(flow, id_, "ann") for id_ in "abcd"]
+    control(program, "pause Main.flow", 1)
+    pay.finish()
+    program.advance(60_000)
+    assert [run.state for run in runs] == ["completed", "ready", "queued", "queued"]
 
 
 def test_step_that_is_paused_after_its_grant_does_not_start(program: Program) -> None:
