@@ -170,7 +170,9 @@ def struct_literal(f: Lowerer, node: tree.StructLiteral, out: Statements) -> ast
 
 def _default(f: Lowerer, ref: StructRef, name: str) -> ast.expr:
     """Return the default value of a field. Simple literals are inlined."""
-    assert ref.module is not None
+    if ref.module is None:
+        # See `StructInfo.added_flags`.
+        return f.py.constant(False)
     info = f.module.effects.modules[ref.module].interface.types[ref.name]
     assert isinstance(info, StructInfo)
     match info.defaults[name]:

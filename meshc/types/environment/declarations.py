@@ -112,6 +112,11 @@ class StructInfo:
         """The declared default values, by field name. A literal may omit these fields."""
         return {f.name: f.default for f in self.definition.fields if f.default is not None}
 
+    @property
+    def added_flags(self) -> tuple[str, ...]:
+        """The fields that a release has added to a built-in struct. They default to `false`."""
+        return ("failed",) if (self.module, self.name) == (None, "RunStatus") else ()
+
     def components(self) -> list[tuple[str, Type, Span]]:
         """Return the description, the type and the span of each field."""
         return [

@@ -61,7 +61,7 @@ def _struct_literal(cx: Context, env: Env, node: tree.StructLiteral, hint: Type 
         provided_names.add(field.name)
         expected = substitute(declared, mapping) if mapping else declared
         _check_field(cx, env, info, field, expected, type_arguments)
-    provided_names.update(info.defaults)
+    provided_names.update(info.defaults, info.added_flags)
     # Skip fields that come from an already reported missing `::`, as in `age Int`.
     for name, declared in info.fields.items():
         if name in provided_names or declared is ERROR:
