@@ -73,7 +73,7 @@ async def fill(store: SqlStore) -> None:
         release=["lease:free"],
     )
     await store.write("INSERT INTO _mesh_store_schemas SELECT 'd', '[]', 1, '[]', 5 WHERE {guard}")
-    await controls.write(store, "pause é", 2**62)
+    await controls.write(store, {"pause é": 2**62})
     await store.evict(1, node.member.seq)
 
 

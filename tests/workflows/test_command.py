@@ -488,7 +488,7 @@ def test_misspelled_name_stores_no_control(operator: Operator) -> None:
 
 def test_controls_of_a_removed_step_can_be_removed(operator: Operator) -> None:
     for setting in "pause", "rate":
-        operator.use(partial(queues.write_control, setting=setting, name="Main.gone", value=1))
+        operator.use(partial(queues.write_controls, name="Main.gone", values={setting: 1}))
     assert "no deployed step gone" in operator.error("limit gone --rate 2")
     assert operator.run("unpause gone")[0] == operator.run("limit gone --reset")[0] == 0
     assert operator.report("queues")["queues"] == []

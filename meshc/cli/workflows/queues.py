@@ -74,7 +74,7 @@ async def pause(store: SqlStore, options: argparse.Namespace) -> Report:
     """Pause a workflow or a step."""
     kinds = await queues.deployed_names(store)
     name = resolve_name(options.name, kinds, "deployed workflow or step", "The names are")
-    await queues.write_control(store, PAUSE, name, 1)
+    await queues.write_controls(store, name, {PAUSE: 1})
     note = f"Running steps finish. Further runs wait for `meshc workflows unpause {name}`."
     return {kinds[name]: name, "paused": True, "note": note}
 
@@ -84,7 +84,7 @@ async def unpause(store: SqlStore, options: argparse.Namespace) -> Report:
     kinds, paused = await queues.deployed_names(store), await queues.paused_names(store)
     names = [*kinds, *paused]
     name = resolve_name(options.name, names, "deployed workflow or step", "The names are")
-    await queues.write_control(store, PAUSE, name, None)
+    await queues.write_controls(store, name, {PAUSE: None})
     report: Report = {kinds.get(name, "name"): name, "paused": False}
     if name not in paused:
         report["note"] = f"It was not paused. Paused are: {', '.join(paused) or '(none)'}."
@@ -102,8 +102,9 @@ async def limit(store: SqlStore, options: argparse.Namespace) -> Report:
             f"The steps are: {', '.join(sorted(set(steps))) or '(none)'}"
         )
     name = resolve_name(options.name, steps, "deployed step", "The steps are")
-    for setting in queues.LIMITS:
-        if (value := getattr(options, setting)) is not None or options.reset:
-            await queues.write_control(store, setting, name, value)
+    given = {setting: getattr(options, setting) for setting in queues.LIMITS}
+    changes = {key: value for key, value in given.items() if value is not None or options.reset}
+    if changes:
+        await queues.write_controls(store, name, changes)
     values = (await queues.read_controls(store)).get(name, {})
     return {"step": name, "changed_limits": _limits(values, options)}

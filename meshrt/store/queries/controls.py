@@ -6,6 +6,7 @@ advances `_mesh_store.controls_version`, which tells the members to read the tab
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Final
 
 from meshrt.store.tables import SqlStore
@@ -23,10 +24,13 @@ async def read(store: SqlStore) -> dict[str, int]:
     return await store.read_controls()
 
 
-async def write(store: SqlStore, name: str, value: int | None) -> None:
-    """Set a control to a 64-bit integer, or remove it if `value` is None.
+async def write(store: SqlStore, values: Mapping[str, int | None]) -> None:
+    """Set each control to a 64-bit integer, or remove it for None, in one transaction.
 
-    `name` must be valid Unicode without NUL. Running members see the change within a heartbeat.
+    A name must be valid Unicode without NUL. Running members see the change within a heartbeat.
     """
-    change = (_REMOVE, (name,)) if value is None else (_SET, (name, value))
-    await store.write_if((_CHANGE, ()), change)
+    changes = [
+        (_REMOVE, (name,)) if value is None else (_SET, (name, value))
+        for name, value in values.items()
+    ]
+    await store.write_if((_CHANGE, ()), *changes)

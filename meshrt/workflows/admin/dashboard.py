@@ -143,7 +143,7 @@ async def _control(store: SqlStore, fields: dict[str, str]) -> Reply:
             if not is_paused and name not in await queues.deployed_names(store):
                 return _refusal("no deployed build has this name")
             _log_change(action, short_name(name))
-            await queues.write_control(store, PAUSE, name, 1 if action == "pause" else None)
+            await queues.write_controls(store, name, {PAUSE: 1 if action == "pause" else None})
             return {"outcome": "applied"}
     raise ValueError("invalid query from meshc observe")
 

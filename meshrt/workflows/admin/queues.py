@@ -85,9 +85,9 @@ async def deployed_names(store: SqlStore) -> dict[str, str]:
     return kinds
 
 
-async def write_control(store: SqlStore, setting: Setting, name: str, value: int | None) -> None:
-    """Change a setting of a workflow or a step. None restores the behaviour of the code."""
-    await controls.write(store, control_name(setting, name), value)
+async def write_controls(store: SqlStore, name: str, values: Mapping[Setting, int | None]) -> None:
+    """Change settings of a workflow or a step at once. None restores the behaviour of the code."""
+    await controls.write(store, {control_name(key, name): value for key, value in values.items()})
 
 
 async def list_queues(store: SqlStore, kinds: Mapping[str, str], key_limit: int) -> list[Queue]:

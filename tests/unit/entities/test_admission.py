@@ -48,7 +48,7 @@ def test_candidate_stays_a_member_without_claims_or_calls_until_it_is_refused() 
 
 def test_member_has_the_controls_before_its_admission_and_follows_them() -> None:
     cluster = Cluster(TYPE)
-    complete(controls.write(cluster.store, "pause", 1))
+    complete(controls.write(cluster.store, {"pause": 1}))
     gate = Gate()
     membership = cluster.start("a", steps=[gate]).host.membership
     cluster.until(lambda: gate.candidates)
@@ -56,7 +56,7 @@ def test_member_has_the_controls_before_its_admission_and_follows_them() -> None
     gate.is_open = True
     cluster.run(1)
     assert membership.controls is first
-    complete(controls.write(cluster.store, "pause", None))
+    complete(controls.write(cluster.store, {"pause": None}))
     cluster.until(lambda: not membership.controls, 1)
     assert first == {"pause": 1}
     cluster.close()

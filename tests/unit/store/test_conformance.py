@@ -275,7 +275,7 @@ async def test_durable_reads_change_nothing(nodes: Nodes) -> None:
 @conformance
 async def test_view_has_the_controls_only_after_a_change(nodes: Nodes) -> None:
     operator = nodes.connect()
-    await controls.write(operator, "pause é", 1)
+    await controls.write(operator, {"pause é": 1})
     node = await nodes.join(1)
     view = await node.store.view(Version(), 1)
     assert view.controls == {"pause é": 1}
@@ -289,10 +289,13 @@ async def test_view_has_the_controls_only_after_a_change(nodes: Nodes) -> None:
         ("missing", None, {"limit": 0}),
         ("limit", None, {}),
     ]:
-        await controls.write(operator, name, value)
+        await controls.write(operator, {name: value})
         view = await node.store.view(view.version, 1)
         assert view.controls == expected == await controls.read(operator)
         assert not view.claims
+    await controls.write(operator, {"a": 1, "b": 2})
+    await controls.write(operator, {"a": None, "b": 3, "c": 4})
+    assert await controls.read(operator) == {"b": 3, "c": 4}
 
 
 @conformance

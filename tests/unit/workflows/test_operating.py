@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from argparse import Namespace
 from functools import partial
 from typing import Any
 
@@ -11,6 +12,7 @@ import pytest
 from meshc.cli.options.workflows import add_options
 from meshc.cli.parser import Parser
 from meshc.cli.workflows import inspection
+from meshc.cli.workflows.queues import limit
 from meshrt.observe.collection import collect
 from meshrt.process.core.suspending import Suspending
 from meshrt.values import Err, Ok
@@ -59,6 +61,21 @@ def test_dashboard_reports_a_commit_that_overtakes_its_cancellation(
     monkeypatch.setattr(requests, "objection", lambda *_: "")
     assert "has passed `Workflow.commit()`" in change(program, "cancel")["reason"]
     assert run.state == "waiting"
+
+
+def test_limit_changes_its_options_in_one_write(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def deployed_names(_store: object) -> dict[str, str]:
+        return {"Main.pay": "step"}
+
+    monkeypatch.setattr(queues, "deployed_names", deployed_names)
+    program.run(receive)
+    values = dict.fromkeys(queues.LIMITS) | {"concurrency": 2, "rate": 3}
+    options = Namespace(name="pay", reset=False, json=True, **values)
+    report = program.do(in_trio, limit, program.store, options)
+    assert report["changed_limits"] == {"concurrency": 2, "rate": 3}
+    assert program.sql("SELECT controls_version FROM _mesh_store") == [1]
 
 
 def test_dashboard_pauses_no_unknown_name(program: Program) -> None:
@@ -114,7 +131,7 @@ def test_keys_of_a_step_are_listed_but_share_one_series(program: Program) -> Non
 def test_listings_and_metrics_name_a_pause(program: Program, kind: str, name: str) -> None:
     flow = program.workflow(program.step("pay"))
     program.restart()
-    program.call(in_trio, queues.write_control, program.store, "pause", f"Main.{name}", 1)
+    program.call(in_trio, queues.write_controls, program.store, f"Main.{name}", {"pause": 1})
     program.wait(2000)
     run = program.start(flow)
     options = parse("show", "flow", "a")
