@@ -9,7 +9,7 @@ from meshrt.values import Err, Ok, Variant, workflow_error, workflow_state
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run, RunStatus
 from meshrt.workflows.rules import record as states
-from meshrt.workflows.rules.record import PUBLIC_STATES, Record
+from meshrt.workflows.rules.record import PUBLIC_STATES, Address, Record, short_name
 
 TIMED_OUT: Final = Err(workflow_error.Timeout)
 
@@ -48,4 +48,17 @@ def status_of(record: Record | None) -> Any:
         return _NOT_FOUND
     state = STATES[PUBLIC_STATES[record.state]]
     operation = str(record.shown_operation or "")
-    return Ok(RunStatus(state, operation, record.error, record.attempts, record.has_error_result))
+    child = record.awaited_child if record.state == states.WAITING else None
+    error = awaited_child_note(child) if child else record.error
+    return Ok(RunStatus(state, operation, error, record.attempts, record.has_error_result))
+
+
+def awaited_child_note(child: Address) -> str:
+    """Explain the wait of a run for a cancelled child, and the ways to end it."""
+    return (
+        f"The run continues when its child `{child.id}` of {short_name(child.type)} has finished. "
+        "A child that has passed `Workflow.commit()` is not cancelled. Resume or cancel the child "
+        "if it is blocked, and deploy its workflow if no program has it. If it was deleted, cancel "
+        "this run again. `meshc workflows cancel --force` finishes the child, or else this run "
+        "without the wait and its compensations."
+    )

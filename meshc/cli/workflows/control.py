@@ -11,7 +11,7 @@ import trio
 from meshc.cli.output import terminal
 from meshc.cli.output.reports import Rejected, Report, counted
 from meshc.cli.output.terminal import Meter, changing
-from meshc.cli.workflows.inspection import awaited_child_note, run_row
+from meshc.cli.workflows.inspection import run_row
 from meshc.cli.workflows.selection import named_run, run_filter
 from meshrt.store.interface import Address
 from meshrt.store.pace import BATCH
@@ -21,6 +21,7 @@ from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.workflows.admin import requests, runs
 from meshrt.workflows.admin.runs import StoredRun
+from meshrt.workflows.outcomes import awaited_child_note
 from meshrt.workflows.rules.record import BLOCKED, CANCELLED, COMPLETED, TYPE_PREFIX
 from meshrt.workflows.rules.requests import CancelRun, Request, ResumeRun
 

@@ -22,6 +22,7 @@ from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.workflows.admin import details, queues, runs
 from meshrt.workflows.admin.runs import Cursor, StoredRun
+from meshrt.workflows.outcomes import awaited_child_note
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry
 from meshrt.workflows.rules.record import (
@@ -32,9 +33,7 @@ from meshrt.workflows.rules.record import (
     RETRYING,
     TYPE_PREFIX,
     WAITING,
-    Address,
     Record,
-    short_name,
     split_signal_name,
 )
 
@@ -141,16 +140,6 @@ def _summary(stored: details.Details, record: Record) -> Report:
         "committed": record.is_committed,
         "compensating": record.is_compensating and stored.run.status in runs.UNFINISHED,
     } | ({"note": awaited_child_note(record.awaited_child)} if record.awaited_child else {})
-
-
-def awaited_child_note(child: Address) -> str:
-    """Explain the wait of a run for a cancelled child, and the ways to end it."""
-    return (
-        f"The run continues when its child `{child.id}` of {short_name(child.type)} has finished. "
-        "Resume or cancel the child if it is blocked, and deploy its workflow if no program has "
-        "it. If it was deleted, cancel this run again. `cancel --force` finishes this run without "
-        "the wait and its compensations."
-    )
 
 
 def _tables(stored: details.Details, record: Record) -> Report:

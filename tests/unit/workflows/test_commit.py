@@ -25,6 +25,7 @@ from tests.unit.workflows.program import (
     panic,
     receive,
     start,
+    status,
 )
 
 commit = Suspending(api.commit)
@@ -108,6 +109,9 @@ def test_cancelled_parent_compensates_after_its_committed_child(program: Program
     parent = program.run(program.undo(), lambda: await_run(start("b", part), HOUR))
     parent.cancel()
     assert program.sql("SELECT id FROM _mesh_store_messages WHERE handler = 'cancel'") == []
+    error = program.call(status, parent.run)._0.error
+    assert "its child `b` of part" in error
+    assert "`meshc workflows cancel --force`" in error
     program.handle(part, "b").signal()
     assert (parent.result, program.effects) == (CANCELLED, ["post", "undo"])
 
