@@ -52,10 +52,9 @@ def _add_sources() -> None:
 
 
 async def _log_old_runs(store: SqlStore) -> None:
-    from meshrt.workflows.upgrade import log_nested_keys, log_unflagged_runs
+    from meshrt.workflows.upgrade import log_nested_keys
 
     await log_nested_keys(store, _STEPS_WITH_NESTED_KEYS)
-    await log_unflagged_runs(store)
 
 
 CODE_CHECKS.append(ReplayCheck)

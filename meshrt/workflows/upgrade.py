@@ -16,7 +16,7 @@ from meshrt.store.interface import StateRow, decode_key
 from meshrt.store.queries import row_pages, run_lists
 from meshrt.store.tables import SqlStore
 from meshrt.terms.stored import UnreadableState, decode_term
-from meshrt.workflows.rules.record import COMPLETED, FINISHED, Record, short_name
+from meshrt.workflows.rules.record import FINISHED, Record, short_name
 
 ADVICE: Final = (
     "let these calls finish before you change the keys in their steps, or they may repeat their "
@@ -54,17 +54,6 @@ async def log_nested_keys(store: SqlStore, steps: set[str]) -> None:
     if lines := await calls_with_nested_keys(store, steps):
         for line in *lines[:_MAX_LOGGED], f"{ADVICE}. `meshc compat` lists all {len(lines)}":
             log.write("warning", line, logger="mesh.workflows")
-
-
-async def log_unflagged_runs(store: SqlStore) -> None:
-    """Warn that the index of an earlier schema does not know which runs have failed."""
-    totals = await run_lists.count(store, run_lists.RunFilter(states=[COMPLETED]))
-    if count := sum(total.runs for total in totals):
-        text = (
-            f"the store has {count} completed runs of an earlier release. Their statuses show "
-            "whether they have failed, but the filter `failed` treats them as successful"
-        )
-        log.write("warning", text, logger="mesh.workflows")
 
 
 async def may_have_changed_keys(store: SqlStore, step: str) -> bool:

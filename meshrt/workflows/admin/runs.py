@@ -117,8 +117,7 @@ class Filter(NamedTuple):
             since the Unix epoch. Only `after` is inclusive.
         error: A part of the last error.
         tags: The names and values of some of its tags, without a `run_options.tags_problem`.
-        failed: Whether it has completed with `Err`. The runs that Mesh 0.3.0 has completed are
-            indexed as if they had not.
+        failed: Whether it has completed with `Err`.
     """
 
     workflow: str = ""

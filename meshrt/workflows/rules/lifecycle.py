@@ -110,6 +110,9 @@ _CULPRIT: Final = (
 # The commands that carry out a forced cancellation.
 _FORCED_COMMANDS: Final = (commands.CancelChildren, commands.Finish)
 
+# The `expiry` of a run that has finished under Mesh 0.3.0, once the index has its `is_failed`.
+_BY_TIMER: Final = NEVER + 1
+
 
 class Context(Protocol):
     """The surroundings of a record's turn. Its effects are committed with the record.
@@ -886,16 +889,24 @@ class Lifecycle:
         """Handle the timer."""
         if self._record.state in (WAITING, RETRYING):
             self.activate()
-        else:
+        elif self._record.state in FINISHED and self._record.expiry in (0, _BY_TIMER):
             # Mesh 0.3.0 has stored a timer for each finished run.
-            self.check_expiry()
+            self._expire()
 
     def check_expiry(self) -> None:
-        """Delete a finished run whose expiry has come, unless another run may still need it."""
+        """Expire a finished run if its time has come, or index the failure of one of Mesh 0.3.0."""
+        record = self._record
+        if record.state in FINISHED and not record.expiry:
+            record.is_failed = record.has_error_result
+            record.expiry = _BY_TIMER
+        elif record.state in FINISHED and self._context.now >= record.expiry:
+            self._expire()
+
+    def _expire(self) -> None:
+        """Delete the run, unless another run may still need it."""
         record = self._record
         context = self._context
-        if record.state not in FINISHED or context.now < record.expiry:
-            return
+        record.is_failed = record.has_error_result
         if record.stored_pages:
             # Its deletion would leave these watchers waiting.
             self._postpone_expiry(_PAGE_DELAY)

@@ -22,10 +22,9 @@ from meshrt.values.structs.workflows import RunStatus
 from meshrt.workflows import api, listing, outcomes
 from meshrt.workflows.admin import runs as stored_runs
 from meshrt.workflows.registry import TailCall, Workflow
-from meshrt.workflows.upgrade import log_unflagged_runs
+from meshrt.workflows.rules.lifecycle import Lifecycle
 from tests.unit.workflows.fake_gateway import Gateway
-from tests.unit.workflows.operating import in_trio
-from tests.unit.workflows.program import WEEK, Program, receive, start_with, status
+from tests.unit.workflows.program import NOT_FOUND, WEEK, Program, receive, start_with, status
 
 ANN = Map({"tenant": "ann"})
 TAG_ROWS = "SELECT stream FROM _mesh_store_journal WHERE stream LIKE '#%'"
@@ -172,12 +171,21 @@ def test_status_that_an_earlier_release_has_stored_is_readable() -> None:
     assert decode_term(msgpack.packb(old)) == current
 
 
-def test_migration_warns_of_completed_runs(
-    program: Program, caplog: pytest.LogCaptureFixture
+def test_filter_finds_the_failed_runs_of_the_previous_release(
+    program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    run = program.run(receive)
-    program.call(in_trio, log_unflagged_runs, program.store)
-    assert not caplog.text
-    run.signal()
-    program.call(in_trio, log_unflagged_runs, program.store)
-    assert "1 completed runs of an earlier release" in caplog.text
+    def finish_as_before(self: Lifecycle) -> None:
+        self._record.is_failed = False
+        self._context.set_timer(WEEK)
+
+    workflow = program.workflow(lambda result: result)
+    with monkeypatch.context() as patch:
+        patch.setattr(Lifecycle, "_postpone_expiry", finish_as_before)
+        runs = [program.start(workflow, *item) for item in [("ok", Ok(1)), ("err", Err(1))]]
+    program.restart()
+    program.advance(WEEK - 1)
+    for id_, failed in ("ok", False), ("err", True):
+        found = program.call(Suspending(partial(listing.find, failed=failed)), workflow, 9)
+        assert [listed[0] for listed in found] == [id_]
+    program.advance(1)
+    assert [run.result for run in runs] == [NOT_FOUND] * 2
