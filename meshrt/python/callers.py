@@ -46,6 +46,12 @@ class Caller:
     offer: Callable[[Any, object], bool] = lambda _stream, _value: False
     emitted: list[tuple[Any, Any]] | None = None
 
+    @property
+    def is_here(self) -> bool:
+        """Whether the running code is a `:here` call, which can suspend `process` itself."""
+        running = scheduler.running if get_ident() == scheduler.thread else None
+        return running is not None and running is self.process
+
 
 CALLER: Final[ContextVar[Caller | None]] = ContextVar("mesh caller", default=None)
 

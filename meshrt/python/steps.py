@@ -6,14 +6,12 @@ from collections.abc import Awaitable, Callable, Generator, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import timedelta
-from threading import get_ident
 from typing import Any, Final, TypeVar
 
 from meshrt.library.run_options import number_problem
 from meshrt.process.behaviours.running_step import step_of
 from meshrt.process.behaviours.step_key import StepKey
 from meshrt.process.core.process import Process
-from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.callers import Caller, acting_for
 from meshrt.python.convert import to_str, wrong
@@ -112,11 +110,9 @@ class Step:
         if not isinstance(stream, StreamHandle):
             wrong(stream, "Stream")
         call = _EMIT, stream.stream, stream.to_mesh(value)
-        running = scheduler.running if get_ident() == scheduler.thread else None
         if self._caller.emitted is not None:
             self._caller.emitted.append((stream, value))
-        elif running is not None and running is self._caller.process:
-            # A `:here` call runs in the process of the step.
+        elif self._caller.is_here:
             call[0](*call[1:])
         elif not self._caller.offer(*call[1:]):
             return call

@@ -88,6 +88,8 @@ def transact(
         return _encode(result)
 
     def find_pending(keys: Sequence[str]) -> Steps[Collection[str]]:
+        if caller.is_here:
+            return set(Suspending(_pending)(*keys))
         call = in_process_async if is_async else in_process
         with acting_for(caller):
             pending: Collection[str] = yield from resolve(call(set, Suspending(_pending), *keys))

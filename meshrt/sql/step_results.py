@@ -6,7 +6,8 @@ one finds out. This is the "idempotent consumer" pattern. Mesh and Python code s
 
 The table is in the application's database, which need not be the store's. Only the store knows
 whether a step can run again, so a purge asks it twice, a day apart, before it deletes a row. That
-day covers an attempt that has stalled before its transaction, and a failover of the store.
+day covers a failover of the store. An attempt therefore trusts a missing row only if its step was
+pending a few hours ago.
 """
 
 from __future__ import annotations
@@ -32,6 +33,9 @@ FindPending = Callable[[Sequence[str]], Steps[Collection[str]]]
 
 # The milliseconds between two examinations of a row.
 _INTERVAL: Final = 24 * 3_600_000
+
+# The age in milliseconds from which an attempt asks the store whether its step is still pending.
+_MAX_AGE: Final = 3_600_000
 
 # One of so many attempts purges a page. Each row is examined twice, so the purges can keep up with
 # four times the rate of new rows.
@@ -65,6 +69,7 @@ _SECOND_TRANSACTION: Final = (
     "a step can have only one recorded transaction in a database, because it has one idempotency "
     "key. Move the second transaction into a step of its own"
 )
+_STALLED: Final = "the attempt has stalled, and its run may have continued without it"
 _ENDED_EARLY: Final = (
     "the function of a recorded transaction has committed or rolled back by itself, so only some "
     "of its changes may have been applied. Remove that call"
@@ -100,6 +105,7 @@ def run_once(
         Undecided: A statement outside of `body` has failed.
     """
     step = key.read()
+    pending_at = key.started
     has_claimed = False
     creation = ""
     # The exception itself would form a cycle with this frame.
@@ -112,6 +118,9 @@ def run_once(
         has_claimed = True
         if recorded is not None:
             return recorded
+        # The other half of the interval allows for the differences between clocks.
+        if key.store and wall_clock.now() - pending_at > _INTERVAL // 2:
+            raise Undecided(_STALLED)
         try:
             result = yield from body()
         except Exception as failure:
@@ -122,6 +131,10 @@ def run_once(
         return result
 
     try:
+        if key.store and (now := wall_clock.now()) - pending_at > _MAX_AGE:
+            if not (yield from find_pending([step])):
+                raise Undecided(_STALLED)
+            pending_at = now
         try:
             result = yield from database.transact(work)
         except Exception as failure:

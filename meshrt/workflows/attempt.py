@@ -450,7 +450,7 @@ class Attempt:
         record = self.record
         self._started_steps += 1
         attempt = f"{record.member}-{record.attempt}-{self._started_steps}"
-        key = key._replace(store=self._driver.store_id, attempt=attempt)
+        key = key._replace(store=self._driver.store_id, attempt=attempt, started=self.now)
         context = StepContext(self._address, key, number)
         context.has_old_keys = self._has_old_keys
         # Clustered work may never return, so its ids and runs would never expire.

@@ -25,6 +25,7 @@ class StepKey(NamedTuple):
         name_refusal: The reason why no key may be derived, or "".
         store: The identifier of the run's store, or "" if no workflow has called the step.
         attempt: A string that differs between all attempts of the call, also after `resume`.
+        started: The start of the attempt, in milliseconds since the Unix epoch.
     """
 
     text: str
@@ -32,6 +33,7 @@ class StepKey(NamedTuple):
     name_refusal: str = ""
     store: str = ""
     attempt: str = ""
+    started: int = 0
 
     def read(self, name: str | None = None) -> str:
         """Return the key, or derive one for the effect `name`.

@@ -19,11 +19,14 @@ from meshrt.process.behaviours.step_key import KeyRefused, StepKey
 from meshrt.process.core.suspending import Suspending
 from meshrt.python import CallRejected, Mismatch, Step, current_step, fake_step
 from meshrt.python.callers import Caller
+from meshrt.python.databases import database_of, finish, resolve
 from meshrt.sql import step_results
 from meshrt.sql.handle import Handle
 from meshrt.sql.step_results import Undecided
+from meshrt.system.wall_clock import wall_clock
 from meshrt.values import Err, Ok, Panic
 from meshrt.workflows import api, transaction_steps
+from meshrt.workflows.steps import current_context
 from tests.unit.workflows.program import HOUR, Program, panic, receive
 
 DAY = 24 * HOUR
@@ -103,7 +106,7 @@ def failing_once(function: Callable[[], Any]) -> Callable[[], Any]:
 
 def attempt(number: int, *, is_over: bool = False) -> Step:
     """Return an attempt of a step, for the code that needs no runtime."""
-    key = StepKey("a-1", store="store", attempt=str(number))
+    key = StepKey("a-1", store="store", attempt=str(number), started=wall_clock.now())
     return Step(number, key, Caller(key, number, {}, is_over=lambda: is_over))
 
 
@@ -175,11 +178,12 @@ def test_transaction_within_another_one_panics(program: Program, db: Database) -
     assert "within another transaction" in run.record.error
 
 
+@pytest.mark.parametrize("language", ["in_mesh", "in_python"])
 def test_result_is_deleted_only_a_day_after_its_step_was_seen_to_be_over(
-    program: Program, db: Database, monkeypatch: pytest.MonkeyPatch
+    program: Program, db: Database, monkeypatch: pytest.MonkeyPatch, language: str
 ) -> None:
     monkeypatch.setattr(step_results, "_PURGE_PERIOD", 1)
-    post = program.step("post", db.in_mesh)
+    post = program.step("post", getattr(db, language))
     blocked = program.run(program.step("once", failing_once(db.in_mesh), retries=0))
     program.start(program.workflow(post, receive, name="waits"))
     attempt(1).transaction(db.connection, lambda: "of another store")
@@ -192,6 +196,45 @@ def test_result_is_deleted_only_a_day_after_its_step_was_seen_to_be_over(
     assert counts == [4, 4, 4, 4]
     blocked.resume()
     assert (blocked.result, db.count()) == (Ok(Ok("added")), 6)
+
+
+@pytest.mark.parametrize("is_in_transaction", [False, True])
+def test_frozen_attempt_does_not_repeat_a_purged_transaction(
+    program: Program, db: Database, monkeypatch: pytest.MonkeyPatch, is_in_transaction: bool
+) -> None:
+    keys: list[StepKey] = []
+    program.run(program.step("post", lambda: (keys.append(current_context().key), db.in_mesh())))
+    db.connection.execute("DELETE FROM _mesh_step_results")
+    key = keys[0]._replace(attempt="frozen")
+    database = database_of(db.connection, is_async=False, alternative="")
+    transact = database.transact
+
+    def freeze(work: Any = None) -> Any:
+        wall_clock.advance_to(wall_clock.now() + 2 * DAY)
+        return work and transact(work)
+
+    def find_none(_keys: Sequence[str]) -> Any:
+        yield from ()
+        return ()
+
+    if is_in_transaction:
+        monkeypatch.setattr(database, "transact", freeze)
+    else:
+        freeze()
+    with pytest.raises(Undecided):
+        finish(step_results.run_once(database, key, lambda: resolve(db.add()), find_none))
+    assert db.count() == 1
+
+
+@pytest.mark.parametrize("language", ["in_mesh", "in_python"])
+def test_step_can_begin_its_transaction_after_days(
+    program: Program, db: Database, language: str
+) -> None:
+    step = program.step("post", getattr(db, language), is_slow=True, retries=0)
+    run = program.run(step)
+    program.advance(2 * DAY)
+    step.finish()
+    assert run.result == Ok(Ok("added"))
 
 
 def test_failed_purge_does_not_fail_the_step(

@@ -11,12 +11,13 @@ from sqlalchemy import text
 from meshrt.process.behaviours.step_key import StepKey
 from meshrt.python import Step
 from meshrt.python.callers import Caller
+from meshrt.system.wall_clock import wall_clock
 
 IS_POSTGRES = URL.startswith("postgres")
 
 
 def attempt(key, number):
-    key = StepKey(key, store="store", attempt=str(number))
+    key = StepKey(key, store="store", attempt=str(number), started=wall_clock.now())
     return Step(number, key, Caller(key, number, {}))
 
 
