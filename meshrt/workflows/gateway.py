@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Generator
+from collections.abc import Callable, Generator
 from functools import partial
 from typing import TYPE_CHECKING, Any, TypeGuard
 
@@ -15,9 +15,10 @@ from meshrt.entities.interface.runtime import (
     is_too_large,
     origin_of,
 )
+from meshrt.node import client_operations
 from meshrt.node.client.current import Client, exchange
 from meshrt.node.client.requests import Delivery, Request
-from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
+from meshrt.node.client_operations import Operation, RequestFailed, malformed, timeout_of
 from meshrt.node.wire import statuses
 from meshrt.node.wire.statuses import TIMED_OUT
 from meshrt.process.core.process import Process
@@ -50,6 +51,14 @@ Steps = Generator[Any, Any, Any]
 # The client.
 
 
+def ask(me: Process, cluster: Client, request: Request, type: str, function: str) -> Steps:
+    """Return a node's reply, or raise the `client.call_failure` of `type` and `function`."""
+    status, reply = yield from exchange(me, cluster, request)
+    if status != statuses.OK:
+        raise client.call_failure(type, function, status, reply)
+    return reply
+
+
 def change_run(
     me: Process,
     cluster: Client,
@@ -74,10 +83,7 @@ def change_run(
         address=address,
         schema=schema,
     )
-    status, reply = yield from exchange(me, cluster, request)
-    if status != statuses.OK:
-        raise client.call_failure(address.type, change.TAG, status, reply)
-    return reply
+    return (yield from ask(me, cluster, request, address.type, change.TAG))
 
 
 def read_run(
@@ -90,9 +96,7 @@ def read_run(
     """
     timeout = seconds if ms is None else max(ms / 1000, client.ROUND_TRIP)
     request = Request("workflow.read", (*address, ms), timeout, Delivery.REPEATABLE)
-    status, reply = yield from exchange(me, cluster, request)
-    if status != statuses.OK:
-        raise client.call_failure(address.type, "status" if ms is None else "await", status, reply)
+    reply = yield from ask(me, cluster, request, address.type, "status" if ms is None else "await")
     return None if reply is None else Record.from_term(decode_term(reply))
 
 
@@ -108,9 +112,7 @@ def read_stream(
         Delivery.REPEATABLE,
         schema=call_schema_text("stream", name, stream.text, stream.type),
     )
-    status, reply = yield from exchange(me, cluster, request)
-    if status != statuses.OK:
-        raise client.call_failure(address.type, "read", status, reply)
+    reply = yield from ask(me, cluster, request, address.type, "read")
     return reader.Page(*decode_term(reply))
 
 
@@ -124,6 +126,21 @@ def read_store_identity(me: Process, cluster: Client, seconds: float) -> Generat
 
 
 # The node.
+
+
+def operation(name: str) -> Callable[[Operation], Operation]:
+    """Like `client_operations.operation`, but also pass an `EntityCallFailed` to the client."""
+
+    def register(function: Operation) -> Operation:
+        def serve(me: Process, connection: Connection, request: ClientRequest) -> Steps:
+            try:
+                return (yield from function(me, connection, request))
+            except EntityCallFailed as failure:
+                raise RequestFailed(failure.status, failure.text) from None
+
+        return client_operations.operation(name)(serve)
+
+    return register
 
 
 @operation("workflow.store")
@@ -171,10 +188,7 @@ def _change(me: Process, _connection: Connection, request: ClientRequest) -> Ste
     seconds = deadline - time.monotonic()
     origin = origin_of(request, driver.membership.members)
     send = partial(client.send, me, driver, address, change, seconds, id_, origin)
-    try:
-        return (yield from client.to_existing(me, driver, address, send, seconds))
-    except EntityCallFailed as failure:
-        raise RequestFailed(failure.status, failure.text) from None
+    return (yield from client.to_existing(me, driver, address, send, seconds))
 
 
 def checked_start(request: ClientRequest, term: object) -> StartRun:
@@ -228,8 +242,6 @@ def _read(me: Process, _connection: Connection, request: ClientRequest) -> Steps
             record = yield from client.await_record(me, driver, address, ms)
     except TimeoutError:
         raise RequestFailed(statuses.UNAVAILABLE, TIMED_OUT) from None
-    except EntityCallFailed as failure:
-        raise RequestFailed(failure.status, failure.text) from None
     return None if record is None else encode_term(record.to_term())
 
 
@@ -247,10 +259,7 @@ def _stream(me: Process, _connection: Connection, request: ClientRequest) -> Ste
     driver = yield from checked_driver(me, request, type_, deadline)
     # A repetition has only the rest of the time.
     ms = round(min(ms, (deadline - time.monotonic() - reader.reply_time(ms / 1000)) * 1000))
-    try:
-        page = yield from reader.read_page(me, driver, address, text, after, ms)
-    except EntityCallFailed as failure:
-        raise RequestFailed(failure.status, failure.text) from None
+    page = yield from reader.read_page(me, driver, address, text, after, ms)
     return encode_term(tuple(page))
 
 

@@ -15,16 +15,15 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from meshrt.entities.interface.runtime import (
     MAX_NAME,
     Driver,
-    EntityCallFailed,
     checked_driver,
     current_driver,
     encode_name,
 )
 from meshrt.library.run_options import tags_problem
-from meshrt.node.client.current import current_client, exchange
+from meshrt.node.client.current import current_client
 from meshrt.node.client.requests import Delivery, Request
-from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
-from meshrt.node.wire import statuses
+from meshrt.node.client_operations import malformed, timeout_of
+from meshrt.node.wire.statuses import UNAVAILABLE
 from meshrt.process.core.process import Process
 from meshrt.store.interface import StoreError, encode_key
 from meshrt.store.queries import run_lists
@@ -35,10 +34,9 @@ from meshrt.values.collections.list import List
 from meshrt.values.collections.map import Map
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import RunStatus
-from meshrt.workflows import client, outcomes
+from meshrt.workflows import client, gateway, outcomes
 from meshrt.workflows.admin import runs as stored_runs
 from meshrt.workflows.admin.runs import STATUSES, Filter, StoredRun
-from meshrt.workflows.gateway import are_tags
 from meshrt.workflows.registry import Workflow
 from meshrt.workflows.rules.record import TYPE_PREFIX
 
@@ -65,6 +63,11 @@ class _Read(NamedTuple):
     failed: bool | None
     after: bytes
     limit: int
+
+    @property
+    def function(self) -> str:
+        """The function of `Workflow` that an error names."""
+        return "runs" if self.limit else "count"
 
 
 def find(
@@ -120,21 +123,14 @@ def _send(me: Process, read: _Read) -> Generator[Any, Any, Any]:
     if (cluster := current_client()) is None:
         return (yield from _query(me, current_driver(), read, client.TIMEOUT))
     request = Request("workflow.list", tuple(read), client.TIMEOUT, Delivery.REPEATABLE)
-    status, reply = yield from exchange(me, cluster, request)
-    if status != statuses.OK:
-        raise _failure(read, status, reply)
-    return decode_term(reply)
+    return decode_term((yield from gateway.ask(me, cluster, request, read.type, read.function)))
 
 
 def _query(me: Process, driver: Driver, read: _Read, seconds: float) -> Generator[Any, Any, Any]:
     try:
         return (yield from driver.query(me, partial(_perform, read), seconds))
     except StoreError as error:
-        raise _failure(read, statuses.UNAVAILABLE, str(error)) from None
-
-
-def _failure(read: _Read, status: int, text: str) -> EntityCallFailed:
-    return client.call_failure(read.type, "runs" if read.limit else "count", status, text)
+        raise client.call_failure(read.type, read.function, UNAVAILABLE, str(error)) from None
 
 
 async def _perform(read: _Read, store: SqlStore) -> tuple[tuple[Listed, ...] | int, bytes | None]:
@@ -157,12 +153,12 @@ def _listed(run: StoredRun) -> Listed:
     return run.id, outcomes.status_of(run.record)._0, run.record.created
 
 
-@operation("workflow.list")
+@gateway.operation("workflow.list")
 def _list(me: Process, _connection: Connection, request: ClientRequest) -> Generator[Any, Any, Any]:
     match request.args:
         case (str(type_), tags, str(status), bool() | None as failed, bytes(after), int(limit)) if (
             type_.startswith(TYPE_PREFIX)
-            and are_tags(tags)
+            and gateway.are_tags(tags)
             and not tags_problem(tags)
             and status in ("", *STATUSES)
             and len(after) <= 2 * MAX_NAME
@@ -173,7 +169,4 @@ def _list(me: Process, _connection: Connection, request: ClientRequest) -> Gener
             raise malformed(request)
     deadline = time.monotonic() + timeout_of(request)
     driver = yield from checked_driver(me, request, type_, deadline)
-    try:
-        return encode_term((yield from _query(me, driver, read, deadline - time.monotonic())))
-    except EntityCallFailed as failure:
-        raise RequestFailed(failure.status, failure.text) from None
+    return encode_term((yield from _query(me, driver, read, deadline - time.monotonic())))

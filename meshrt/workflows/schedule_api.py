@@ -12,16 +12,15 @@ from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.entities.interface.runtime import (
     Driver,
-    EntityCallFailed,
     checked_driver,
     current_driver,
     is_too_large,
     origin_of,
 )
 from meshrt.entities.interface.turns import turn_of
-from meshrt.node.client.current import current_client, exchange
+from meshrt.node.client.current import current_client
 from meshrt.node.client.requests import Delivery, Request
-from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
+from meshrt.node.client_operations import malformed, timeout_of
 from meshrt.node.wire import statuses
 from meshrt.process.core.process import Process
 from meshrt.schema.registry import call_schema_text
@@ -92,7 +91,7 @@ def _change(me: Process, name: str, request: SetSchedule | RemoveSchedule) -> La
     address = Address(TYPE, name)
     if (execution := EXECUTIONS.get(me)) is not None:
         yield from execution.change_schedule(me, address, request)
-    elif current_client() is not None:
+    elif (cluster := current_client()) is not None:
         is_typed = isinstance(request, SetSchedule)
         message = Request(
             "schedule.change",
@@ -102,31 +101,22 @@ def _change(me: Process, name: str, request: SetSchedule | RemoveSchedule) -> La
             address=address,
             schema=call_schema_text("workflow", request.workflow) if is_typed else "",
         )
-        yield from _exchange(me, request.TAG, message)
+        yield from gateway.ask(me, cluster, message, TYPE, request.TAG)
     elif (turn := turn_of(me)) is not None:
         client.cast(turn, address, request)
     else:
         yield from client.send(me, current_driver(), address, request)
 
 
-def _exchange(me: Process, function: str, request: Request) -> Later:
-    cluster = current_client()
-    assert cluster is not None
-    status, reply = yield from exchange(me, cluster, request)
-    if status != statuses.OK:
-        raise client.call_failure(TYPE, function, status, reply)
-    return reply
-
-
 def schedules(me: Process, after: str, limit: int, workflow: Workflow | None = None) -> Later:
     """Implement `Workflow.schedules`, for all workflows or for one."""
     _refuse(_LIST, _page_problem(after, limit))
     arguments = workflow.name if workflow else "", after, limit
-    if current_client() is None:
+    if (cluster := current_client()) is None:
         rows = yield from _read(me, current_driver(), *arguments, client.TIMEOUT)
     else:
         request = Request("schedule.list", arguments, client.TIMEOUT, Delivery.REPEATABLE)
-        rows = decode_term((yield from _exchange(me, _LIST, request)))
+        rows = decode_term((yield from gateway.ask(me, cluster, request, TYPE, _LIST)))
     return List.adopt([ScheduleInfo(*row) for row in rows])
 
 
@@ -158,7 +148,7 @@ def _read(
 # The operations of a node for its clients.
 
 
-@operation("schedule.change")
+@gateway.operation("schedule.change")
 def _change_for_client(me: Process, _connection: Connection, request: ClientRequest) -> Later:
     deadline = monotonic() + timeout_of(request)
     match request.args:
@@ -172,10 +162,7 @@ def _change_for_client(me: Process, _connection: Connection, request: ClientRequ
     type_ = TYPE_PREFIX + change.workflow if isinstance(change, SetSchedule) else TYPE
     driver = yield from checked_driver(me, request, type_, deadline)
     origin = origin_of(request, driver.membership.members)
-    try:
-        yield from client.send(me, driver, address, change, deadline - monotonic(), None, origin)
-    except EntityCallFailed as failure:
-        raise RequestFailed(failure.status, failure.text) from None
+    yield from client.send(me, driver, address, change, deadline - monotonic(), None, origin)
 
 
 def _decode_change(
@@ -197,7 +184,7 @@ def _decode_change(
     raise malformed(request)
 
 
-@operation("schedule.list")
+@gateway.operation("schedule.list")
 def _list_for_client(me: Process, _connection: Connection, request: ClientRequest) -> Later:
     deadline = monotonic() + timeout_of(request)
     match request.args:
@@ -207,8 +194,5 @@ def _list_for_client(me: Process, _connection: Connection, request: ClientReques
         case _:
             raise malformed(request)
     driver = yield from checked_driver(me, request, TYPE, deadline)
-    try:
-        rows = yield from _read(me, driver, workflow, after, limit, deadline - monotonic())
-    except EntityCallFailed as failure:
-        raise RequestFailed(failure.status, failure.text) from None
+    rows = yield from _read(me, driver, workflow, after, limit, deadline - monotonic())
     return encode_term(rows)

@@ -42,7 +42,6 @@ def node(empty_program: None, monkeypatch: pytest.MonkeyPatch) -> Gateway:
     monkeypatch.setattr(gateway, "exchange", node.exchange)
     monkeypatch.setattr(gateway, "call_schema_text", lambda *parts: " ".join(parts))
     monkeypatch.setattr(schedule_api, "current_client", lambda: node)
-    monkeypatch.setattr(schedule_api, "exchange", node.exchange)
     monkeypatch.setattr(schedule_api, "call_schema_text", lambda *parts: " ".join(parts))
     return node
 

@@ -39,7 +39,7 @@ def caller(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> N
     if request.param == "client":
         gateway = Gateway()
         monkeypatch.setattr(listing, "current_client", lambda: gateway)
-        monkeypatch.setattr(listing, "exchange", gateway.exchange)
+        monkeypatch.setattr("meshrt.workflows.gateway.exchange", gateway.exchange)
 
 
 def page(program: Program, workflow: Workflow, limit: int = 100, **options: Any) -> dict[str, Any]:
