@@ -108,11 +108,10 @@ def run_once(
     pending_at = key.started
     has_claimed = False
     creation = ""
-    # The exception itself would form a cycle with this frame.
-    body_failure_id = 0
+    is_in_body = False
 
     def work() -> Steps[str]:
-        nonlocal has_claimed, body_failure_id
+        nonlocal has_claimed, is_in_body
         # A step that no workflow has called is never repeated.
         recorded = (yield from _claim(database, key)) if key.store else None
         has_claimed = True
@@ -121,11 +120,9 @@ def run_once(
         # The other half of the interval allows for the differences between clocks.
         if key.store and wall_clock.now() - pending_at > _INTERVAL // 2:
             raise Undecided(_STALLED)
-        try:
-            result = yield from body()
-        except Exception as failure:
-            body_failure_id = id(failure)
-            raise
+        is_in_body = True
+        result = yield from body()
+        is_in_body = False
         if key.store and not (yield from database.query(_RECORD, step, key.attempt, result)):
             raise KeyRefused(_ENDED_EARLY)
         return result
@@ -144,7 +141,7 @@ def run_once(
             creation = yield from _create_table(database)
             result = yield from database.transact(work)
     except Exception as failure:
-        if id(failure) == body_failure_id or isinstance(failure, KeyRefused):
+        if is_in_body or isinstance(failure, KeyRefused):
             raise
         text = _describe(failure) + ("" if has_claimed else creation)
         raise Undecided(f"the step's transaction has failed: {text}") from failure

@@ -29,7 +29,6 @@ ALLOWED = {
     "schema/defaults.py: id(first)": "a member of a set that is never iterated",
     "schema/defaults.py: id(second)": "a member of a set that is never iterated",
     "sockets/sharing.py: self._open[key]": "a pair that contains a set",
-    "sql/step_results.py: id(failure)": "only compared, to recognize the same exception",
     "system/forking.py: _owners": "collected into a set of ints",
     "system/forking.py: descriptors - {null}": "a set of ints",
     "values/adt.py: hash((self.__class__, part))": "implements `__hash__`",
