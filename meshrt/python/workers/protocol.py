@@ -73,7 +73,7 @@ class Origin(NamedTuple):
     `claim` is the same for the calls of one attempt, and 0 for a `:process` call.
     """
 
-    key: tuple[str, ...] | None
+    key: tuple[Any, ...] | None
     attempt: int
     log_fields: dict[str, Any]
     trace: str
