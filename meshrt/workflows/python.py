@@ -145,19 +145,31 @@ class _Handle(Generic[T_co]):
     def __repr__(self) -> str:
         return str(self.run)
 
+    def _unwrap(self, outcome: Any, stream: StreamHandle[Any] | None = None, after: int = 0) -> Any:
+        """Like `unwrap_outcome`, but say what was not found."""
+        if outcome.__class__ is Ok or outcome._0 is not workflow_error.NotFound:
+            return unwrap_outcome(outcome)
+        text = f"the run `{self.id}` does not exist"
+        if stream is not None and after:
+            raise RunNotFound(
+                f"{text}, or its stream `{stream.stream.text}` has no offset {after}. Pass 0 or "
+                "the offset of an event, which is not its index"
+            )
+        raise RunNotFound(f"{text}. It has expired, or no start with this id has been committed")
+
     def _result(self, timeout: int | timedelta) -> _Request[T_co]:
         ms = to_timeout(timeout)
 
         def convert(outcome: Any) -> T_co:
             if outcome.__class__ is not Ok and outcome._0 is workflow_error.Timeout:
                 raise _no_result("", ms)
-            return self._convert(unwrap_outcome(outcome))
+            return self._convert(self._unwrap(outcome))
 
         return convert, Suspending(api.await_run), self.run, ms, partial(_raise_no_result, ms)
 
     def _status(self) -> _Request[RunStatus]:
         def convert(outcome: Any) -> RunStatus:
-            return from_run_status(unwrap_outcome(outcome))
+            return from_run_status(self._unwrap(outcome))
 
         return convert, Suspending(api.status), self.run, _raise_timeout
 
@@ -263,7 +275,7 @@ class RunHandle(_Handle[T_co]):
             events, end = in_cluster(*self._read(stream, after, timeout))
             yield from events
             after = events[-1][0] if events else after
-        unwrap_outcome(end)
+        self._unwrap(end, stream, after)
 
 
 class AsyncRunHandle(_Handle[T_co]):
@@ -304,7 +316,7 @@ class AsyncRunHandle(_Handle[T_co]):
             events, end = await in_cluster_async(*self._read(stream, after, timeout))
             for after, event in events:
                 yield after, event
-        unwrap_outcome(end)
+        self._unwrap(end, stream, after)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

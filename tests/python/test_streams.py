@@ -89,7 +89,8 @@ async def rest(after):
 assert asyncio.run(rest(events[2][0])) == events[3:]
 try:
     asyncio.run(rest(1))
-except RunNotFound:
+except RunNotFound as error:
+    assert "the run `a` does not exist, or its stream `tokens` has no offset 1" in str(error)
     print("not found")
 """
 

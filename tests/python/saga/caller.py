@@ -67,6 +67,8 @@ missing = saga.checkout.handle("missing")
 assert failure(WorkflowError, missing.status).kind == "NotFound"
 assert failure(WorkflowError, lambda: saga.wait(missing)).kind == "NotFound"
 assert "does not exist" in str(failure(RunNotFound, missing.cancel))
+for request in missing.status, lambda: missing.result(LONG):
+    assert "the run `missing` does not exist" in str(failure(RunNotFound, request))
 
 blocked = saga.broken.start("c")
 error = pickle.loads(pickle.dumps(failure(WorkflowError, lambda: blocked.result(LONG))))
