@@ -226,9 +226,10 @@ def _explain_timeout(me: Process, run: Run, ms: int) -> Generator[Any, Any, None
         record = yield from client.read_record(me, driver, _address(run), ReadStatus())
         is_waiting = record is not None and record.state in (WAITING, RETRYING)
         if record and is_waiting and (delay := record.due - driver.clock.wall()) <= ms:
+            operation = record.shown_operation or "delay:"
             text = (
                 f"`Workflow.await` timed out, because the run `{run.id}` waits for {delay} ms at "
-                f"`{record.shown_operation}`. In a test, only `Entity.advance` moves its clock"
+                f"`{operation}`. In a test, only `Entity.advance` moves its clock"
             )
             log.write("warning", text, logger="mesh.workflows")
 

@@ -230,6 +230,18 @@ def test_timeout_that_the_test_clock_causes_is_explained(capfd: pytest.CaptureFi
     assert "waits for 1 ms at `sleep`. In a test, only `Entity.advance`" in capfd.readouterr().err
 
 
+def test_timeout_during_the_delay_of_a_start_is_explained(
+    capfd: pytest.CaptureFixture[str],
+) -> None:
+    def body(me: Process) -> Steps:
+        workflow = define_workflow("Main.flow", lambda me: api.sleep(me, 1), "()", "()")
+        yield from api.start(me, "a", workflow, delay=1)
+        return (yield from api.await_run(me, RUN, 1))
+
+    assert result_of(body) == Err(workflow_error.Timeout)
+    assert "waits for 1 ms at `delay:`. In a test" in capfd.readouterr().err
+
+
 def test_signal_of_another_type_is_logged(capfd: pytest.CaptureFixture[str]) -> None:
     def body(me: Process, builds: Builds) -> Steps:
         yield from api.start(me, "a", (yield from builds.deploy(me, "wait wait")))
