@@ -66,7 +66,7 @@ def _set(_me: Process, state: Term, term: Term) -> tuple[Term, None]:
     now = current_driver().clock.wall()
     arrival = min(turn.message.sent, now) if turn.message else now
     schedule = NamedSchedule.from_term(state) if state else NamedSchedule(term, arrival, (), 0)
-    _check_workflow(name, schedule, request.workflow)
+    _check_workflow(name, schedule, request.workflow, "Choose another name, or unschedule it first")
     starts = rules.redefine(name, schedule, request, arrival, now)
     _store(turn, starts, schedule.due - now)
     return schedule.to_term(), None
@@ -76,17 +76,17 @@ def _remove(_me: Process, state: Term, term: Term) -> tuple[Term, None]:
     if state:
         turn = current_turn("Workflow")
         if workflow := RemoveSchedule.from_term(term).workflow:
-            _check_workflow(str(turn.key), NamedSchedule.from_term(state), workflow)
+            advice = "Unschedule it through that workflow"
+            _check_workflow(str(turn.key), NamedSchedule.from_term(state), workflow, advice)
         turn.delete()
     return state, None
 
 
-def _check_workflow(name: str, schedule: NamedSchedule, workflow: str) -> None:
+def _check_workflow(name: str, schedule: NamedSchedule, workflow: str, advice: str) -> None:
     """Keep two workflows that use the same name, such as that of a tenant, from colliding."""
     if (owner := schedule.request.workflow) != workflow:
         raise Refusal(
-            f"the schedule `{name}` belongs to the workflow {short_name(owner)}. Choose another "
-            "name, or unschedule it first",
+            f"the schedule `{name}` belongs to the workflow {short_name(owner)}. {advice}",
             max_attempts=1,
         )
 

@@ -112,8 +112,8 @@ def test_unschedule_leaves_nothing_and_may_be_repeated(program: Program, sync: W
 def test_name_of_another_workflow_is_refused(program: Program, sync: Workflow) -> None:
     other = program.workflow(panic)
     program.do(schedule, "ann", sync)
-    for change in schedule, unschedule:
-        with pytest.raises(EntityCallFailed, match="`ann` belongs to the workflow sync"):
+    for change, advice in (schedule, "Choose another name"), (unschedule, "Unschedule it through"):
+        with pytest.raises(EntityCallFailed, match=f"`ann` belongs to the workflow sync. {advice}"):
             program.do(change, "ann", other)
 
 
