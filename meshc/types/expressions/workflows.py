@@ -96,6 +96,10 @@ def check_durable_operation(
     if name in VARIADIC:
         assert target.node is not None
         errors, keywords = cx.errors, arguments[-1].keywords
+        if name == SCHEDULE and not keywords and len(arguments) > 2 + len(params):
+            # The surplus argument is probably the expression, so it must not be removed.
+            infer_all(cx, env, arguments[2 + len(params) :])
+            arguments = arguments[: 2 + len(params)]
         arguments = take_library_options(cx, env, callee, arguments, 2 + len(params), form.options)
         check_arguments(cx, env, target.node, signature, arguments[2:])
         if name == SCHEDULE and cx.errors == errors:

@@ -100,6 +100,7 @@ REJECTED = {
     "@entity service S do\nfn init() = 0\ncast Go() do |n| n end\nend\n"
     "fn f() = S.go(priority: 1)": "E0059 no option `priority:`",
     'fn f() = Workflow.schedule("a", flow, 1)': "E0077 needs the option `cron:`",
+    'fn f(c) = Workflow.schedule("a", flow, 1, c)': "E0077 needs the option `cron:`",
     'fn f(z) = Workflow.schedule("a", flow, 1, cron: "0 25 * * *", zone: z)': "E0077 bad hour",
     'fn f(c) = Workflow.schedule("a", flow, 1, cron: c, zone: "Mars")': "E0077 unknown time zone",
     'fn f(c) = Workflow.schedule("a", flow, "1", cron: c)': "E0001 expected Int",
