@@ -84,6 +84,7 @@ _ELSEWHERE: dict[tuple[str, str], str] = {
     ("String", "append"): "use `<>` to concatenate strings",
     ("List", "push"): "use `xs.append(x)` to append an element, or `x :: xs` to prepend one",
     ("List", "reject"): "use `filter` with `not` in the predicate",
+    ("Iter", "to_list"): "use `iterator.collect()` to create a list",
     ("List", "each"): "write `for x in xs do … end`",
     ("List", "for_each"): "write `for x in xs do … end`",
     ("List", "foreach"): "write `for x in xs do … end`",
