@@ -25,9 +25,11 @@ from meshrt.sql.handle import Handle
 from meshrt.sql.step_results import Undecided
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values import Err, Ok, Panic
+from meshrt.values.stream_event import Reset
 from meshrt.workflows import api, transaction_steps
 from meshrt.workflows.steps import current_context
 from tests.unit.workflows.program import HOUR, Program, panic, receive
+from tests.unit.workflows.stream_helpers import emit, read
 
 DAY = 24 * HOUR
 
@@ -117,6 +119,18 @@ def test_repeated_step_returns_the_recorded_result(
     run = program.run(program.step("post", failing_once(getattr(db, language))))
     program.advance(HOUR)
     assert (run.result, db.calls, db.count()) == (Ok(Ok("added")), 1, 1)
+
+
+def test_repeated_step_emits_only_the_values_outside_of_its_transaction(
+    program: Program, db: Database
+) -> None:
+    def post() -> None:
+        db.in_mesh(lambda: Ok(emit("inside")()))
+        emit("after")()
+
+    run = program.run(program.step("post", failing_once(post)))
+    program.advance(HOUR)
+    assert read(program, run) == ["inside", "after", Reset(2), "after"]
 
 
 def test_commit_without_a_reply_is_resolved_by_the_next_attempt(
