@@ -24,7 +24,9 @@ Steps = Generator[Any, Any, T]
 
 _PLACEHOLDER: Final = re.compile(r"\$([0-9]+)")
 
-_IS_OPEN: Final = "the connection is already in a transaction. Commit that one first"
+_IS_OPEN: Final = (
+    "the connection is already in a transaction. Move its statements into the function"
+)
 _HAS_AUTOCOMMIT: Final = "the connection has the isolation level AUTOCOMMIT. Use another level"
 
 

@@ -138,7 +138,7 @@ def run_once(
             if has_claimed or not key.store or isinstance(failure, KeyRefused):
                 raise
             # A missing table is the most likely cause.
-            creation = yield from _create_table(database)
+            creation = yield from _create_table(database, _describe(failure))
             result = yield from database.transact(work)
     except Exception as failure:
         if is_in_body or isinstance(failure, KeyRefused):
@@ -171,8 +171,8 @@ def _claim(database: Database, key: StepKey) -> Steps[str | None]:
     return str(result)
 
 
-def _create_table(database: Database) -> Steps[str]:
-    """Create the table unless it exists. Return a sentence about any other failure, or ""."""
+def _create_table(database: Database, known: str) -> Steps[str]:
+    """Create the table unless it exists. Describe a failure other than `known`, or return ""."""
 
     def create() -> Steps[None]:
         for statement in TABLE:
@@ -181,7 +181,7 @@ def _create_table(database: Database) -> Steps[str]:
     try:
         yield from database.transact(create)
     except Exception as failure:
-        if "already exists" not in (text := _describe(failure)):
+        if "already exists" not in (text := _describe(failure)) and text != known:
             return f". Creating its table of results has failed too: {text}"
     return ""
 

@@ -319,7 +319,7 @@ def test_unsuitable_connection_or_function_is_rejected(db: Database) -> None:
     with pytest.raises(Mismatch, match="expected a connection"):
         attempt(1).transaction("sqlite:app.db", db.add)  # type: ignore[arg-type]
     db.connection.execute("BEGIN")
-    with pytest.raises(Panic, match="already in a transaction"):
+    with pytest.raises(Panic, match=r"already in a transaction\. [^.]* into the function$"):
         attempt(1).transaction(db.connection, db.add)
     assert (db.connection.in_transaction, db.calls) == (True, 0)
 
