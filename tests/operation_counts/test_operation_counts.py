@@ -24,7 +24,7 @@ MESSAGES = {
 SQLITE = {
     "entity call": {"calls": 323, "statements": 2, "commits": 1},
     "entity call, 64 callers": {"calls": 132, "statements": 65 / 64, "commits": 1 / 64},
-    "workflow step": {"calls": 686, "statements": 3, "commits": 1},
+    "workflow step": {"calls": 759, "statements": 3, "commits": 1},
 }
 POSTGRES = {
     "entity call": {"calls": 383, "statements": 1, "commits": 1, "writes": 2},
@@ -34,7 +34,7 @@ POSTGRES = {
         "commits": 1 / 64,
         "writes": 2 / 64,
     },
-    "workflow step": {"calls": 789, "statements": 1, "commits": 1, "writes": 3},
+    "workflow step": {"calls": 864, "statements": 1, "commits": 1, "writes": 3},
 }
 
 
