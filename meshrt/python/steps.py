@@ -89,7 +89,8 @@ class Step:
         Raises:
             Mismatch: The value does not have the type of the stream.
             CallRejected: The attempt is over.
-            MeshPanic: No workflow has called the step, or the value is too large.
+            MeshPanic: No workflow has called the step, its transaction is open, or the value is
+                too large.
         """
         if call := self._emit_or_defer(stream, value):
             from meshrt.python.inbound_calls import in_process
@@ -109,6 +110,7 @@ class Step:
         """Emit a value, or return the call with which a process must do so."""
         if not isinstance(stream, StreamHandle):
             wrong(stream, "Stream")
+        self._key.check_emit()
         call = _EMIT, stream.stream, stream.to_mesh(value)
         if self._caller.emitted is not None:
             self._caller.emitted.append((stream, value))

@@ -22,6 +22,7 @@ from meshrt.process.core.run_state import per_run
 from meshrt.sql.handle import Handle, defer_close
 from meshrt.sql.wait_queue import WaitQueue
 from meshrt.values import Err, Ok, Variant
+from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
@@ -68,8 +69,18 @@ class _Checkout(Handle):
         self._pool.end_checkout(self.detach())
 
 
+_OUTSIDE_OF_TRANSACTION: Final = (
+    "the function of `Workflow.transaction` has used the pool. That statement would not be part of "
+    "the transaction, and could take effect twice. Use the function's connection"
+)
+
+
 class Pool:
-    """The Mesh type `PoolHandle`. Create it with `open_pool`. `name` labels its metrics."""
+    """The Mesh type `PoolHandle`. Create it with `open_pool`. `name` labels its metrics.
+
+    Attributes:
+        barred: The processes in a `Workflow.transaction` on this pool, which must not use it again.
+    """
 
     def __init__(
         self,
@@ -83,6 +94,7 @@ class Pool:
         _names[self] = name
         self.dialect: Final[Dialect] = dialect
         self.checkouts: dict[Session, tuple[Process, ref[_Checkout]]] = {}
+        self.barred: set[Process] = set()
         self._open = opener
         self._min_size = min_size
         self._max_size = max_size
@@ -106,6 +118,8 @@ class Pool:
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
         """Run `Connection.query` on a temporarily checked-out connection."""
+        if self.barred and me in self.barred:
+            raise Panic(_OUTSIDE_OF_TRANSACTION)
         session = self._take_idle() or (yield from self._take(me))
         if isinstance(session, Err):
             return session
@@ -118,6 +132,8 @@ class Pool:
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
         """Run `Connection.execute` on a temporarily checked-out connection."""
+        if self.barred and me in self.barred:
+            raise Panic(_OUTSIDE_OF_TRANSACTION)
         session = self._take_idle() or (yield from self._take(me))
         if isinstance(session, Err):
             return session
@@ -143,6 +159,8 @@ class Pool:
 
     def checkout(self, me: Process) -> Generator[Any, Any, Variant]:
         """Return `Ok` with a connection for exclusive use until it is checked in, or `Err`."""
+        if self.barred and me in self.barred:
+            raise Panic(_OUTSIDE_OF_TRANSACTION)
         session = self._take_idle() or (yield from self._take(me))
         if isinstance(session, Err):
             return session

@@ -18,7 +18,7 @@ from typing import Any, Final, Protocol, TypeVar
 from zlib import crc32
 
 from meshrt import log
-from meshrt.process.behaviours.step_key import KeyRefused, StepKey
+from meshrt.process.behaviours.step_key import IN_TRANSACTION, KeyRefused, StepKey
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values.panic import Panic
 
@@ -121,7 +121,11 @@ def run_once(
         if key.store and wall_clock.now() - pending_at > _INTERVAL // 2:
             raise Undecided(_STALLED)
         is_in_body = True
-        result = yield from body()
+        IN_TRANSACTION.add(key)
+        try:
+            result = yield from body()
+        finally:
+            IN_TRANSACTION.discard(key)
         is_in_body = False
         if key.store and not (yield from database.query(_RECORD, step, key.attempt, result)):
             raise KeyRefused(_ENDED_EARLY)

@@ -102,6 +102,7 @@ class StepContext(RunningStep):
     def emit(self, me: Process, stream: Stream, value: object) -> Generator[Any, Any, None]:
         if self.emitter is None:
             raise Panic(MISPLACED_EMIT)
+        (self.outermost or self).key.check_emit()
         return self.emitter.emit(me, stream, serialize_value(value))
 
     def pending_keys(
@@ -116,6 +117,7 @@ class StepContext(RunningStep):
 
     def offer(self, stream: Stream, value: object) -> bool:
         try:
+            (self.outermost or self).key.check_emit()
             data = serialize_value(value)
         except Panic:
             return False

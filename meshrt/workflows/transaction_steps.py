@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 from meshrt.process.behaviours.step_key import KeyRefused
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending, call
+from meshrt.sql import pool as pools
 from meshrt.sql.handle import Handle, Nested, Session, message
 from meshrt.sql.step_results import Steps, Undecided, run_once
 from meshrt.terms.stored import UnreadableState, decode_term, serialize
@@ -113,6 +114,8 @@ def transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Steps[
     def body() -> Steps[str]:
         session = _Watched(database.connection.session)
         connection = Handle(session, "PgConn")
+        barred = pool.barred if isinstance(pool, pools.Pool) else set()
+        barred.add(me)
         try:
             yield from database.query("SAVEPOINT step")
             outcome = yield from call(me, function, connection)
@@ -123,6 +126,7 @@ def transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Steps[
         except _Failed as failure:
             raise RetryRequested(f"the step's transaction has failed: {failure}") from None
         finally:
+            barred.discard(me)
             connection.detach()
         return b64encode(serialize(outcome, "the result of the transaction", MAX_VALUE)).decode()
 

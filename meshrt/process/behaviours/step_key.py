@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Final, NamedTuple
 
+from meshrt.process.core.run_state import per_run
 from meshrt.values.panic import Panic
 
 # The lazy imports of this module, for `meshrt.node.preload`.
@@ -11,6 +12,10 @@ __mesh_preload__ = ("base64", "hashlib")
 
 # These characters have 132 bits, and keep a key within the 64 that many providers accept.
 _HASH_LENGTH: Final = 22
+
+
+IN_TRANSACTION: Final[set[StepKey]] = per_run(set())
+"""The keys of the attempts whose recorded transaction runs its function in this OS process."""
 
 
 class KeyRefused(Panic):
@@ -34,6 +39,14 @@ class StepKey(NamedTuple):
     store: str = ""
     attempt: str = ""
     started: int = 0
+
+    def check_emit(self) -> None:
+        """Raise `Panic` if a repetition of the step would void a value without replacing it."""
+        if IN_TRANSACTION and self in IN_TRANSACTION:
+            raise Panic(
+                "a step cannot emit during its transaction, whose function does not run again if "
+                "the step is repeated after the commit. Return the values, and emit them afterwards"
+            )
 
     def read(self, name: str | None = None) -> str:
         """Return the key, or derive one for the effect `name`.

@@ -22,6 +22,7 @@ from meshrt.python.callers import Caller
 from meshrt.python.databases import database_of, finish, resolve
 from meshrt.sql import step_results
 from meshrt.sql.handle import Handle
+from meshrt.sql.pool import Pool
 from meshrt.sql.step_results import Undecided
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values import Err, Ok, Panic
@@ -41,6 +42,7 @@ class Session:
 
     dialect = "sqlite"
     is_aborted = False
+    usable = True
 
     def __init__(self, connection: sqlite3.Connection) -> None:
         self._connection = connection
@@ -121,16 +123,27 @@ def test_repeated_step_returns_the_recorded_result(
     assert (run.result, db.calls, db.count()) == (Ok(Ok("added")), 1, 1)
 
 
-def test_repeated_step_emits_only_the_values_outside_of_its_transaction(
-    program: Program, db: Database
-) -> None:
-    def post() -> None:
-        db.in_mesh(lambda: Ok(emit("inside")()))
-        emit("after")()
-
-    run = program.run(program.step("post", failing_once(post)))
+def test_step_can_emit_only_outside_of_its_transaction(program: Program, db: Database) -> None:
+    inside = program.step("inside", lambda: db.in_mesh(lambda: Ok(emit("a")())), retries=0)
+    assert "cannot emit during its transaction" in program.run(inside).record.error
+    post = program.step("post", failing_once(lambda: [db.in_mesh(), emit("a")()][0]))
+    run = program.run(post, name="other")
     program.advance(HOUR)
-    assert read(program, run) == ["inside", "after", Reset(2), "after"]
+    assert (read(program, run), db.count()) == (["a", Reset(1), "a"], 1)
+
+
+def test_function_of_a_transaction_cannot_use_the_pool(program: Program, db: Database) -> None:
+    def connect(*_arguments: object) -> Any:
+        return Ok(db.session)
+        yield
+
+    pool = Pool("app", "sqlite", connect, 0, 2, 1000)
+    insert = partial(Suspending(pool.execute), "INSERT INTO effects VALUES (1)", [])
+    run = program.run(
+        program.step("post", lambda: transaction(pool, lambda _: insert()), retries=0)
+    )
+    assert "Use the function's connection" in run.record.error
+    assert (db.count(), pool.barred) == (0, set())
 
 
 def test_commit_without_a_reply_is_resolved_by_the_next_attempt(
