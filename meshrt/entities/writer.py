@@ -547,6 +547,7 @@ class Writer:
         shards = list(filter(host.owner.epochs.__contains__, shards_of(queue.type)))
         scan = await self._store.scan(self._row.id, shards, queue, cursor, wall)
         inbox.on_keys_found(queue, scan.keys)
+        inbox.prefer(queue.type, scan.newest)
         scanner.on_scanned(queue, scan, clock.now(), wall)
 
     async def _query(self) -> None:

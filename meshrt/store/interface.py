@@ -497,11 +497,13 @@ class Scan(NamedTuple):
         keys: Their keys. For casts, some may be in the shards of other members.
         rows: The number of messages that the store has read, which measures the cost.
         cursor: The position at which the scan continues, or None at the end.
+        newest: In the middle of a scan of casts, the keys of some casts with the highest ids.
     """
 
     keys: Sequence[bytes]
     rows: int
     cursor: Cursor | None
+    newest: Sequence[bytes] = ()
 
 
 class Store(Protocol):

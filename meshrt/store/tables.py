@@ -206,6 +206,12 @@ WITH RECURSIVE walk (step, shard, key) AS (
     AND found.id = {_NEXT_CAST.format(shard="walk.shard", key="walk.key")})
 SELECT step, shard, key FROM walk WHERE step > 0"""
 
+# The inner limit bounds the cost. Most of those rows are the messages that a backlog has caused.
+_NEWEST_CASTS: Final = f"""
+SELECT key FROM (
+    SELECT id, type, key, due FROM _mesh_store_messages ORDER BY id DESC LIMIT {8 * _CASTS_PER_SCAN}
+) AS newest WHERE type = $1 AND due <= 0 ORDER BY id DESC LIMIT {_CASTS_PER_SCAN // 4}"""
+
 # Only `_mesh_store_due_by_shard` has the condition `due <> 0`, which also competes with no bound.
 # The next page skips an entity's further timers with the same due time, because a fetch finds them.
 _SCAN_TIMERS: Final = """
@@ -760,7 +766,8 @@ class SqlStore(Store, ABC):
         start = after if isinstance(after, tuple) else ("", b"")
         casts = sorted(await self.select_records(_CastRow, _SCAN_CASTS, member, queue.type, *start))
         end = (casts[-1].shard, casts[-1].key) if len(casts) == _CASTS_PER_SCAN else None
-        return Scan([row.key for row in casts], len(casts), end)
+        newest = await self.select_records(_Key, _NEWEST_CASTS, queue.type) if after and end else []
+        return Scan([row.key for row in casts], len(casts), end, tuple(row.key for row in newest))
 
     async def fetch(
         self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int

@@ -11,7 +11,7 @@ type, the entities take turns. A fetch names its entities, so it never reads pas
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from itertools import islice
 from math import inf
 from typing import Final, NamedTuple
@@ -123,6 +123,12 @@ class Inbox:
         """Take the keys that a scan has returned."""
         for key in keys:
             self.expect((queue.type, key), not queue.is_timers, inf)
+
+    def prefer(self, name: str, keys: Sequence[bytes]) -> None:
+        """Fetch these entities with casts first, so that a burst does not delay a later cast."""
+        self.on_keys_found(Queue(name, False), keys)
+        if keys and (waiting := self._waiting.get(name)):
+            self._waiting[name] = {key: True for key in keys if key in waiting} | waiting
 
     # Fetches.
 

@@ -18,7 +18,9 @@ from meshrt.store import tables
 from meshrt.store.interface import (
     DELETE,
     READ_BYTES,
+    encode_key,
 )
+from meshrt.store.shards import shard_of
 from tests.unit.entities.entity_box import (
     BOX,
     HANDLERS,
@@ -127,6 +129,23 @@ def test_large_backlogs_are_fetched_in_limited_bytes(cluster: Cluster, node: Nod
     assert cluster.stored(BOX) == cluster.stored(OTHER) == tuple(range(6))
 
 
+def test_newest_cast_does_not_wait_for_a_long_pass(
+    cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(inbox, "MAX_BUSY", 1)
+    monkeypatch.setattr(inbox, "_MAX_WAITING", 2)
+    monkeypatch.setattr(inbox.Inbox.expect, "__defaults__", (2,))
+    monkeypatch.setattr(tables, "_CASTS_PER_SCAN", 2)
+    monkeypatch.setattr(tables, "_SCAN_CASTS", tables._SCAN_CASTS.replace("< 256", "< 2"))
+    monkeypatch.setattr(tables, "_NEWEST_CASTS", tables._NEWEST_CASTS.replace(" 64", " 1"))
+    order: list[bytes] = []
+    node.holds = lambda turn: turn.message is not None and bool(order.append(turn.message.key))
+    keys = sorted(map(str, range(40)), key=lambda key: shard_of("Box", encode_key(key)))
+    cast_all(node, *((("Box", key), "add", 1) for key in keys))
+    cluster.settle()
+    assert len(set(order)) == 40 and order.index(encode_key(keys[-1])) < 10
+
+
 def test_scans_find_the_entities_that_exceed_the_waiting_list(
     cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -135,6 +154,7 @@ def test_scans_find_the_entities_that_exceed_the_waiting_list(
     monkeypatch.setattr(inbox.Inbox.expect, "__defaults__", (2,))
     monkeypatch.setattr(tables, "_CASTS_PER_SCAN", 2)
     monkeypatch.setattr(tables, "_SCAN_CASTS", tables._SCAN_CASTS.replace("< 256", "< 2"))
+    monkeypatch.setattr(tables, "_NEWEST_CASTS", tables._NEWEST_CASTS.replace(" 64", " 0"))
     disable_polls(node)
     node.holds = lambda turn: turn.message is not None
     cast_all(node, *((("Box", str(key)), "add", 1) for key in range(16)))
