@@ -37,17 +37,17 @@ SELECT set_config('lock_timeout', {lock_timeout}::text, {is_local}),
     set_config('client_min_messages', 'warning', {is_local}), set_config('jit', 'off', {is_local}),
     set_config('enable_seqscan', 'off', {is_local}),
     set_config('enable_bitmapscan', 'off', {is_local}),
+    set_config('enable_hashjoin', 'off', {is_local}),
+    set_config('enable_mergejoin', 'off', {is_local}),
     set_config('synchronous_commit', CASE current_setting('synchronous_commit')
         WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, {is_local})"""
 
 # A stricter isolation level would only add serialization failures, which are retried. Planning
-# takes longer than the statements. A plan that was made for an empty table is still used after the
-# table has grown, so its joins must be index lookups too.
+# takes longer than the statements.
 # A pooler invents its process ID, so the statement has no effect there.
 _CONFIGURE: Final = f"""{_SETTINGS.format(lock_timeout="$2", is_local="false")},
     set_config('default_transaction_isolation', 'read committed', false),
-    set_config('plan_cache_mode', 'force_generic_plan', false),
-    set_config('enable_hashjoin', 'off', false), set_config('enable_mergejoin', 'off', false)
+    set_config('plan_cache_mode', 'force_generic_plan', false)
 WHERE pg_backend_pid() = $1"""
 
 # Each combination of the parts of a commit is a statement. The rare ones are not worth keeping.

@@ -78,7 +78,7 @@ class PostgresTransaction(Transaction):
         self._is_open = True
         self._connection.autocommit = True
         self._connection.prepare_threshold = None
-        self._run_script(f"BEGIN ISOLATION LEVEL {mode}; {_SETTINGS}; {opener.preamble(0)}")
+        self._run_script(f"BEGIN ISOLATION LEVEL {mode}; {opener.preamble(0)}; {_SETTINGS}")
 
     def _run_script(self, statements: str) -> None:
         with self._errors():
