@@ -95,7 +95,8 @@ CREATE TABLE _mesh_store_view_failures (
     PRIMARY KEY (view_id, key))"""
 
 STAMP_SHARDS: Final = """\
-UPDATE _mesh_store_claims SET version = 1 WHERE substr(name, 1, 6) <> 'lease:'"""
+INSERT INTO _mesh_store_stamps SELECT name, 1 FROM _mesh_store_claims
+WHERE substr(name, 1, 6) <> 'lease:' ON CONFLICT (name) DO UPDATE SET version = 1"""
 """The statement that shows the claims of a migration or an import to the members that join."""
 
 # Deleting the members fences any program of an old version. Each step must also add a column to
@@ -127,7 +128,8 @@ ALTER TABLE _mesh_store ADD schemas_version bigint NOT NULL DEFAULT 0;
 ALTER TABLE _mesh_store_states ADD view_id bigint NOT NULL DEFAULT 0"""
 
 # A new store runs these statements too, so that each of these changes is written only once. The
-# index finds the journal of a run by its `uid`. See `tables.IS_HELD`.
+# index finds the journal of a run by its `uid`. See `tables.IS_HELD`. The stamps are not a column
+# of the claims, because a paused node of an earlier release would then report a corrupt store.
 _FROM_VERSION_4: Final = """\
 ALTER TABLE _mesh_store_members ADD mesh_version text CHECK (mesh_version IS NOT NULL);
 ALTER TABLE _mesh_store_requests ADD holder text NOT NULL DEFAULT '';
@@ -140,8 +142,8 @@ ALTER TABLE _mesh_store_views ADD table_id bigint NOT NULL DEFAULT 0;
 UPDATE _mesh_store_views SET table_id = id;
 ALTER TABLE _mesh_store ADD controls_version bigint NOT NULL DEFAULT 0;
 ALTER TABLE _mesh_store ADD leases_version bigint NOT NULL DEFAULT 0;
-ALTER TABLE _mesh_store_claims ADD version bigint NOT NULL DEFAULT 0;
-CREATE INDEX _mesh_store_claims_by_version ON _mesh_store_claims (version);
+CREATE TABLE _mesh_store_stamps (name text PRIMARY KEY, version bigint NOT NULL);
+CREATE INDEX _mesh_store_stamps_by_version ON _mesh_store_stamps (version);
 CREATE INDEX _mesh_store_claims_by_owner ON _mesh_store_claims (owner);
 CREATE TABLE _mesh_store_controls (name text PRIMARY KEY, value bigint NOT NULL);
 ALTER TABLE _mesh_store_runs ADD expiry bigint NOT NULL DEFAULT 0;

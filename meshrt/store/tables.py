@@ -109,19 +109,18 @@ UPDATE _mesh_store_members SET seq = CASE WHEN seq IN ($2 - 1, $2) THEN seq + 2 
 WHERE id = $1 AND {guard} RETURNING seq"""
 EVICTED: Final = "FROM _mesh_store_members WHERE id = $1 AND seq = $2"
 # Each change of a shard's claim stamps it with the new `claims_version`. The counter's row is
-# locked until the commit, so a reader that sees a version also sees every stamp up to it. The stamp
-# of a lease stays 0, because members read leases by name.
+# locked until the commit, so a reader that sees a version also sees every stamp up to it. A lease
+# has no stamp, because members read leases by name.
 CHANGE_CLAIMS: Final = """
 UPDATE _mesh_store
 SET claims_version = claims_version + {shards}, leases_version = leases_version + {leases}"""
-STAMP: Final = f"""CASE WHEN substr({{name}}, 1, {len(LEASE_PREFIX)}) = '{LEASE_PREFIX}' THEN 0
-ELSE (SELECT claims_version FROM {{counter}}) END"""
-DISOWN: Final = """
-UPDATE _mesh_store_claims SET owner = NULL, version = {stamp} WHERE owner = $1 AND {guard}"""
+STAMP: Final = f"""
+INSERT INTO _mesh_store_stamps SELECT name, (SELECT claims_version FROM {{counter}}) FROM {{claims}}
+WHERE {{guard}} AND substr(name, 1, {len(LEASE_PREFIX)}) <> '{LEASE_PREFIX}'
+ON CONFLICT (name) DO UPDATE SET version = excluded.version"""
 # The addition keeps the planner from reading all claims of the member through the index of owners.
 RELEASE: Final = """
-UPDATE _mesh_store_claims SET owner = NULL, released = 1, version = {stamp}
-WHERE owner + 0 = $1 AND {guard}"""
+UPDATE _mesh_store_claims SET owner = NULL, released = 1 WHERE owner + 0 = $1 AND {guard}"""
 WRITE_STATES: Final = f"""
 INSERT INTO _mesh_store_states ({STATE_COLUMNS}, life, age, deleted, view_id) {{rows}}
 ON CONFLICT (type, key) DO UPDATE SET
@@ -154,8 +153,7 @@ ON CONFLICT (type, key) DO UPDATE SET
 WRITE_MESSAGES: Final = f"INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS}) {{rows}}"
 CLAIM: Final = """
 INSERT INTO _mesh_store_claims AS claim {rows}
-ON CONFLICT (name) DO UPDATE SET
-    owner = excluded.owner, epoch = excluded.epoch, released = 0, version = excluded.version
+ON CONFLICT (name) DO UPDATE SET owner = excluded.owner, epoch = excluded.epoch, released = 0
 WHERE claim.owner IS NULL AND claim.epoch + 1 = excluded.epoch"""
 # A client can repeat a call in the next life of the cluster, so a tombstone with replies counts as
 # written at the start of that life. A map without entries takes one byte.
@@ -226,6 +224,7 @@ FROM (
     SELECT claims_version, leases_version, controls_version, {now} AS now FROM _mesh_store LIMIT 1
 ) AS store LEFT JOIN _mesh_store_members ON true ORDER BY id"""
 _CLAIMS: Final = "SELECT name, owner, epoch, released FROM _mesh_store_claims WHERE "
+_IS_CHANGED: Final = "name IN (SELECT name FROM _mesh_store_stamps WHERE version > $1)"
 
 
 class _Header(NamedTuple):
@@ -621,7 +620,7 @@ class SqlStore(Store, ABC):
         claims: Sequence[Claim] = ()
         found_leases = controls = None
         if current.claims != version.claims:
-            claims = await self._claims("version > $1", 0 if is_complete else version.claims)
+            claims = await self._claims(_IS_CHANGED, 0 if is_complete else version.claims)
         if current.leases != version.leases:
             found_leases = await self._leases(leases)
         if current.controls != version.controls:

@@ -113,7 +113,7 @@ def damage_entities(ledger: Ledger) -> None:
     add_cast("m4", "(upgrade)", "", encode_term(()), "")
     ledger.add(RequestRow(ACCOUNT, b"sq", b"new", b"", b"\xc1", 0, 2**62), "q", "its reply cannot")
     ledger.add(RequestRow(ACCOUNT, b"sq", b"expired", b"", b"\xc1", 0, 1))
-    ledger.store.sql("INSERT INTO ~claims VALUES ('lease:x', NULL, -1, 0, 0)")
+    ledger.store.sql("INSERT INTO ~claims VALUES ('lease:x', NULL, -1, 0)")
     ledger.expected.append(("claims", None, "its epoch"))
     ledger.store.sql("UPDATE ~schemas SET checksum = 1")
     ledger.expected.append(("schemas", None, "checksum does not match"))

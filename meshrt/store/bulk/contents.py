@@ -134,7 +134,8 @@ DERIVED: Final = {
     # No program of the old store is a member of the new one. A claim that had an owner is not
     # `released`, so the next holder of a lease waits as it does after an eviction.
     "_mesh_store_members": None,
-    "_mesh_store_claims": ("owner", "version"),
+    "_mesh_store_claims": ("owner",),
+    "_mesh_store_stamps": None,
     # See `with_derived_columns`. The default of `view_id` makes the nodes fill the views again.
     "_mesh_store_states": ("life", "age", "deleted", "view_id"),
     "_mesh_store_views": None,

@@ -79,15 +79,20 @@ SELECT (SELECT life FROM joined) FROM turn"""
 # The number of times that a join starts again before it reports the contention.
 _JOIN_ATTEMPTS: Final = 20
 
-_STAMP: Final = tables.STAMP.format(name="name", counter="turn")
 _HAS_TURN: Final = "EXISTS (SELECT FROM turn)"
+_STAMP_OWNED: Final = tables.STAMP.format(
+    counter="turn", claims="_mesh_store_claims", guard=f"owner = $1 AND {_HAS_TURN}"
+)
+_STAMP_CHANGED: Final = tables.STAMP.format(
+    counter="turn", claims="(TABLE claimed UNION TABLE released) AS changed", guard="true"
+)
 
 # The statement's snapshot has all claims of the member, because it has the member's last commit.
 _EVICT: Final = f"""
 WITH evicted AS (DELETE {tables.EVICTED} RETURNING 1), turn AS (
     {tables.CHANGE_CLAIMS.format(shards=1, leases=1)}
     WHERE EXISTS (SELECT FROM evicted) RETURNING claims_version)
-{tables.DISOWN.format(stamp=_STAMP, guard=_HAS_TURN)}"""
+{_STAMP_OWNED}"""
 
 # Free space in its page lets an update be heap-only. LZ4 is several times as fast as the default
 # compression, but not every server has it.
@@ -653,11 +658,11 @@ def _claim_changes(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     if not (commit.claim or commit.release):
         return {}
     claimed = f"{parameters.table((str, int), [*commit.claim.items()])} AS wanted (name, epoch)"
+    rows = f"SELECT name, $1, epoch, 0 FROM {claimed} WHERE {_HAS_TURN}"
     released = f"name = ANY({parameters.add((str, commit.release))}) AND {_HAS_TURN}"
     return {
         "turn": f"{tables.change_claims(commit)} WHERE {_PASSED} RETURNING claims_version",
-        "claimed": tables.CLAIM.format(
-            rows=f"SELECT name, $1, epoch, 0, {_STAMP} FROM {claimed} WHERE {_HAS_TURN}"
-        ),
-        "released": tables.RELEASE.format(stamp=_STAMP, guard=released),
+        "claimed": f"{tables.CLAIM.format(rows=rows)} RETURNING name",
+        "released": f"{tables.RELEASE.format(guard=released)} RETURNING name",
+        "stamped": _STAMP_CHANGED,
     }

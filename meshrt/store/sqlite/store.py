@@ -107,11 +107,12 @@ DELETE FROM _mesh_store_journal WHERE type = ? AND key = ? AND stream = ? AND po
 _RETRY: Final = """
 UPDATE _mesh_store_messages SET due = $2, attempts = $3, error = $4, crashes = $5 WHERE id = $1"""
 
-_STAMP: Final = tables.STAMP.format(name="name", counter="_mesh_store")
-_CLAIM: Final = tables.CLAIM.format(
-    rows=f"VALUES ($2, $1, $3, 0, {tables.STAMP.format(name='$2', counter='_mesh_store')})"
+_STAMP_OWNED: Final = tables.STAMP.format(
+    counter="_mesh_store", claims="_mesh_store_claims", guard="owner = $1"
 )
-_RELEASE: Final = tables.RELEASE.format(stamp=_STAMP, guard="name = $2")
+_STAMP_NAMED: Final = _STAMP_OWNED.replace("owner = $1", "owner + 0 = $1 AND name = $2")
+_CLAIM: Final = tables.CLAIM.format(rows="VALUES ($2, $1, $3, 0)")
+_RELEASE: Final = tables.RELEASE.format(guard="name = $2")
 
 # The ids of the messages in a JSON array of ids and checksums that do not exist.
 _MISSING_MESSAGES: Final = """
@@ -259,12 +260,12 @@ class SqliteStore(SqlStore):
 
     async def evict(self, member: int, seq: int) -> None:
         await self._verify()
-        # The deletion comes last, because it clears the owner of the claims without a stamp.
+        # The deletion comes last, because it clears the owner of the claims.
         turn = tables.CHANGE_CLAIMS.format(shards=1, leases=1)
         await self._run(
             True,
             (f"{turn} WHERE EXISTS (SELECT 1 {tables.EVICTED}) RETURNING 1", [(member, seq)]),
-            (tables.DISOWN.format(stamp=_STAMP, guard="true"), [(member,)]),
+            (_STAMP_OWNED, [(member,)]),
             (f"DELETE {tables.EVICTED}", [(member, seq)]),
         )
 
@@ -323,6 +324,7 @@ class SqliteStore(SqlStore):
             steps += [
                 (tables.change_claims(commit), [()]),
                 (_CLAIM, [(me, name, epoch) for name, epoch in commit.claim.items()]),
+                (_STAMP_NAMED, [(me, name) for name in (*commit.claim, *commit.release)]),
                 (_RELEASE, [(me, name) for name in commit.release]),
             ]
         fence, *ids = await self._run(True, *steps, allowance=tables.allowance(commit))

@@ -460,7 +460,7 @@ def test_work_on_claims_does_not_grow_with_shards_and_lease_names(
             await store.join(other.member)
             await other.commit(claim={f"shard:Other:{size}": 1})
             if statistics == "current":
-                await store.select("ANALYZE _mesh_store_claims")
+                await store.select("ANALYZE")
             version = (await store.view(Version())).version
             counts.append({})
             for name, operation in {

@@ -135,7 +135,7 @@ def test_migrated_schema_equals_a_new_one(old: OldStore) -> None:
     names = (
         *("_views", "_view_hosts", "_view_failures"),
         "_claims",
-        "_controls",
+        *("_controls", "_stamps"),
         "_members",
         "_states",
         "_messages",
