@@ -39,6 +39,12 @@ def _cpu(shop: Shop) -> float:
     return cpu_seconds(*(process.pid for process in processes))
 
 
+def _is_idle(shop: Shop) -> bool:
+    before = _cpu(shop)
+    time.sleep(2)
+    return _cpu(shop) - before < 0.3
+
+
 def _per_job(shop: Shop, kind: str, ids: list[str]) -> float:
     """Run jobs, and return the milliseconds of CPU time for each."""
     before = _cpu(shop)
@@ -108,6 +114,8 @@ def large_limit(shop: Shop, holders: int) -> str:
     _, alone = (_per_job(shop, "wide", ids) for ids in quick[:2])
     _start(shop, "wide", [f"hold{number}" for number in range(holders - _BATCH)])
     shop.wait_for_runs("running", holders - _BATCH)
+    # Each long step opens a long poll after a second, which is not a cost of the next jobs.
+    wait_until(lambda: _is_idle(shop), "the node is idle", PATIENCE)
     crowded = _per_job(shop, "wide", quick[2])
     _start(shop, "wide", [f"holdmore{number}" for number in range(_BATCH + 10)])
     wait_until(

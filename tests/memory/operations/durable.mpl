@@ -151,6 +151,8 @@ pub fn run(name :: String, payload :: String) -> Bool do
     "await times out and run is cancelled" ->
       let started = Workflow.start(id, flow, "wait", payload)
       let timed_out = Workflow.await(started, 1).is_err()
+      Workflow.resume(started)
+      let _ = (Workflow.runs(flow, 1), Workflow.count(flow))
       Workflow.cancel(started)
       timed_out and Workflow.await(started, long()).is_err() and Workflow.status(started).is_ok()
     "keyed work" ->

@@ -64,21 +64,22 @@ test("only a node with the role runs a step, by priority, and it runs nothing el
   Sim.run(3, fn ->
     start_nodes(["a", "b"], 4)
     Sim.on("a", fn ->
-      for id in ids(6) do
-        Workflow.start(id, image, 50, priority: 9 - id.to_int().unwrap())
-      end
+      let run = Workflow.start("first", image, 8 * lease_ms)
       Timer.sleep(500)
-      let status = Workflow.status(Workflow.handle("0", image)).unwrap()
+      let status = Workflow.status(run).unwrap()
       assert(status.state == Queued and status.error.contains("no running node has the role `gpu`"))
     end).unwrap()
     let settings = %{"MESH_NODE_ROLES" => "gpu", "MESH_NODE_ROLES_ONLY" => "1"}
     start_node("g", settings.put("MESH_WORKFLOW_SLOTS", "1"))
-    Sim.eventually("all runs finish", 5000, fn -> machines("begun").length() == 12 end)
+    # The shards have moved by then, and the first run still has the slot.
+    Timer.sleep(5 * lease_ms)
+    Sim.on("a", fn ->
+      ids(6).map(fn id -> Workflow.start(id, image, 50, priority: 9 - id.to_int().unwrap()) end)
+    end).unwrap()
+    Sim.eventually("all runs finish", 9000, fn -> machines("begun").length() == 14 end)
     assert_eq(machines("embedded").dedup(), ["g"])
     assert(not machines("begun").contains("g"))
-    # The first advertisement of any owner can fill the idle slot.
-    let order = Sim.history("embedded").map(Tuple.second).drop(1)
-    assert_eq(order, order.sort().reverse())
+    assert_eq(Sim.history("embedded").map(Tuple.second), "first" :: ids(6).reverse())
   end)
 end
 
