@@ -543,6 +543,8 @@ class Lifecycle:
         if command.isolates:
             record.isolated_position = record.position
         if (not command.is_crash or self._survives_crash()) and not self._renew_permits():
+            # Within one millisecond, as on the test clock, it would otherwise get its slot back.
+            record.sequence = self._context.new_ticket()
             self._enter(lane_of(record.crashes))
         return STOPPED
 
