@@ -253,7 +253,8 @@ def test_failed_write_loses_nothing_that_was_acknowledged() -> None:
     with joined(store := SqliteProcessStore("store.db")):
         assert store.child is not None
         _, hard = resource.getrlimit(resource.RLIMIT_FSIZE)
-        resource.prlimit(store.child.pid, resource.RLIMIT_FSIZE, (300_000, hard))
+        limit = Path("store.db-wal").stat().st_size + 100_000
+        resource.prlimit(store.child.pid, resource.RLIMIT_FSIZE, (limit, hard))
         with pytest.raises(StoreFailure, match="its free space and the limit on file sizes"):
             for seq in range(2, 100):
                 assert write(store, seq)

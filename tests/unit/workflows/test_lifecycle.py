@@ -79,6 +79,7 @@ EVENTS: dict[str, tuple[Callable[[lifecycle.Lifecycle], object], set[str]]] = {
     "grant": (lambda rules: rules.grant(permit(1)), {"queued"}),
     "grant of another limiter": (lambda rules: rules.grant(Permit("other", 1)), set()),
     "timer": (lambda rules: rules.wake(), {"waiting", "retrying"}),
+    "expiry": (lambda rules: rules.check_expiry(), set()),
     "resume": (lambda rules: rules.resume(), {"blocked"}),
     "notification": (lambda rules: rules.notify(), set()),
     "cancellation by a stranger": (lambda rules: rules.cancel(False, "stranger"), set()),
@@ -96,7 +97,7 @@ def test_event_changes_a_run_only_in_its_states(event: str) -> None:
         before = replace(owner.record)
         apply(owner.rules)
         assert (before.state, owner.record != before) == (state, state in states)
-        assert owner.is_deleted == (event == "timer" and state in ("completed", "cancelled"))
+        assert owner.is_deleted == (event == "expiry" and state in ("completed", "cancelled"))
 
 
 def test_attempt_of_another_member_with_the_same_number_is_fenced() -> None:

@@ -29,7 +29,7 @@ def start_with(program: Program, workflow: Workflow, id: str, **options: Any) ->
 
 
 def control(program: Program, name: str, value: int | None) -> None:
-    program.call(Suspending(lambda me: me.trio(controls.write, program.store, name, value)))
+    program.call(Suspending(lambda me: me.trio(controls.write, program.store, {name: value})))
     program.wait(600)
 
 
