@@ -47,7 +47,8 @@ def test_completion_offers_decorators_options_and_library_functions(shared: Edit
     ]
     assert labels(shared, "@workflow(¦\n") == ["cron", "zone"]
     text = "@step(rate: 1,\n  r¦, retries: 1) fn f() = 1\n"
-    assert labels(shared, text) == ["concurrency", "interruptible"]
+    offered = ["concurrency", "interruptible", "per", "period", "total_concurrency", "total_rate"]
+    assert labels(shared, text) == offered
     assert "patience" in labels(shared, "let patience = 1\n@step(rate: p¦) fn f() = 1\n")
     assert {"start", "await", "receive"} <= {*labels(shared, program("Workflow.¦"))}
     assert labels(shared, program("Signal.¦")) == ["of"]
