@@ -67,7 +67,7 @@ class InboundConversions(Conversions):
         name = _library_name(type_)
         if name in _CONVERTERS:
             return f"{self.runtime(f'from_{_CONVERTERS[name]}', WORKFLOWS)}({value})"
-        if isinstance(type_, TCon) and name in _HANDLES:
+        if isinstance(type_, TCon) and name in _HANDLES and name != "Stream":
             return self._handle(type_, value)
         return super().to_python(type_, value)
 
@@ -83,7 +83,7 @@ class InboundConversions(Conversions):
         else:
             cls = self.runtime(f"{type_.built_in}Handle", _HANDLES[type_.built_in])
             converted = self.from_python(type_.args[0], part)
-            if type_.built_in in ("Group", "Stream"):
+            if type_.built_in == "Group":
                 converted += f", lambda {part}: {self.to_python(type_.args[0], part)}"
             elif type_.built_in == "Name":
                 converted += f", {descriptor(module, type_.args[0], lambda _: None)}"

@@ -162,6 +162,7 @@ def current_step() -> Step:
     """Return the step that has called this Python code. Raises `NotInStep` if there is none."""
     # Simulated machines share the application's Python modules, but each has its own runtime.
     from meshrt.python.callers import current_caller
+    from meshrt.python.steps import Step
 
     caller = current_caller()
     if caller is None or caller.key is None:

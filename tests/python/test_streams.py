@@ -28,11 +28,11 @@ end
 pub fn tokens() -> Stream<Token> = Stream.of("tokens")
 
 @step @python("work.talk", :OPTION) fn talk()
-@step @python("work.whisper", :ASYNC) fn whisper()
+@step @python("work.whisper", :ASYNC) fn whisper(stream :: Stream<Token>)
 
 @workflow pub fn chat() do
   talk()
-  whisper()
+  whisper(tokens())
 end
 """
 
@@ -61,9 +61,9 @@ def talk():
     if step.attempt == 1:
         raise ValueError("busy")
 
-async def whisper():
+async def whisper(stream):
     step = current_step()
-    await step.aemit(tokens(), Token("async", 7))
+    await step.aemit(stream, Token("async", 7))
     ThreadPoolExecutor().submit(step.emit, tokens(), Token("thread")).result()
 """
 

@@ -102,6 +102,12 @@ class Conversions:
                 return f"{self.runtime(f'from_{type_.name.lower()}')}({value})"
             case "Pid":
                 return self._address(without_instance(type_), value)
+            case "Stream":
+                item = self.f.names.claim("item")
+                there = f"lambda {item}: {self.from_python(type_.args[0], item)}"
+                back = f"lambda {item}: {self.to_python(type_.args[0], item)}"
+                cls = self.runtime("StreamHandle", "meshrt.python.stream_handle")
+                return f"{cls}({value}, {there}, {back})"
         return self.marshalled("to_python", type_, value)
 
     def _dict_of(self, type_: TCon, value: str) -> str:

@@ -98,7 +98,8 @@ class Marshalling:
             return self.first(type_.args, to_python=type_.built_in == "Run")
         if self.is_inbound and type_.built_in == "Name":
             return self.first(type_.args, to_python=False)
-        if self.is_inbound and type_.built_in in ("Group", "Stream"):
+        is_stream = type_.built_in == "Stream" and (to_python or self.is_inbound)
+        if is_stream or (self.is_inbound and type_.built_in == "Group"):
             return self.first(type_.args, to_python=False) or self.first(type_.args, to_python=True)
         reason = self._of_library(type_, to_python)
         if reason:

@@ -4,9 +4,15 @@ let nodes = ["a", "b"]
 
 fn numbers() -> Stream<Int> = Stream.of("numbers")
 
+@python("emitting.emit") fn emit_from_python(stream :: Stream<Int>, number :: Int)
+
 @step fn count(first :: Int) do
   for number in first..first + 8 do
-    Workflow.emit(numbers(), number)
+    if number % 2 == 0 do
+      Workflow.emit(numbers(), number)
+    else
+      emit_from_python(numbers(), number)
+    end
     Timer.sleep(40)
   end
 end
