@@ -142,7 +142,8 @@ def errors():
     ])
 
 def late():
-    return f"{old_context.run(error_of, Account.add, 'ann', 1)} {Account.add('ann', 0).total}"
+    error = old_context.run(error_of, lambda: Account.add("ann", 1, id="late"))
+    return f"{error} {Account.add('ann', 0).total}"
 
 def stale():
     return old_context.run(error_of, current_step)

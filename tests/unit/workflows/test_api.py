@@ -12,6 +12,7 @@ from meshrt.entities.errors import EntityCallFailed
 from meshrt.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.store.interface import encode_key
+from meshrt.terms.stored import UnreadableState
 from meshrt.values import Ok, Panic, Some
 from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import api
@@ -93,6 +94,8 @@ def test_journal_is_read_only_up_to_the_position_of_its_record(
     run = program.run(now, now, receive)
     reader = JournalReader((run.address.type, encode_key("a")), run.record)
     run.signal()
+    with pytest.raises(UnreadableState, match="an entry is missing"):
+        reader.add([])
     for expected in (2, 1), (3, 0):
         reader.add(program.call(Suspending(Process.trio), program.store.read_journal, *reader.rest))
         assert (len(reader.entries), reader.rest.limit) == expected

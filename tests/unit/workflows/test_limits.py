@@ -108,6 +108,13 @@ def test_long_queue_keeps_its_order_in_a_small_state_and_reads_each_row_about_on
     assert not queue.audits
 
 
+def test_queue_that_only_the_index_has_is_read_to_its_end() -> None:
+    queue = Queue(1000).add(0)
+    queue.index = {run: Waiter(5, run, 0, encode_key(str(run)), "type") for run in range(1, 600)}
+    queue.apply(Limiter.rewind, limits.Rewind())
+    assert queue.granted == [*range(600)]
+
+
 def test_state_does_not_grow_with_the_holders_or_the_recent_starts() -> None:
     queue = Queue(10_000, 10_000, period=60_000).add(*range(10_001))
     for queue.now in range(0, 10_000, 5):
