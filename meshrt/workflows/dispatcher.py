@@ -49,7 +49,7 @@ from meshrt.workflows.revisits import Revisits
 from meshrt.workflows.roles import Roles
 from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.backlog import Waiter, waiter_of
-from meshrt.workflows.rules.controls import PAUSE, control_name
+from meshrt.workflows.rules.controls import PAUSE, control_name, split_control_name
 from meshrt.workflows.rules.lanes import Demand, Lanes, Supply, parse_hint
 from meshrt.workflows.rules.record import (
     LANES,
@@ -261,8 +261,9 @@ class Dispatcher:
         if self.driver.acquired:
             self._survey_now()
         if membership.controls != self._controls:
-            for name, _ in sorted(membership.controls.items() ^ self._controls.items()):
-                self._changed_steps[name.partition(" ")[2]] = None
+            for control, _ in sorted(membership.controls.items() ^ self._controls.items()):
+                _, step = split_control_name(control)
+                self._changed_steps[step] = None
             self._controls = membership.controls
             self._survey_at = 0.0
         self._lanes.expire(monotonic())

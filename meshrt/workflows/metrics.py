@@ -13,7 +13,7 @@ from meshrt.store.interface import Store
 from meshrt.store.tables import SqlStore
 from meshrt.workflows.census import RunCensus
 from meshrt.workflows.registry import WORKFLOWS
-from meshrt.workflows.rules.controls import PAUSE, control_name
+from meshrt.workflows.rules.controls import PAUSE, split_control_name
 from meshrt.workflows.rules.record import (
     FINISHED,
     PUBLIC_STATES,
@@ -64,8 +64,8 @@ class RunTally:
         for (kind, queue), (depth, oldest) in self._queues.items():
             yield metrics.WORKFLOW_QUEUE_DEPTH, (kind, short_name(queue)), depth
             yield metrics.WORKFLOW_QUEUE_WAIT, (kind, short_name(queue)), age(oldest)
-        for control in self._driver.membership.controls:
-            if (paused := control.removeprefix(control_name(PAUSE, ""))) != control:
+        for setting, paused in map(split_control_name, self._driver.membership.controls):
+            if setting == PAUSE:
                 yield metrics.WORKFLOW_PAUSED, (short_name(paused),), 1
         for type_ in dict.fromkeys([*WORKFLOWS, *(type_ for type_, _ in self._runs)]):
             name = short_name(type_)

@@ -19,11 +19,6 @@ ON CONFLICT (name) DO UPDATE SET value = excluded.value"""
 _REMOVE: Final = "DELETE FROM _mesh_store_controls WHERE name = $1 AND {guard}"
 
 
-async def read(store: SqlStore) -> dict[str, int]:
-    """Return the value of each control, in the order of the names."""
-    return await store.read_controls()
-
-
 async def write(store: SqlStore, values: Mapping[str, int | None]) -> None:
     """Set each control to a 64-bit integer, or remove it for None, in one transaction.
 

@@ -16,3 +16,9 @@ PAUSE: Final = "pause"
 def control_name(setting: Setting, name: str) -> str:
     """Return the name of a control for a step or a workflow, such as `Main.extract`."""
     return f"{setting} {name}"
+
+
+def split_control_name(control: str) -> tuple[str, str]:
+    """Invert `control_name`. A later release may have stored a setting that this one lacks."""
+    setting, _, name = control.partition(" ")
+    return setting, name

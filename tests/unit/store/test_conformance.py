@@ -291,11 +291,11 @@ async def test_view_has_the_controls_only_after_a_change(nodes: Nodes) -> None:
     ]:
         await controls.write(operator, {name: value})
         view = await node.store.view(view.version, 1)
-        assert view.controls == expected == await controls.read(operator)
+        assert view.controls == expected == await operator.read_controls()
         assert not view.claims
     await controls.write(operator, {"a": 1, "b": 2})
     await controls.write(operator, {"a": None, "b": 3, "c": 4})
-    assert await controls.read(operator) == {"b": 3, "c": 4}
+    assert await operator.read_controls() == {"b": 3, "c": 4}
 
 
 @conformance
