@@ -149,7 +149,7 @@ def try_cancel(me: Process, run: Run) -> Generator[Any, Any, bool]:
 
 @mesh("Workflow.resume", "(Run<T>) -> ()", suspends=True)
 def resume(me: Process, run: Run) -> Generator[Any, Any, None]:
-    """Continue a blocked run, and give its step all retries again.
+    """Continue a blocked run, and reset the retries of its step.
 
     The call does not wait for the outcome. It has no effect on a run that is not blocked. Panics if
     the run does not exist.

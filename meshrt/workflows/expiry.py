@@ -5,7 +5,7 @@ expiry of each shard in memory. It reads that when it acquires the shard, and le
 its own commits. An idle node therefore reads nothing.
 
 The turn of a record makes the decision. A run that must stay gets a later expiry. A pass also
-gives a turn to the runs that Mesh 0.3.0 has completed, whose rows do not show a failure yet.
+sends a request to the runs that Mesh 0.3.0 has completed, whose rows do not show a failure yet.
 """
 
 from __future__ import annotations

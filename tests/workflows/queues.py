@@ -140,7 +140,7 @@ def scale_out(shop: Shop, latency: float, seconds: float) -> str:
         count = round(size * _SLOTS * (seconds / _NAP + 4))
         done = shop.count_runs("completed")
         _start(shop, "nap", [f"nap{size}-{number}" for number in range(count)])
-        # The steps of a node finish together, so only whole rounds give its rate.
+        # The steps of a node finish together, so its rate is measured over whole rounds.
         marks = []
         for rounds in 1, int(seconds / _NAP) + 1:
             goal = done + rounds * size * _SLOTS
