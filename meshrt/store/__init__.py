@@ -17,6 +17,7 @@ pace         the sizes of an operator's statements, and the pauses between them
 pools        read-only pools for a program's own queries
 caller_transaction  casts that an application stores in a transaction of its own
 transfer     snapshots, export and import
+conformance  the checks that every store must pass
 
 docs/internals/entity-store.md describes the design, and how to add a database.
 """

@@ -6,6 +6,7 @@ import re
 
 import pytest
 
+from meshrt.store.conformance.suite import CHECKS
 from tests.mutations.entries import ROOT, InvalidMutation, load
 
 
@@ -23,6 +24,10 @@ def test_every_mutation_applies() -> None:
 
 
 def is_default_test(node_id: str) -> bool:
+    # The source has no function for these tests.
+    generated = re.fullmatch(r".*/test_conformance\.py::test_(\w+)\[memory]", node_id)
+    if generated and generated[1] in CHECKS:
+        return True
     file, *names = node_id.partition("[")[0].split("::")
     if not names or not (ROOT / file).is_file():
         return False
