@@ -109,7 +109,7 @@ def pytest_collection() -> Generator[None, object, object]:
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     selected, deselected = [], []
     for item in items:
-        if "postgres_server" in getattr(item, "fixturenames", ()):
+        if {"postgres_server", "cockroach_server"} & set(getattr(item, "fixturenames", ())):
             item.add_marker(pytest.mark.external)
         marked = any(mark.name in ("slow", "external", "release") for mark in item.iter_markers())
         (deselected if marked and not tiers.ALL else selected).append(item)
@@ -166,4 +166,28 @@ def postgres(postgres_server: tuple[Any, str]) -> Iterator[str]:
     from tests.support.postgres.databases import database
 
     with database(*postgres_server) as url:
+        yield url
+
+
+@pytest.fixture(scope="session")
+def cockroach_server() -> Iterator[tuple[Any, str]]:
+    """Yield a connection to this test worker's CockroachDB server, and its `postgres://` URL."""
+    assert tiers.ALL, "a test that needs CockroachDB must be marked `external`"
+    pytest.importorskip("psycopg")
+    from tests.support.cockroach import temporary_server
+    from tests.support.isolation import Untested
+
+    try:
+        with temporary_server() as server:
+            yield server
+    except Untested as reason:
+        pytest.skip(f"no CockroachDB: {reason}")
+
+
+@pytest.fixture
+def cockroach(cockroach_server: tuple[Any, str]) -> Iterator[str]:
+    """Create an empty CockroachDB database for the test, and yield its value for `MESH_STORE`."""
+    from tests.support.cockroach import database
+
+    with database(*cockroach_server) as url:
         yield url

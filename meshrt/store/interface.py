@@ -120,12 +120,14 @@ class Claim(NamedTuple):
 class Version(NamedTuple):
     """The counters of the changes to the claims of shards, to those of leases, and to the controls.
 
-    The default -1 means that the caller has read nothing of that kind.
+    The default -1 means that the caller has read nothing of that kind. If the members count their
+    changes separately, `counters` has the parts of `claims`, each as a member's id and its count.
     """
 
     claims: int = -1
     leases: int = -1
     controls: int = -1
+    counters: tuple[tuple[int, int], ...] = ()
 
 
 class MembershipSnapshot(NamedTuple):
@@ -193,8 +195,9 @@ class Message(NamedTuple):
         crashes: The number of recorded attempts in a row that had no outcome. See `quarantine`.
         trace: The trace context of the sender, or "". See `meshrt.entities.spans`.
         id: The store assigns it on insertion and never reuses it. It is greater than the ids of
-            earlier messages in the same commit, and in commits that returned before. A message
-            with a smaller id can still appear later, because transactions commit in any order.
+            the entity's stored casts, and of its messages with the same `due`, that are earlier in
+            the same commit or from a commit that returned before. A message with a smaller id can
+            still appear later, because transactions commit in any order.
     """
 
     type: str
@@ -447,7 +450,8 @@ class Receipt(NamedTuple):
 
     Attributes:
         ids: If the commit wants them, the id of each new message. It is 0 if the message's entity
-            still has a cast from an earlier commit, which must be delivered first.
+            still has a cast from an earlier commit, which must be delivered first. A store may
+            return no ids at all.
     """
 
     ids: Sequence[int] = ()
@@ -588,7 +592,7 @@ class Store(Protocol):
     ) -> Scan:
         """Return the next page of a queue. `shards` are those that the member has of its type.
 
-        A scan of casts reads one message of each entity, and one of each shard of another member.
+        The cost of a page of casts is independent of the backlog of an entity or of another member.
         A scan of timers reads only the due timers of `shards`, and the oldest of each shard first.
         """
 

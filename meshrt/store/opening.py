@@ -15,6 +15,7 @@ import trio
 
 from meshrt import log
 from meshrt.loading.loader import package_name
+from meshrt.store.distributed.store import DistributedStore
 from meshrt.store.interface import Commit, Receipt, StoreError, StoreFailure
 from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.schema import SCHEMA_VERSION
@@ -23,7 +24,14 @@ from meshrt.store.sqlite.store import SqliteProcessStore, SqliteStore
 from meshrt.store.tables import SqlStore
 from meshrt.system.ownership import is_planted
 from meshrt.system.run_mode import RUN_MODE
-from meshrt.system.settings import CONNECT, DISCOVERY_SEED, PEERS, STORE, Setting
+from meshrt.system.settings import (
+    CONNECT,
+    DISCOVERY_SEED,
+    DISTRIBUTED_SCHEMES,
+    PEERS,
+    STORE,
+    Setting,
+)
 
 _SQLITE: Final = "sqlite:"
 
@@ -38,10 +46,7 @@ def configured_store(peer_hosts: Iterable[str] = ()) -> SqlStore:
     `peer_hosts` are the hosts in `MESH_PEERS`. The default store fails to open if one is remote.
     """
     setting = STORE.get()
-    if (url := postgres_url(setting)) is not None:
-        store: SqlStore = PostgresStore(url)
-    else:
-        store = _LocalStore(setting, DISCOVERY_SEED.get(), peer_hosts)
+    store = server_store(setting) or _LocalStore(setting, DISCOVERY_SEED.get(), peer_hosts)
 
     def note(text: str) -> Callable[[], None]:
         return lambda: log.write("warning", f"entities: {text}", logger="mesh.entities")
@@ -55,8 +60,27 @@ def configured_store(peer_hosts: Iterable[str] = ()) -> SqlStore:
 
 
 def postgres_url(setting: str | None) -> str | None:
-    """Return a value of `MESH_STORE` if it selects PostgreSQL, and otherwise None."""
-    return None if setting is None or setting.startswith(_SQLITE) else setting
+    """Return the URL for libpq if a value of `MESH_STORE` selects a server, and otherwise None."""
+    if setting is None or setting.startswith(_SQLITE):
+        return None
+    return f"postgres:{setting.partition(':')[2]}" if is_distributed(setting) else setting
+
+
+def is_distributed(setting: str | None) -> bool:
+    """Return whether a value of `MESH_STORE` selects the store for distributed SQL."""
+    return setting is not None and setting.startswith(DISTRIBUTED_SCHEMES)
+
+
+def server_store(setting: str | None, *, read_only: bool = False) -> SqlStore | None:
+    """Return the unopened store on the server that `setting` selects, or None for SQLite.
+
+    With `read_only`, it also accepts a standby of PostgreSQL.
+    """
+    if (url := postgres_url(setting)) is None:
+        return None
+    if is_distributed(setting):
+        return DistributedStore(url)
+    return PostgresStore(url, read_only=read_only)
 
 
 def existing_file(setting: str | None) -> str:
@@ -146,15 +170,13 @@ async def existing_store(setting: str | None, *, read_only: bool) -> SqlStore:
 def command_store(setting: str | None, *, read_only: bool) -> SqlStore:
     """Return the store for `existing_store`, without opening it. Raises `StoreFailure`."""
     _reject_default_for_client(setting)
-    store: PostgresStore | SqliteStore
-    if (url := postgres_url(setting)) is not None:
-        store = PostgresStore(url, read_only=read_only)
+    store = server_store(setting, read_only=read_only)
+    if isinstance(store, PostgresStore):
         store.lock_timeout = _COMMAND_LOCK_TIMEOUT
     elif setting is None:
         _check_default_path()
         store = _DefaultStore(STORE.default_path, read_only=read_only)
-    else:
-        store = SqliteStore(_sqlite_path(setting), read_only=read_only)
+    store = store or SqliteStore(_sqlite_path(setting), read_only=read_only)
     store.may_create = store.may_migrate = False
     store.timeout = _COMMAND_TIMEOUT
     return store
@@ -189,11 +211,7 @@ class _DefaultStore(SqliteStore):
 @asynccontextmanager
 async def store_for_reading(setting: str | None) -> AsyncIterator[SqlStore]:
     """Open an existing store whose reads block no process of the program. Raises `StoreError`."""
-    store: SqlStore
-    if (url := postgres_url(setting)) is not None:
-        store = PostgresStore(url, read_only=True)
-    else:
-        store = SqliteProcessStore(existing_file(setting))
+    store = server_store(setting, read_only=True) or SqliteProcessStore(existing_file(setting))
     store.may_create = store.may_migrate = False
     try:
         await store.open()

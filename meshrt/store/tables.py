@@ -1,4 +1,4 @@
-"""The operations of the store whose SQL is the same in SQLite and PostgreSQL."""
+"""The operations of the store whose SQL the databases share."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ from meshrt.store.interface import (
     Version,
 )
 from meshrt.store.schema import SCHEMA_VERSION
-from meshrt.store.statements import Row, Statement
+from meshrt.store.statements import Parameters, Row, Statement
 
 if TYPE_CHECKING:
     from meshrt.store.view_tables import Dialect
@@ -172,20 +172,20 @@ FROM _mesh_store_messages WHERE due > 0 AND type = {type}
 AND key BETWEEN {key} AND {key} ORDER BY key, due, id"""
 
 
-def distinct_types(name: str, condition: str) -> str:
-    """Return a recursive table of the types with such a message, and a final NULL.
+def _type_scan(name: str, condition: str, table: str = "_mesh_store_messages") -> str:
+    """Return a recursive table of the types with such a row, and a final NULL.
 
     It is a loose index scan: each step skips to the next distinct value (PostgreSQL wiki, "Loose
     indexscan").
     """
-    after = f"SELECT min(type) FROM _mesh_store_messages WHERE {condition} AND type >"
+    after = f"SELECT min(type) FROM {table} WHERE {condition} AND type >"
     return f"""{name} (type) AS (
         SELECT ({after} '') UNION ALL
         SELECT ({after} {name}.type) FROM {name} WHERE type IS NOT NULL)"""
 
 
 _DUE_QUEUES: Final = f"""
-WITH RECURSIVE {distinct_types("casts", "due <= 0")}, {distinct_types("timers", "due > 0")}
+WITH RECURSIVE {_type_scan("casts", "due <= 0")}, {_type_scan("timers", "due > 0")}
 SELECT type, 0 AS is_timers FROM casts WHERE type IS NOT NULL UNION ALL
 SELECT type, 1 FROM timers
 WHERE (SELECT min(due) FROM _mesh_store_messages WHERE due > 0 AND type = timers.type) <= $1"""
@@ -221,7 +221,8 @@ ORDER BY due, key LIMIT $2 + 0"""
 MEMBERS: Final = """
 SELECT store.*, id, node, types, leaving, seq, age, unreachable, pins
 FROM (
-    SELECT claims_version, leases_version, controls_version, {now} AS now FROM _mesh_store LIMIT 1
+    SELECT {claims} AS claims, {leases} AS leases, controls_version, {now} AS now
+    FROM _mesh_store LIMIT 1
 ) AS store LEFT JOIN _mesh_store_members ON true ORDER BY id"""
 _CLAIMS: Final = "SELECT name, owner, epoch, released FROM _mesh_store_claims WHERE "
 _IS_CHANGED: Final = "name IN (SELECT name FROM _mesh_store_stamps WHERE version > $1)"
@@ -234,6 +235,10 @@ class _Header(NamedTuple):
 
 class _Key(NamedTuple):
     key: bytes
+
+
+class _Type(NamedTuple):
+    type: str
 
 
 class _MemberRow(NamedTuple):
@@ -285,6 +290,14 @@ class _TimerRow(NamedTuple):
         return self.due, self.key
 
 
+class ClaimChanges(NamedTuple):
+    """The fields `claims` and `is_complete` of a `MembershipSnapshot`, and `Version.counters`."""
+
+    claims: Sequence[Claim]
+    is_complete: bool
+    counters: tuple[tuple[int, int], ...]
+
+
 class OldestSnapshot(NamedTuple):
     """The snapshots and transactions that keep a database from removing deleted rows.
 
@@ -327,6 +340,17 @@ class SqlStore(Store, ABC):
 
     SKIP_LOCKED = ""
     """The clause that makes a subquery lock its rows, and leave out those that are locked."""
+
+    CLAIMS_VERSION = "claims_version"
+    """The expression for `Version.claims` in a statement on `_mesh_store`."""
+
+    LEASES_VERSION = "leases_version"
+    """The same for `Version.leases`."""
+
+    HAS_RECURSION = True
+    """Whether the database has recursive queries."""
+
+    _MAX_JOURNAL_RANGES = JOURNAL_ROWS
 
     def __init__(self, name: str) -> None:
         self.name = name
@@ -430,6 +454,25 @@ class SqlStore(Store, ABC):
         a comparison with a column that the condition of an index names. SQLite would otherwise
         prepare the statement again for each value, which takes seven times as long.
         """
+
+    def first_rows(self, select: str, order: str, limit: int) -> str:
+        """Return a query for the first rows of `select`, in an index that is ordered by time or id.
+
+        `select` reads runs or messages, ends with its conditions, and has the columns of `order`.
+        """
+        return f"{select} ORDER BY {order} LIMIT {limit}"
+
+    async def distinct_types(self, table: str, condition: str) -> list[str]:
+        """Return the types of a table's rows that meet `condition`. It reads one row of each."""
+        sql = f"""WITH RECURSIVE {_type_scan("types", condition, table)}
+            SELECT type FROM types WHERE type IS NOT NULL"""
+        return [row.type for row in await self.select_records(_Type, sql)]
+
+    async def in_shards_of(self, member: int, type: str, parameters: Parameters) -> str:
+        """Return the condition that a row of `type` is in one of the member's shards."""
+        return (
+            f"(SELECT owner FROM _mesh_store_claims WHERE name = shard) = {parameters.add(member)}"
+        )
 
     async def select_durably(self, member: int, sql: str, *parameters: Any) -> list[Row]:
         """Run a SELECT without WITH, and wait until everything that it has seen is durable.
@@ -582,6 +625,14 @@ class SqlStore(Store, ABC):
         await self._verify()
         return await self._write(sql, *parameters)
 
+    async def insert_messages(self, query: str, *parameters: Any) -> list[Row]:
+        """Store the rows of a query for `MESSAGE_COLUMNS`, and return their ids, types and keys.
+
+        `{guard}` must be one of its conditions. Raises `StoreError`.
+        """
+        sql = f"{WRITE_MESSAGES.format(rows=query)} RETURNING id, type, key"
+        return await self.write(sql, *parameters)
+
     @abstractmethod
     async def write_if(self, condition: Statement, *statements: Statement) -> bool:
         """Run several writes atomically. Each is the SQL for `write`, and its parameters.
@@ -606,21 +657,21 @@ class SqlStore(Store, ABC):
         is_durable: bool = False,
         leases: Sequence[str] = (),
     ) -> MembershipSnapshot:
-        sql = MEMBERS.format(now=self.NOW)
+        sql = MEMBERS.format(claims=self.CLAIMS_VERSION, leases=self.LEASES_VERSION, now=self.NOW)
         rows = await self.select_durably(member if is_durable else 0, sql)
         if not rows or rows[0][0] is None:
             raise self.corrupt("the table _mesh_store must have one row")
         # The rows below may be newer than `current`, which only makes the caller read them again.
-        (current,) = self.records(Version, [rows[0][:3]])
+        (current,) = self.records(Version, [(*rows[0][:3], ())])
         if version is None:
             version = Version()
             current = Version(controls=current.controls)
         # A counter goes back if a failover has lost commits, whose stamps will be used again.
         is_complete = current.claims != version.claims and not 0 <= version.claims < current.claims
-        claims: Sequence[Claim] = ()
+        changes = ClaimChanges((), False, version.counters)
         found_leases = controls = None
         if current.claims != version.claims:
-            claims = await self._claims(_IS_CHANGED, 0 if is_complete else version.claims)
+            changes = await self._changed_claims(version, is_complete)
         if current.leases != version.leases:
             found_leases = await self._leases(leases)
         if current.controls != version.controls:
@@ -630,16 +681,21 @@ class SqlStore(Store, ABC):
         members = self.records(_MemberRow, [row[4:] for row in rows if row[4] is not None])
         return MembershipSnapshot(
             [self._member(row) for row in members],
-            current,
-            claims,
+            current._replace(counters=changes.counters),
+            changes.claims,
             rows[0][3],
-            is_complete,
+            changes.is_complete,
             found_leases,
             controls,
         )
 
-    async def _claims(self, condition: str, parameter: object) -> list[Claim]:
-        rows = self.records(_ClaimRow, await self.select(_CLAIMS + condition, parameter))
+    async def _changed_claims(self, version: Version, is_complete: bool) -> ClaimChanges:
+        """Read the claims of shards that have changed since `version`, or all of them."""
+        claims = await self._claims(_IS_CHANGED, 0 if is_complete else version.claims)
+        return ClaimChanges(claims, is_complete, ())
+
+    async def _claims(self, condition: str, *parameters: object) -> list[Claim]:
+        rows = self.records(_ClaimRow, await self.select(_CLAIMS + condition, *parameters))
         return sorted(Claim(*row[:3], bool(row.released)) for row in rows)
 
     async def _leases(self, names: Sequence[str]) -> list[Claim]:
@@ -726,7 +782,7 @@ class SqlStore(Store, ABC):
     async def read_journals(self, ranges: Sequence[JournalRange]) -> Sequence[Sequence[JournalRow]]:
         wanted: list[JournalRange] = []
         room = JOURNAL_ROWS
-        for each in ranges:
+        for each in ranges[: self._MAX_JOURNAL_RANGES]:
             wanted.append(each if each.limit <= room else each._replace(limit=room))
             if (room := room - each.limit) <= 0:
                 break

@@ -26,6 +26,9 @@ LOGGER = "mesh.settings"
 MAX_INTEGER = 10**12 - 1
 """The default upper bound. As milliseconds, it is 31 years."""
 
+DISTRIBUTED_SCHEMES = ("cockroachdb://", "yugabytedb://")
+"""The starts of the values of `MESH_STORE` that select the store for distributed SQL."""
+
 # The number of characters of a value that an error message quotes.
 _QUOTED_LENGTH = 100
 
@@ -249,7 +252,7 @@ class LogLevels(Setting):
 
 
 class StoreUrl(Setting):
-    """`sqlite:PATH` or a PostgreSQL URL. No error quotes it, because it may have a password."""
+    """`sqlite:PATH` or a server's URL. No error quotes it, because it may have a password."""
 
     @property
     def default_path(self) -> str:
@@ -262,7 +265,7 @@ class StoreUrl(Setting):
 
     def validated(self, url: str | None) -> str | None:
         """Return `url` if it is a valid value or None. Raises `InvalidSetting`."""
-        if url is None or url.startswith(("postgres://", "postgresql://")):
+        if url is None or url.startswith(("postgres://", "postgresql://", *DISTRIBUTED_SCHEMES)):
             return url
         scheme, _, path = url.partition(":")
         # An empty value usually comes from a missing secret. The default would be another store.

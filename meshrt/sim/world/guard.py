@@ -58,7 +58,10 @@ _FUNCTIONS: Final = {
     "meshrt.std.command": {"run_bytes": _PROGRAM, "run_bytes_now": _PROGRAM},
     "meshrt.std.test_snapshots": {"_load": "`Test.assert_snapshot`"},
     "meshrt.sql.postgres.lazy_open": {"_open": "PostgreSQL"},
-    "meshrt.store.opening": {"PostgresStore": "PostgreSQL, which MESH_STORE selects"},
+    "meshrt.store.opening": {
+        "PostgresStore": "PostgreSQL, which MESH_STORE selects",
+        "DistributedStore": "distributed SQL, which MESH_STORE selects",
+    },
     "meshrt.python.asyncio": {"by_asyncio": "asyncio"},
     "meshrt.python.awaitables": {"_open_portal": "asyncio"},
     "meshrt.python.embedding": {"check_can_wait": "a Python thread that waits for Mesh"},

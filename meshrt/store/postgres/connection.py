@@ -56,7 +56,7 @@ _MAX_PREPARED: Final = 128
 # The server function that warns when it stops waiting for the replica. The text is translated.
 _REPLICA_WAIT: Final = b"SyncRepWaitForLSN"
 
-_LOCK_NOT_AVAILABLE: Final = b"55P03"
+_LOCK_NOT_AVAILABLE: Final = "55P03"
 _DISK_FULL: Final = "53100"
 _HAS_DEPENDENTS: Final = "2BP01"
 
@@ -69,7 +69,7 @@ _REMEDIES: Final = {
     "3F000": "Create the schema that is first in the search path",
 }
 
-_OIDS: Final = {int: 20, str: 25, bytes: 17}
+_OIDS: Final = {int: 20, str: 25, bytes: 17, type(None): 0}
 _ARRAY_OIDS: Final = {int: 1016, str: 1009, bytes: 1001}
 _pack_length: Final = Struct("!i").pack
 _pack_integer: Final = Struct("!iq").pack
@@ -84,6 +84,9 @@ class Connection:
     because its reads may be stale. A statement waits for a lock for `lock_timeout` milliseconds.
     `options` replace the defaults for the options of libpq that the URL does not have.
     """
+
+    # The SQLSTATEs of the failures that leave the connection usable.
+    _RECOVERABLE: tuple[str, ...] = (_LOCK_NOT_AVAILABLE,)
 
     def __init__(
         self,
@@ -127,8 +130,7 @@ class Connection:
                 self._connection = connection
                 self._prepared = None
                 connection.notice_handler = self._on_notice
-                if await self.run(_CONFIGURE, [connection.backend_pid, self._lock_timeout]):
-                    self._prepared = {}
+                await self._configure(connection)
                 self._rotation -= 1
         except trio.TooSlowError:
             raise StoreUnavailable(f"{self._name} is unavailable: connection timed out") from None
@@ -142,6 +144,17 @@ class Connection:
         if connection.parameter_status(b"server_encoding") not in (b"UTF8", b"SQL_ASCII"):
             self.close()
             raise StoreFailure(f"cannot use {self._name}: the database's encoding must be UTF8")
+
+    async def _configure(self, connection: pq.abc.PGconn) -> None:
+        """Run the first statement of a new connection."""
+        if connection.parameter_status(b"crdb_version") is not None:
+            self.close()
+            raise StoreFailure(
+                f"cannot use {self._name}: the server is CockroachDB. To use the experimental "
+                "store for distributed SQL, start MESH_STORE with cockroachdb://"
+            )
+        if await self.run(_CONFIGURE, [connection.backend_pid, self._lock_timeout]):
+            self._prepared = {}
 
     async def detach(self) -> pq.abc.PGconn:
         """Open a connection that the caller uses and closes. Raises `StoreError`."""
@@ -169,22 +182,26 @@ class Connection:
                 self._rows.set_pgresult(result)
                 rows = self._rows.load_rows(0, result.ntuples, tuple)
         except BaseException as error:
-            self.close()
-            if isinstance(error, OperationalError):
-                reason = str(error).strip().partition("\n")[0]
-                raise StoreUnavailable(f"{self._name} is unavailable: {reason}") from None
-            if isinstance(error, UnicodeError):
-                raise StoreFailure(f"cannot use {self._name}: a name is not valid UTF-8") from None
-            raise
+            raise self._abandon(error) from None
         if result.status == pq.ExecStatus.FATAL_ERROR:
             failure = self._error(result)
-            if not _is_lock_timeout(result):
+            if sqlstate(result) not in self._RECOVERABLE:
                 self.close()
             raise failure
         if self._is_unconfirmed:
             # The server reports success after a cancelled wait, although a failover may undo it.
             raise StoreUnavailable(f"{self._name} is unavailable: its replica has not confirmed")
         return rows
+
+    def _abandon(self, error: BaseException) -> BaseException:
+        """Close the connection after an exception, and return the one that the caller gets."""
+        self.close()
+        if isinstance(error, OperationalError):
+            reason = str(error).strip().partition("\n")[0]
+            return StoreUnavailable(f"{self._name} is unavailable: {reason}")
+        if isinstance(error, UnicodeError):
+            return StoreFailure(f"cannot use {self._name}: a name is not valid UTF-8")
+        return error
 
     async def start(self, sql: str) -> None:
         """Connect, and send a long statement outside of a transaction. Raises `StoreError`."""
@@ -232,7 +249,7 @@ class Connection:
         if parameters is None:
             connection.send_query(f"{self.preamble(lock_timeout)}; {sql}".encode())
             return await self._result(connection)
-        types, values = [*zip(*map(_encode, parameters), strict=True)] or [(), ()]
+        types, values = encode_parameters(parameters)
         if prepared is None or lock_timeout:
             connection.enter_pipeline_mode()
             connection.send_query_params(self.preamble(lock_timeout).encode(), None)
@@ -273,12 +290,13 @@ class Connection:
                     continue
                 assert last is not None
                 return last
-            if result.status == pq.ExecStatus.FATAL_ERROR and not _is_lock_timeout(result):
+            is_error = result.status == pq.ExecStatus.FATAL_ERROR
+            if is_error and sqlstate(result) not in self._RECOVERABLE:
                 return result
             last = result
 
     def _error(self, result: pq.abc.PGresult) -> StoreError:
-        state = (result.error_field(pq.DiagnosticField.SQLSTATE) or b"08").decode()
+        state = sqlstate(result)
         message = result.error_field(pq.DiagnosticField.MESSAGE_PRIMARY) or b"connection lost"
         if state == _HAS_DEPENDENTS:
             dependents = result.error_field(pq.DiagnosticField.MESSAGE_DETAIL) or b""
@@ -294,16 +312,21 @@ class Connection:
 
 def statement_error(name: str, state: str, reason: str) -> StoreError:
     """Return the error of the store `name` for an SQLSTATE and the server's message."""
-    is_external = state in (_LOCK_NOT_AVAILABLE.decode(), _DISK_FULL)
+    is_external = state in (_LOCK_NOT_AVAILABLE, _DISK_FULL)
     if state.startswith(_TRANSIENT):
         return StoreUnavailable(f"{name} is unavailable: {reason}", is_external=is_external)
     remedy = _REMEDIES.get(state, "Check the database server's log")
     return StoreFailure(f"cannot use {name}: {reason}. {remedy}", is_external=is_external)
 
 
-def _is_lock_timeout(result: pq.abc.PGresult) -> bool:
-    """Return whether a statement has failed in a way that leaves its connection usable."""
-    return result.error_field(pq.DiagnosticField.SQLSTATE) == _LOCK_NOT_AVAILABLE
+def sqlstate(result: pq.abc.PGresult) -> str:
+    """Return the code of a failed statement. An error without one is a lost connection."""
+    return (result.error_field(pq.DiagnosticField.SQLSTATE) or b"08").decode()
+
+
+def encode_parameters(parameters: Sequence[Any]) -> Sequence[Any]:
+    """Return a tuple of the parameters' type OIDs, and one of their binary formats."""
+    return [*zip(*map(_encode, parameters), strict=True)] or [(), ()]
 
 
 def _encode(value: Any) -> tuple[int, bytes]:

@@ -114,9 +114,11 @@ DO $change$BEGIN
     IF FOUND THEN {{body}} END IF;
 END$change$"""
 
-# The schema in which the search path finds the store, and the one in which it would be created.
+# The schema in which the search path finds the store, the one in which it would be created, and
+# whether the store has the tables of `meshrt.store.distributed`.
 FIND_SCHEMA: Final = """
-SELECT nspname::text, current_schema()::text FROM pg_namespace
+SELECT nspname::text, current_schema()::text, to_regclass('_mesh_store_fences') IS NOT NULL
+FROM pg_namespace
 WHERE oid = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass('_mesh_store'))"""
 
 _NOW: Final = "(extract(epoch FROM statement_timestamp()) * 1000)::bigint"
@@ -131,12 +133,12 @@ _IS_HELD: Final = f"strpos(substr({_HOLDER}, 33), '-') > 0 AND " + tables.IS_HEL
 
 # The queries below number the keys that they are given as `n`. `LIMIT` forces one index lookup for
 # each key. With outdated statistics, the planner would scan the table.
-_LIMITED: Final = f"""
+LIMITED: Final = f"""
 SELECT {{columns}}, size FROM (
     SELECT *, sum(size) OVER ({{window}}) - size AS preceding_size FROM ({{rows}}) AS sized
 ) AS summed WHERE preceding_size < {READ_BYTES} ORDER BY {{order}}"""
 
-_FIND_STATES: Final = _LIMITED.format(
+_FIND_STATES: Final = LIMITED.format(
     columns=tables.STATE_COLUMNS,
     rows="""
     SELECT found.*, n, coalesce(length(state), 0) + length(replies) AS size
@@ -146,7 +148,7 @@ _FIND_STATES: Final = _LIMITED.format(
     window="ORDER BY n",
     order="n",
 )
-_FIND_REQUESTS: Final = _LIMITED.format(
+_FIND_REQUESTS: Final = LIMITED.format(
     columns=tables.REQUEST_COLUMNS,
     rows=f"""
     SELECT found.*, n, length(reply) AS size
@@ -157,7 +159,7 @@ _FIND_REQUESTS: Final = _LIMITED.format(
     window="ORDER BY n",
     order="n",
 )
-_FIND_MESSAGES: Final = _LIMITED.format(
+_FIND_MESSAGES: Final = LIMITED.format(
     columns=f"{tables.MESSAGE_COLUMNS}, id",
     rows=f"""
     SELECT found.*, n, length(arguments) AS size
@@ -175,7 +177,7 @@ _FIND_MESSAGES: Final = _LIMITED.format(
 _STREAM_START: Final = """coalesce((
     SELECT start FROM _mesh_store_trims WHERE type = {} AND key = {} AND stream = {}), 0)"""
 _WANTED_START: Final = _STREAM_START.format("wanted.type", "wanted.key", "wanted.stream")
-_FIND_JOURNALS: Final = _LIMITED.format(
+_FIND_JOURNALS: Final = LIMITED.format(
     columns=f"{tables.JOURNAL_COLUMNS}, n - 1",
     rows=f"""
     SELECT found.*, n, length(data) AS size
@@ -279,6 +281,23 @@ def _arrays(types: Sequence[type], rows: Sequence[Row]) -> list[tuple[type, Sequ
     return list(zip(types, columns, strict=False))
 
 
+def location_of(url: str) -> str:
+    """Return the end of a store's name, such as " at db/shop", or "". It has no password."""
+    location = _LOCATION.fullmatch(url)
+    return f" at {location[1]}" if location else ""
+
+
+async def load_driver(module: str) -> None:
+    """Import a module of the store that needs psycopg. Raises `StoreError`."""
+    try:
+        # psycopg is optional, and its import is slow enough to stall other processes.
+        await trio.to_thread.run_sync(import_module, module)
+    except ImportError:
+        raise StoreFailure(NOT_INSTALLED) from None
+    except OSError as error:
+        raise StoreUnavailable(f"cannot load psycopg: {error.strerror}") from None
+
+
 class PostgresStore(SqlStore):
     """A store in the PostgreSQL database at `url`, in the first schema of the search path.
 
@@ -293,8 +312,7 @@ class PostgresStore(SqlStore):
     SKIP_LOCKED = "FOR UPDATE SKIP LOCKED"
 
     def __init__(self, url: str, *, read_only: bool = False) -> None:
-        location = _LOCATION.fullmatch(url)
-        super().__init__("the PostgreSQL store" + (f" at {location[1]}" if location else ""))
+        super().__init__(f"the PostgreSQL store{location_of(url)}")
         self.lock_timeout = SHORT_LOCK_TIMEOUT
         self._read_only = read_only
         self.url = url
@@ -311,13 +329,7 @@ class PostgresStore(SqlStore):
     ) -> list[Row]:
         """Run a statement. `waits` selects the long lock timeout."""
         if self._connection is None:
-            try:
-                # psycopg is optional, and its import is slow enough to stall other processes.
-                await trio.to_thread.run_sync(import_module, _DRIVER)
-            except ImportError:
-                raise StoreFailure(NOT_INSTALLED) from None
-            except OSError as error:
-                raise StoreUnavailable(f"cannot load psycopg: {error.strerror}") from None
+            await load_driver(_DRIVER)
             self._connection = sys.modules[_DRIVER].Connection(
                 self.url, self.name, self._read_only, self.lock_timeout
             )
@@ -390,10 +402,14 @@ class PostgresStore(SqlStore):
         """Return whether the result of `FIND_SCHEMA` shows a store. Raises `StoreFailure`."""
         # A schema that is created later must not stop a running node.
         if rows and rows[0][0] != rows[0][1] and not self._identifier:
-            table_schema, first = rows[0]
+            table_schema, first, _ = rows[0]
             raise StoreFailure(
                 f"the search path of {self.name} starts with the schema {first}, but the tables "
                 f"are in {table_schema}. Set the search path to only one of them"
+            )
+        if rows and rows[0][2]:
+            raise StoreFailure(
+                f"{self.name} was created for distributed SQL. Start MESH_STORE with cockroachdb://"
             )
         return bool(rows)
 

@@ -2,6 +2,7 @@
 
 A deletion must not race with a member that claims the shard. Every claim first updates the row of
 `_mesh_store`, so the deletion locks that row and requires the `claims_version` that its caller saw.
+On distributed SQL, the same condition reads the members' counters in a serializable transaction.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ from meshrt.store.tables import CLEARED_TABLES, LIFE, SqlStore
 
 _UNCHANGED_CLAIMS: Final = """
 UPDATE _mesh_store SET claims_version = claims_version
-WHERE claims_version = $1 AND {guard} RETURNING 1"""
+WHERE {version} = $1 AND {{guard}} RETURNING 1"""
 
 _HAS_NO_STATE: Final = """NOT EXISTS (
 SELECT 1 FROM _mesh_store_states WHERE type = $1 AND key = request.key AND state IS NOT NULL)"""
@@ -50,7 +51,8 @@ async def delete_entities(
         statements.append(_removal("states", type, rest))
     if tombstones:
         statements.append(_replacement(type, tombstones.values(), age))
-    return await store.write_if((_UNCHANGED_CLAIMS, [version]), *statements)
+    is_unchanged = _UNCHANGED_CLAIMS.format(version=store.CLAIMS_VERSION)
+    return await store.write_if((is_unchanged, [version]), *statements)
 
 
 async def delete_requests(store: SqlStore, type: str, keys: Sequence[bytes], limit: int) -> bool:

@@ -9,7 +9,7 @@ from meshrt.store import shard_pages
 from meshrt.store.interface import NEVER, Positions
 from meshrt.store.shards import shards_of
 from meshrt.store.statements import Row
-from meshrt.store.tables import SqlStore, distinct_types
+from meshrt.store.tables import SqlStore
 
 _PAGE_SIZE: Final = 10_000
 
@@ -37,14 +37,6 @@ def _count_query(condition: str, *order: str) -> str:
 _CASTS: Final = _count_query("due <= 0 AND type = $4", "key", "id")
 _TIMERS: Final = _count_query("due <> 0 AND due <= $3 + 0", "due", "key", "id")
 _FAILED: Final = _count_query("attempts > 0 AND type = $4", "key", "id")
-
-_FAILED_TYPES: Final = f"""
-WITH RECURSIVE {distinct_types("failed", "attempts > 0")}
-SELECT type FROM failed WHERE type IS NOT NULL"""
-
-
-class _Type(NamedTuple):
-    type: str
 
 
 class MessageCount(NamedTuple):
@@ -102,7 +94,7 @@ class Count:
         types = {
             _CASTS: [queue.type for queue in queues if not queue.is_timers],
             _TIMERS: [queue.type for queue in queues if queue.is_timers],
-            _FAILED: [row.type for row in await store.select_records(_Type, _FAILED_TYPES)],
+            _FAILED: await store.distinct_types("_mesh_store_messages", "attempts > 0"),
         }
         return {
             sql: {

@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 
 from meshrt.store.interface import DELETE, INTERNAL_PREFIX, NEVER, REWRITE, Address, Message
 from meshrt.store.statements import Parameters, literals
-from meshrt.store.tables import CASTS_OF, MESSAGE_COLUMNS, SqlStore
+from meshrt.store.tables import CASTS_OF, SqlStore
 
 _STATUS: Final = f"""
 CASE WHEN attempts <= 0 THEN 'pending' WHEN due = {NEVER} THEN 'set-aside' ELSE 'retrying' END"""
@@ -74,6 +74,7 @@ def _select(kind: type[Pending | Match]) -> str:
 
 
 _PENDING: Final = _select(Pending)
+_IDS: Final = "SELECT id FROM _mesh_store_messages WHERE"
 _REWRITES: Final = "WHERE type = $1 AND handler = $2 AND key BETWEEN $3 AND $4"
 
 
@@ -95,7 +96,7 @@ def _condition(criteria: MessageFilter, parameters: Parameters) -> str:
     if criteria.ids:
         parts.append(_has_id(criteria.ids))
     if criteria.error:
-        # The two databases have no common function that searches for a substring.
+        # The databases have no common function that searches for a substring.
         parts.append(f"replace(error, {parameters.add(criteria.error)}, '') <> error")
     if criteria.spares_internal:
         parts.append(f"(attempts > 0 OR substr(type, 1, 1) <> '{INTERNAL_PREFIX}')")
@@ -103,7 +104,7 @@ def _condition(criteria: MessageFilter, parameters: Parameters) -> str:
 
 
 def _matching(criteria: MessageFilter, parameters: Parameters) -> str:
-    return f"SELECT id FROM _mesh_store_messages WHERE {_condition(criteria, parameters)}"
+    return f"{_IDS} {_condition(criteria, parameters)}"
 
 
 # Selection.
@@ -111,12 +112,14 @@ def _matching(criteria: MessageFilter, parameters: Parameters) -> str:
 
 async def newest_id(store: SqlStore) -> int:
     """Return the greatest id of a stored message, or 0."""
-    return int((await store.select("SELECT coalesce(max(id), 0) FROM _mesh_store_messages"))[0][0])
+    rows = await store.select(store.first_rows(f"{_IDS} true", "id DESC", 1))
+    return rows[0][0] if rows else 0
 
 
 async def id_after(store: SqlStore, after: int, skipped: int) -> int | None:
     """Return the id that follows the first `skipped` ids above `after`, or None."""
-    sql = f"SELECT id FROM _mesh_store_messages WHERE id > $1 ORDER BY id LIMIT 1 OFFSET {skipped}"
+    first = store.first_rows(f"{_IDS} id > $1", "id", skipped + 1)
+    sql = f"SELECT id FROM ({first}) AS ids ORDER BY id LIMIT 1 OFFSET {skipped}"
     rows = await store.select(sql, after)
     return rows[0][0] if rows else None
 
@@ -215,11 +218,10 @@ async def insert_casts(
         for cast in casts
     ]
     sql = f"""
-        INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS})
         SELECT column1, column2, column3, 0, NULL, {parameters.add(handler)}, '', column4, 0,
             column5, {store.NOW}, 0, ''
-        FROM (VALUES {", ".join(rows)}) AS requests WHERE {{guard}} RETURNING id, type, key"""
-    return {id_: (type_, key) for id_, type_, key in await store.write(sql, *parameters)}
+        FROM (VALUES {", ".join(rows)}) AS requests WHERE {{guard}}"""
+    return {id_: (type_, key) for id_, type_, key in await store.insert_messages(sql, *parameters)}
 
 
 async def insert_deletions(
@@ -232,10 +234,9 @@ async def insert_deletions(
     parameters = Parameters([type, DELETE, token, arguments])
     rows = ", ".join(f"({parameters.add(key, shard)})" for key, shard in shards.items())
     sql = f"""
-        INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS})
         SELECT $1, column1, column2, 0, NULL, $2, $3, $4, 0, 0, {store.NOW}, 0, ''
-        FROM (VALUES {rows}) AS requests WHERE {{guard}} RETURNING key, id"""
-    return dict(await store.write(sql, *parameters))
+        FROM (VALUES {rows}) AS requests WHERE {{guard}}"""
+    return {key: id for id, _, key in await store.insert_messages(sql, *parameters)}
 
 
 async def deletion_ids(store: SqlStore, token: str) -> list[int]:
@@ -252,11 +253,10 @@ async def insert_rewrites(
     Unless `state_type` is "", the states of other types are left out.
     """
     sql = f"""
-        INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS})
         SELECT type, key, shard, 0, NULL, $2, '', $6, 0, 0, {store.NOW}, 0, ''
         FROM _mesh_store_states WHERE type = $1 AND key BETWEEN $3 AND $4
         AND $5 IN ('', state_type) AND state IS NOT NULL AND {{guard}}"""
-    await store.write(sql, type, REWRITE, first, last, state_type, arguments)
+    await store.insert_messages(sql, type, REWRITE, first, last, state_type, arguments)
 
 
 async def read_rewrites(store: SqlStore, type: str, first: bytes, last: bytes) -> list[Pending]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Final, NamedTuple
 
 from meshrt.store.interface import NEVER
+from meshrt.store.statements import Parameters
 from meshrt.store.tables import SqlStore
 
 # A query must repeat the condition of a partial index word for word. The concatenation keeps the
@@ -14,15 +15,12 @@ _AT_LIMITER: Final = "state || '' = 'queued'"
 
 _NEXT_LANE: Final = f"""
 SELECT type, state, queue FROM _mesh_store_runs
-WHERE {_IN_LANE} AND (type, state, queue, priority) >= ($1, $2, $3, {NEVER})
-ORDER BY type, state, queue LIMIT 1"""
+WHERE {_IN_LANE} AND (type, state, queue, priority) >= ($1, $2, $3, {NEVER})"""
 
 _PAGE: Final = """
-SELECT priority, since, ticket, key, type FROM _mesh_store_runs
+SELECT priority, since, ticket, key, type, state, queue FROM _mesh_store_runs
 WHERE {condition} AND ({queue}, priority, since, ticket, key) >= ({values}, $1, $2, $3, $4)
-AND ({queue}) <= ({values}) ORDER BY {queue}, priority, since, ticket, key LIMIT {size}"""
-
-_IN_SHARD: Final = "(SELECT owner FROM _mesh_store_claims WHERE name = shard) = $8"
+AND ({queue}) <= ({values})"""
 
 _Rank = tuple[int, int, int, bytes]
 
@@ -47,7 +45,8 @@ class Lane(NamedTuple):
 
 async def next_lane(store: SqlStore, after: tuple[str, str, str]) -> Lane | None:
     """Return the first lane after `after` that has a run on any member, or None."""
-    return next(iter(await store.select_records(Lane, _NEXT_LANE, *after)), None)
+    sql = store.first_rows(_NEXT_LANE, "type, state, queue", 1)
+    return next(iter(await store.select_records(Lane, sql, *after)), None)
 
 
 async def in_lane(
@@ -58,14 +57,20 @@ async def in_lane(
     size: int,
 ) -> list[QueuedRun]:
     """Return the first `size` runs of a lane in the member's shards, from the rank `start` on."""
-    condition = f"{_IN_LANE} AND {_IN_SHARD}"
-    sql = _PAGE.format(
-        condition=condition, queue="type, state, queue", values="$5, $6, $7", size=size
-    )
-    return sorted(await store.select_records(QueuedRun, sql, *start, *lane, member))
+    parameters = Parameters([*start, *lane])
+    condition = f"{_IN_LANE} AND {await store.in_shards_of(member, lane[0], parameters)}"
+    sql = _page(store, condition, "type, state, queue", "$5, $6, $7", size)
+    return sorted(await store.select_records(QueuedRun, sql, *parameters))
 
 
 async def at_limiter(store: SqlStore, limiter: str, start: _Rank, size: int) -> list[QueuedRun]:
     """Return the first `size` runs that wait for a limiter, from the rank `start` on."""
-    sql = _PAGE.format(condition=_AT_LIMITER, queue="queue", values="$5", size=size)
+    sql = _page(store, _AT_LIMITER, "queue", "$5", size)
     return sorted(await store.select_records(QueuedRun, sql, *start, limiter))
+
+
+def _page(store: SqlStore, condition: str, queue: str, values: str, size: int) -> str:
+    """Return the query for a page of the runs whose columns `queue` have `values`."""
+    select = _PAGE.format(condition=condition, queue=queue, values=values)
+    rows = store.first_rows(select, f"{queue}, priority, since, ticket, key", size)
+    return f"SELECT {', '.join(QueuedRun._fields)} FROM ({rows}) AS page"

@@ -15,7 +15,7 @@ PAGE_SIZE: Final = 256
 
 _SELECT: Final = "SELECT type, key, since, member, queue, priority FROM _mesh_store_runs"
 
-# This is a loose index scan, like `tables.distinct_types`. With `state = $1`, PostgreSQL could
+# This is a loose index scan, like `SqlStore.distinct_types`. With `state = $1`, PostgreSQL could
 # filter the primary key instead.
 _NEXT_TYPE: Final = f"""
 SELECT CASE WHEN state = $1 THEN type END FROM _mesh_store_runs
@@ -63,7 +63,10 @@ def _one_of(states: Sequence[str]) -> str:
 
 async def lanes(store: SqlStore, states: Sequence[str]) -> list[Lane]:
     """Return the lanes of `states` that have a run, on any member. It reads one run of each."""
-    return sorted(await store.select_each(Lane, _LANES, [(state,) for state in states]))
+    if store.HAS_RECURSION:
+        return sorted(await store.select_each(Lane, _LANES, [(state,) for state in states]))
+    types = [await store.distinct_types("_mesh_store_runs", _one_of([state])) for state in states]
+    return sorted(Lane(name, s) for s, names in zip(states, types, strict=True) for name in names)
 
 
 async def waiting_runs(
@@ -79,11 +82,13 @@ async def waiting_runs(
 
     Their cohorts start with `cohort`, or with `is_excluded`, do not.
     """
-    in_cohort = f"substr(cohort, 1, {len(cohort)}) {'<>' if is_excluded else '='} $6"
-    sql = f"""
-        {_SELECT} WHERE type = $2 AND state = $3 AND (since, key) > ($4, $5) AND {in_cohort}
-        AND {_IS_OWNER} ORDER BY since, key LIMIT {PAGE_SIZE}"""
-    runs = await store.select_records(IndexedRun, sql, member, *lane, *after, cohort)
+    parameters = Parameters([*lane, *after, cohort])
+    in_cohort = f"substr(cohort, 1, {len(cohort)}) {'<>' if is_excluded else '='} $5"
+    select = f"""
+        {_SELECT} WHERE type = $1 AND state = $2 AND (since, key) > ($3, $4) AND {in_cohort}
+        AND {await store.in_shards_of(member, lane[0], parameters)}"""
+    sql = store.first_rows(select, "since, key", PAGE_SIZE)
+    runs = await store.select_records(IndexedRun, sql, *parameters)
     return sorted(runs, key=lambda run: (run.since, run.key))
 
 

@@ -100,7 +100,7 @@ async def latest_first(
     sql = f"{_SELECT} WHERE {_condition(store, criteria, parameters)}"
     if after is not None:
         sql += f" AND (since, type, key) < ({parameters.add(*after)})"
-    sql += f" ORDER BY since DESC, type DESC, key DESC LIMIT {limit}"
+    sql = store.first_rows(sql, "since DESC, type DESC, key DESC", limit)
     return await _select(store, sql, *parameters)
 
 

@@ -12,16 +12,6 @@ _ENTITIES: Final = """
 SELECT key, state_type, length(state) AS size, checksum FROM _mesh_store_states
 WHERE type = $1 AND state IS NOT NULL"""
 
-
-# A loose index scan, as in `store.tables`.
-_STATE_TYPES: Final = """
-WITH RECURSIVE types (type) AS (
-    SELECT min(type) FROM _mesh_store_states UNION ALL
-    SELECT (SELECT min(type) FROM _mesh_store_states WHERE type > types.type) FROM types
-    WHERE type IS NOT NULL)
-SELECT type FROM types WHERE type IS NOT NULL"""
-
-
 # The limit bounds the time if there are many tombstones.
 _HAS_STATE: Final = """
 SELECT 1 FROM (SELECT deleted FROM _mesh_store_states WHERE type = $1 LIMIT 1000) AS first_rows
@@ -51,10 +41,6 @@ class Entity(NamedTuple):
     state_type: str
     size: int
     checksum: int
-
-
-class _TypeRow(NamedTuple):
-    type: str
 
 
 async def count_states(store: SqlStore) -> list[StateCount]:
@@ -110,7 +96,7 @@ async def find_entities(store: SqlStore, type: str, keys: Sequence[bytes]) -> li
 
 async def entity_types(store: SqlStore) -> set[str]:
     """Return the entity types that have a state or a tombstone. This reads only an index."""
-    return {row.type for row in await store.select_records(_TypeRow, _STATE_TYPES)}
+    return set(await store.distinct_types("_mesh_store_states", "true"))
 
 
 async def has_state(store: SqlStore, type: str) -> bool:

@@ -1,0 +1,138 @@
+"""The statements of a commit.
+
+The first locks the member's row of `_mesh_store_fences`, which makes an eviction wait for a slow
+commit. Only the last writes its row of `_mesh_store_members`, because every view reads that row and
+would wait for the whole transaction. Both check the commit number.
+
+No statement writes a row that the members share. A member instead stamps each claim that it changes
+with its id and its commit number, and records that number in its own row.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from meshrt.store import tables
+from meshrt.store.distributed.expiry import Purge
+from meshrt.store.distributed.schema import BUCKETS
+from meshrt.store.distributed.statements import NOW, required, with_rows
+from meshrt.store.interface import LEASE_PREFIX, NEVER, Commit, Message
+from meshrt.store.statements import Row, Statement
+
+_LOCK: Final = """
+INSERT INTO _mesh_store_fences SELECT id, $2 FROM _mesh_store_members WHERE id = $1 AND seq = $2 - 1
+ON CONFLICT (id) DO UPDATE SET seq = excluded.seq RETURNING 1"""
+
+_DELETE_MESSAGES: Final = "DELETE FROM _mesh_store_messages WHERE"
+_CHANGE_MESSAGES: Final = """
+UPDATE _mesh_store_messages SET {changes} FROM (VALUES {{rows}}) AS changed
+WHERE bucket = column1 AND id = column2 AND (bucket, id) IN ({keys})"""
+
+_STATES: Final = tables.WRITE_STATES.format(
+    rows=f"""
+    SELECT type, key, shard, state_type, state::bytea, replies, checksum,
+        (SELECT life FROM _mesh_store_members WHERE id = $1), $2, (state IS NULL)::int, view_id
+    FROM (VALUES {{rows}}) AS written ({tables.STATE_COLUMNS}, view_id) WHERE true"""
+)
+_REQUESTS: Final = tables.WRITE_REQUESTS.format(
+    rows=f"""
+    SELECT type, key, id, digest, reply, checksum,
+        {tables.EXPIRY.format(expiry="expiry", now=NOW)}, holder
+    FROM (VALUES {{rows}}) AS written ({tables.REQUEST_COLUMNS}) WHERE true"""
+)
+_TRIM: Final = """
+DELETE FROM _mesh_store_journal WHERE type = $1 AND key = $2 AND stream = $3 AND position < $4"""
+_IS_LISTED_REQUEST: Final = "(type, key, id) IN ({rows})"
+_STAMP: Final = """
+UPDATE _mesh_store_claims SET changed_by = $1, stamp = $2
+WHERE owner + 0 = $1 AND name IN ({rows})"""
+
+
+def statements(commit: Commit, ids: Sequence[int], purge: Purge) -> list[Statement]:
+    """Return the transaction of `commit`, whose new messages get `ids`."""
+    member = commit.member
+    marks = {view.type: view.id for view in commit.views}
+    states = [(*row, marks.get(row.type, 0)) for row in commit.states]
+    # Deletions come first, because they must not affect the rows that this commit writes.
+    return [
+        required((_LOCK, (member.id, member.seq))),
+        *_message_changes(commit),
+        *_deletions(commit, purge),
+        *with_rows(tables.WRITE_JOURNAL.format(rows="VALUES {rows}"), commit.journal),
+        *with_rows(tables.WRITE_RUNS.format(rows="VALUES {rows}"), commit.runs),
+        *with_rows(_STATES, states, member.id, member.age),
+        *with_rows(_REQUESTS, commit.requests),
+        *insertion(commit.messages, ids),
+        *_claim_changes(commit),
+        required((tables.FENCE.format(guard="true"), tables.member_parameters(member))),
+    ]
+
+
+def insertion(messages: Sequence[Message], ids: Sequence[int]) -> list[Statement]:
+    """Return the statement that stores `messages` with `ids`, if there are any."""
+    sql = f"INSERT INTO _mesh_store_messages ({tables.MESSAGE_COLUMNS}, id) VALUES {{rows}}"
+    return with_rows(sql, [(*each[:-1], id) for each, id in zip(messages, ids, strict=True)])
+
+
+def with_buckets(rows: Sequence[Row]) -> list[Row]:
+    """Prefix rows that start with the id of a message with the rest of its primary key."""
+    return [(abs(row[0]) % len(BUCKETS), *row) for row in rows]
+
+
+def _message_changes(commit: Commit) -> list[Statement]:
+    consume = f"{_DELETE_MESSAGES} (bucket, id, checksum) IN ({{rows}}) RETURNING 1"
+    changes = [
+        required(deletion, len(commit.consumed))
+        for deletion in with_rows(consume, with_buckets(commit.consumed))
+    ]
+    changes += with_rows(f"{_DELETE_MESSAGES} (type, key, timer) IN ({{rows}})", commit.cancelled)
+    clear = f"{_DELETE_MESSAGES} (type, key) IN ({{rows}}) AND timer IS NOT NULL"
+    changes += with_rows(clear, commit.cleared)
+    retry = "due = column3, attempts = column4, error = column5, crashes = column6"
+    for columns, rows in ((retry, commit.retries), ("crashes = column3", commit.crashes)):
+        # The list of keys keeps a planner with outdated statistics from scanning the table.
+        keyed = with_buckets(rows)
+        keys = ", ".join(f"({bucket}, {id})" for bucket, id, *_ in keyed)
+        changes += with_rows(_CHANGE_MESSAGES.format(changes=columns, keys=keys), keyed)
+    return changes
+
+
+def _deletions(commit: Commit, purge: Purge) -> list[Statement]:
+    changes = []
+    for name in ("journal", "runs"):
+        clear = f"DELETE FROM _mesh_store_{name} WHERE (type, key) IN ({{rows}})"
+        changes += with_rows(clear, commit.cleared)
+    changes += [(_TRIM, trim) for trim in commit.trims]
+    # The additions keep the planner from using the index of expiries.
+    is_expired = f"{_IS_LISTED_REQUEST} AND expiry + 0 < {NOW}"
+    is_retained = f"{_IS_LISTED_REQUEST} AND expiry + 0 = {NEVER}"
+    tombstones = "DELETE FROM _mesh_store_states WHERE (type, key) IN ({rows}) AND state IS NULL"
+    return [
+        *changes,
+        *with_rows(f"DELETE FROM _mesh_store_requests WHERE {is_expired}", purge.expired),
+        *with_rows(tables.RESET_EXPIRY.format(now=NOW, guard=is_expired), purge.held),
+        *with_rows(
+            tables.RESET_EXPIRY.format(now=NOW, guard=is_retained), commit.released_requests
+        ),
+        *with_rows(tombstones, purge.tombstones),
+    ]
+
+
+def _claim_changes(commit: Commit) -> list[Statement]:
+    member = commit.member
+    names = sorted((*commit.claim, *commit.release))
+    if not names:
+        return []
+    claimed = [(name, member.id, epoch, 0) for name, epoch in sorted(commit.claim.items())]
+    release = tables.RELEASE.format(guard="name IN ({rows})")
+    kinds = {"leases" if name.startswith(LEASE_PREFIX) else "claims" for name in names}
+    counters = ", ".join(f"{kind}_seq = $2" for kind in sorted(kinds))
+    return [
+        *with_rows(
+            tables.CLAIM.format(rows="(name, owner, epoch, released) VALUES {rows}"), claimed
+        ),
+        *with_rows(_STAMP, [(name,) for name in names], member.id, member.seq),
+        *with_rows(release, [(name,) for name in commit.release], member.id),
+        (f"UPDATE _mesh_store_members SET {counters} WHERE id = $1", (member.id, member.seq)),
+    ]

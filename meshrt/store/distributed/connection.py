@@ -1,0 +1,117 @@
+"""A connection whose statements are serializable, and are repeated after a conflict."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Sequence
+from typing import Any, Final
+
+import trio
+from psycopg import OperationalError, pq
+
+from meshrt.store.distributed.errors import DuplicateKey, UnmetCondition
+from meshrt.store.distributed.statements import PLACEHOLDER
+from meshrt.store.interface import StoreError, StoreUnavailable
+from meshrt.store.postgres.connection import Connection, encode_parameters, sqlstate
+from meshrt.store.statements import Statement
+
+# These SQLSTATEs prove that the transaction was rolled back. 40003, an ambiguous result, does not.
+_CONFLICTS: Final = ("40001", "40P01")
+_DIVISION_BY_ZERO: Final = "22012"
+_UNIQUE_VIOLATION: Final = "23505"
+
+# CockroachDB reports the loss of another server as a system error or an internal error.
+_SERVER_ERRORS: Final = ("58", "XX")
+
+# The first and the greatest limit of the random delay before a repetition, in seconds.
+_FIRST_DELAY: Final = 0.002
+_MAX_DELAY: Final = 0.25
+
+_SERIALIZABLE: Final = "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL SERIALIZABLE"
+
+
+class DistributedConnection(Connection):
+    """A connection to any server of a cluster. The caller's deadline limits the repetitions.
+
+    Attributes:
+        is_cockroach: Whether the last server that it has reached is CockroachDB.
+    """
+
+    _RECOVERABLE = (*_CONFLICTS, _DIVISION_BY_ZERO, _UNIQUE_VIOLATION)
+
+    def __init__(self, url: str, name: str, options: dict[str, str] | None = None) -> None:
+        super().__init__(url, name, False, 0, options)
+        self.is_cockroach = False
+        # The nodes spread their connections over the servers.
+        self._rotation = random.SystemRandom().randrange(1 << 16)
+
+    async def _configure(self, connection: pq.abc.PGconn) -> None:
+        self.is_cockroach = connection.parameter_status(b"crdb_version") is not None
+        await self.run(_SERIALIZABLE, None)
+
+    async def transact(self, statements: Sequence[Statement]) -> None:
+        """Run statements in one transaction on the open connection. Raises `StoreError`.
+
+        The server receives them as one message, so it holds no lock while it waits for this node.
+        The protocol allows no parameters in such a message, so libpq quotes the values.
+        """
+        assert self._connection is not None
+        escaping = pq.Escaping(self._connection)
+
+        def bind(sql: str, values: Sequence[Any]) -> str:
+            if not values:
+                return sql
+            return PLACEHOLDER.sub(lambda match: _literal(escaping, values[int(match[1]) - 1]), sql)
+
+        try:
+            body = "".join(f"{bind(*statement)};\n" for statement in statements)
+        except (OperationalError, UnicodeError) as error:
+            raise self._abandon(error) from None
+        await self.run(f"BEGIN ISOLATION LEVEL SERIALIZABLE;\n{body}COMMIT", None)
+
+    async def _execute(self, sql: str, parameters: Any, lock_timeout: int) -> pq.abc.PGresult:
+        connection = self._connection
+        assert connection is not None
+        max_delay = _FIRST_DELAY
+        while True:
+            if parameters is None:
+                connection.send_query(sql.encode())
+            else:
+                types, values = encode_parameters(parameters)
+                connection.send_query_params(sql.encode(), values, types, [1] * len(types), 1)
+            result = await self._result(connection)
+            if connection.transaction_status == pq.TransactionStatus.INERROR:
+                connection.send_query(b"ROLLBACK")
+                await self._result(connection)
+            if result.status != pq.ExecStatus.FATAL_ERROR or sqlstate(result) not in _CONFLICTS:
+                return result
+            await trio.sleep(random.SystemRandom().uniform(0, max_delay))
+            max_delay = min(2 * max_delay, _MAX_DELAY)
+
+    def _error(self, result: pq.abc.PGresult) -> StoreError:
+        state = sqlstate(result)
+        error = super()._error(result)
+        if state.startswith(_SERVER_ERRORS):
+            reason = result.error_field(pq.DiagnosticField.MESSAGE_PRIMARY) or b""
+            text = reason.decode(errors="replace").partition("\n")[0]
+            return StoreUnavailable(f"{self._name} is unavailable: {text}")
+        kind = {_DIVISION_BY_ZERO: UnmetCondition, _UNIQUE_VIOLATION: DuplicateKey}.get(state)
+        return error if kind is None else kind(str(error))
+
+    def close(self) -> None:
+        # A server that is cut off from the others still accepts connections.
+        self._rotation += self._connection is not None
+        super().close()
+
+
+def _literal(escaping: pq.abc.Escaping, value: object) -> str:
+    if isinstance(value, str):
+        if "\0" in value:
+            raise UnicodeError
+        return escaping.escape_literal(value.encode()).decode()
+    if isinstance(value, int):
+        return f"({value:d})" if value < 0 else f"{value:d}"
+    if isinstance(value, bytes):
+        return rf"E'\\x{value.hex()}'::bytea"
+    assert value is None
+    return "NULL"

@@ -1,0 +1,149 @@
+"""The tables of a store on distributed SQL.
+
+They have the columns of `meshrt.store.schema`, and generated ones that replace two features:
+
+* `bucket` spreads the entries of an index that is ordered by time or by id over ten places, so that
+  no single range receives all insertions (CockroachDB manual, "Hash-sharded Indexes").
+* A flag replaces the condition of a partial index. See `with_flags`.
+
+There are no foreign keys, because an eviction changes the dependent rows itself.
+"""
+
+from __future__ import annotations
+
+import re
+from functools import lru_cache
+from typing import Final
+
+from meshrt.store.interface import LEASE_PREFIX
+
+BUCKETS: Final = range(10)
+
+IN_ANY_BUCKET: Final = f"bucket IN ({', '.join(map(str, BUCKETS))})"
+"""The condition that lets a query use an index whose `bucket` precedes a column that it bounds."""
+
+HISTORY: Final = 600
+"""The seconds for which CockroachDB keeps replaced and deleted rows. Its default is 4 or 25 hours.
+
+Each poll reads past the deleted messages, and all versions of a row must fit in one range.
+"""
+
+_FLAGS: Final = {
+    "due <= 0": "is_cast",
+    "attempts > 0": "has_failed",
+    "state || '' IN ('ready', 'suspect', 'isolated')": "in_lane",
+}
+
+# The name of a shard ends with a digit. A checksum and the end of an id are evenly distributed.
+_TABLES: Final = f"""\
+CREATE TABLE _mesh_store (
+    schema_version bigint NOT NULL, identifier text NOT NULL, claims_version bigint NOT NULL,
+    package text NOT NULL DEFAULT '', schemas_version bigint NOT NULL DEFAULT 0,
+    controls_version bigint NOT NULL DEFAULT 0, leases_version bigint NOT NULL DEFAULT 0,
+    PRIMARY KEY (identifier));
+CREATE TABLE _mesh_store_fences (id bigint PRIMARY KEY, seq bigint NOT NULL);
+CREATE TABLE _mesh_store_members (
+    id bigint PRIMARY KEY, node text NOT NULL, types text NOT NULL, leaving bigint NOT NULL,
+    seq bigint NOT NULL, age bigint NOT NULL, life bigint NOT NULL, unreachable text NOT NULL,
+    pins text NOT NULL, schema_version bigint NOT NULL, schema_digest text NOT NULL,
+    mesh_version text NOT NULL, claims_seq bigint NOT NULL DEFAULT 0,
+    leases_seq bigint NOT NULL DEFAULT 0);
+CREATE TABLE _mesh_store_claims (
+    name text PRIMARY KEY, owner bigint, epoch bigint NOT NULL, released bigint NOT NULL,
+    changed_by bigint NOT NULL DEFAULT 0, stamp bigint NOT NULL DEFAULT 0,
+    is_lease boolean AS (substr(name, 1, {len(LEASE_PREFIX)}) = '{LEASE_PREFIX}') STORED);
+CREATE INDEX _mesh_store_claims_by_owner ON _mesh_store_claims (owner, name);
+CREATE INDEX _mesh_store_claims_by_stamp ON _mesh_store_claims (is_lease, changed_by, stamp);
+CREATE TABLE _mesh_store_controls (name text PRIMARY KEY, value bigint NOT NULL);
+CREATE TABLE _mesh_store_states (
+    type text NOT NULL, key bytea NOT NULL, shard text NOT NULL, state_type text NOT NULL,
+    state bytea, replies bytea NOT NULL, checksum bigint NOT NULL, life bigint NOT NULL,
+    age bigint NOT NULL, deleted bigint NOT NULL DEFAULT 0, view_id bigint NOT NULL DEFAULT 0,
+    PRIMARY KEY (type, key));
+CREATE INDEX _mesh_store_tombstones ON _mesh_store_states (deleted, shard);
+CREATE TABLE _mesh_store_messages (
+    id bigint NOT NULL, type text NOT NULL, key bytea NOT NULL, shard text NOT NULL,
+    due bigint NOT NULL, timer bytea, handler text NOT NULL, signature text NOT NULL,
+    arguments bytea NOT NULL, attempts bigint NOT NULL, checksum bigint NOT NULL,
+    error text NOT NULL DEFAULT '', sent bigint NOT NULL DEFAULT 0,
+    crashes bigint NOT NULL DEFAULT 0, trace text NOT NULL DEFAULT '',
+    bucket bigint AS (abs(id % 10)) STORED CHECK ({IN_ANY_BUCKET}),
+    is_cast boolean AS (due <= 0) STORED, has_failed boolean AS (attempts > 0) STORED,
+    PRIMARY KEY (bucket, id));
+CREATE INDEX _mesh_store_timers ON _mesh_store_messages (type, key, timer);
+CREATE INDEX _mesh_store_casts ON _mesh_store_messages (is_cast, type, shard, key, id);
+CREATE INDEX _mesh_store_failed ON _mesh_store_messages (has_failed, type, shard, key, id);
+CREATE INDEX _mesh_store_due ON _mesh_store_messages (type, bucket, due);
+CREATE INDEX _mesh_store_due_by_key ON _mesh_store_messages (type, key, due, id);
+CREATE INDEX _mesh_store_due_by_shard ON _mesh_store_messages (shard, due, key, id);
+CREATE TABLE _mesh_store_requests (
+    type text NOT NULL, key bytea NOT NULL, id bytea NOT NULL, digest bytea NOT NULL,
+    reply bytea NOT NULL, expiry bigint NOT NULL, checksum bigint NOT NULL,
+    holder text NOT NULL DEFAULT '',
+    bucket bigint AS (abs(checksum % 10)) STORED CHECK ({IN_ANY_BUCKET}),
+    PRIMARY KEY (type, key, id));
+CREATE INDEX _mesh_store_expiry ON _mesh_store_requests (bucket, expiry);
+CREATE TABLE _mesh_store_journal (
+    type text NOT NULL, key bytea NOT NULL, stream text NOT NULL, position bigint NOT NULL,
+    data bytea NOT NULL, checksum bigint NOT NULL, PRIMARY KEY (type, key, stream, position));
+CREATE INDEX _mesh_store_journal_by_stream ON _mesh_store_journal (stream, type, key, position);
+CREATE TABLE _mesh_store_trims (
+    type text NOT NULL, key bytea NOT NULL, stream text NOT NULL, start bigint NOT NULL,
+    PRIMARY KEY (type, key, stream));
+CREATE TABLE _mesh_store_runs (
+    type text NOT NULL, key bytea NOT NULL, shard text NOT NULL, state text NOT NULL,
+    since bigint NOT NULL, member bigint NOT NULL, parent text NOT NULL,
+    cohort text NOT NULL DEFAULT '', queue text NOT NULL DEFAULT '',
+    priority bigint NOT NULL DEFAULT 5, failed bigint NOT NULL DEFAULT 0,
+    expiry bigint NOT NULL DEFAULT 0, ticket bigint NOT NULL DEFAULT 0,
+    bucket bigint AS (ascii(right(shard, 1)) % 10) STORED CHECK ({IN_ANY_BUCKET}),
+    in_lane boolean AS (state IN ('ready', 'suspect', 'isolated')) STORED,
+    PRIMARY KEY (type, key));
+CREATE INDEX _mesh_store_runs_by_state ON _mesh_store_runs (state, type, bucket, since, key);
+CREATE INDEX _mesh_store_runs_by_key ON _mesh_store_runs (state, failed, type, key);
+CREATE INDEX _mesh_store_runs_by_parent ON _mesh_store_runs (parent, type, key);
+CREATE INDEX _mesh_store_runs_by_lane
+    ON _mesh_store_runs (bucket, in_lane, type, state, queue, priority, since, ticket, key, shard);
+CREATE INDEX _mesh_store_runs_by_limiter
+    ON _mesh_store_runs (bucket, state, queue, priority, since, ticket, key);
+CREATE INDEX _mesh_store_runs_by_expiry ON _mesh_store_runs (shard, expiry, key);
+CREATE INDEX _mesh_store_runs_by_shard ON _mesh_store_runs (shard, state, expiry, key);
+CREATE TABLE _mesh_store_schemas (
+    digest text PRIMARY KEY, schema text NOT NULL, used bigint NOT NULL, absent text NOT NULL,
+    checksum bigint NOT NULL);
+CREATE TABLE _mesh_store_views (
+    id bigint PRIMARY KEY, type text NOT NULL, name text NOT NULL, key_type text, version text,
+    complete bigint NOT NULL, generation bigint NOT NULL, used bigint NOT NULL,
+    problem text NOT NULL, layout text NOT NULL DEFAULT '', table_id bigint NOT NULL DEFAULT 0,
+    UNIQUE (type, version));
+CREATE TABLE _mesh_store_view_hosts (
+    member bigint NOT NULL, type text NOT NULL, view_id bigint NOT NULL, name text NOT NULL,
+    PRIMARY KEY (member, type));
+CREATE TABLE _mesh_store_view_failures (
+    view_id bigint NOT NULL, key bytea NOT NULL, error text NOT NULL, PRIMARY KEY (view_id, key))"""
+
+TABLE_NAMES: Final[list[str]] = re.findall(r"CREATE TABLE (\w+)", _TABLES)
+
+
+def creation(is_cockroach: bool) -> list[str]:
+    """Return the statements that create the missing tables and indexes, without any row."""
+    # CockroachDB 19.2 has only the short form, and the other engines have only the standard one.
+    generated = "NOT NULL AS (" if is_cockroach else "NOT NULL GENERATED ALWAYS AS ("
+    sql = re.sub("CREATE (TABLE|INDEX)", r"\g<0> IF NOT EXISTS", _TABLES)
+    return sql.replace("AS (", generated).split(";\n")
+
+
+def short_history(table: str) -> str:
+    """Return CockroachDB's statement that applies `HISTORY` to a table."""
+    return f"ALTER TABLE {table} CONFIGURE ZONE USING gc.ttlseconds = {HISTORY}"
+
+
+@lru_cache(maxsize=64)
+def with_flags(sql: str) -> str:
+    """Replace the conditions of partial indexes in a shared query with the equivalent columns.
+
+    Every such query repeats the condition word for word, as the other databases require.
+    """
+    for condition, flag in _FLAGS.items():
+        sql = sql.replace(condition, flag)
+    return sql.replace("state || ''", "state")

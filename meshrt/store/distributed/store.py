@@ -1,0 +1,456 @@
+"""The store on distributed SQL: CockroachDB, or another engine with serializable transactions.
+
+The database decides every race by aborting one of the transactions, which is then repeated. It also
+does all replication, so every read is durable.
+"""
+
+from __future__ import annotations
+
+import secrets
+import sys
+import time
+from collections.abc import Awaitable, Callable, Collection, Sequence
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any, Final, TypeVar
+
+from meshrt.store import tables
+from meshrt.store.distributed import commits, expiry, schema
+from meshrt.store.distributed.errors import DuplicateKey, UnmetCondition
+from meshrt.store.distributed.schema import BUCKETS, IN_ANY_BUCKET
+from meshrt.store.distributed.statements import NOW, for_each, required, tuples, with_rows
+from meshrt.store.interface import (
+    Address,
+    Commit,
+    Cursor,
+    Index,
+    JournalRange,
+    Member,
+    Message,
+    Queue,
+    Receipt,
+    Scan,
+    StoreFailure,
+    Version,
+)
+from meshrt.store.postgres.store import LIMITED, load_driver, location_of
+from meshrt.store.schema import SCHEMA_VERSION
+from meshrt.store.shards import shard_name
+from meshrt.store.statements import Parameters, Row, Statement
+from meshrt.store.tables import ClaimChanges, Record, SqlStore
+
+if TYPE_CHECKING:
+    from meshrt.store.distributed.connection import DistributedConnection
+    from meshrt.store.view_tables import Dialect
+
+T = TypeVar("T")
+
+_DRIVER: Final = "meshrt.store.distributed.connection"
+
+# The seconds that the creation of the tables may take, and those that each written row adds.
+_CREATION_TIMEOUT: Final = 120.0
+_SECONDS_PER_VALUE: Final = 0.0003
+
+# The number of index entries that one statement of a poll or a scan reads.
+_POLL_ROWS: Final = 64
+_SCAN_ROWS: Final = 1024
+
+# The attempts of a transaction whose message ids collide with those of another member.
+_ID_ATTEMPTS: Final = 3
+
+_FIND_TABLES: Final = """
+SELECT tablename::text FROM pg_tables WHERE schemaname = current_schema()
+AND tablename IN ('_mesh_store', '_mesh_store_stamps')"""
+
+# Without its header, a store with data has lost a row, and must not pass for a new one.
+_CREATE_HEADER: Final = f"""
+INSERT INTO _mesh_store (schema_version, identifier, claims_version) SELECT {SCHEMA_VERSION}, $1, 0
+WHERE NOT EXISTS (SELECT 1 FROM _mesh_store) AND NOT EXISTS (SELECT 1 FROM _mesh_store_claims)
+AND NOT EXISTS (SELECT 1 FROM _mesh_store_states) RETURNING 1"""
+
+# The shared row takes over the counters of the member, so that their sums never go back.
+_EVICT: Final = (
+    "DELETE FROM _mesh_store_fences WHERE id = $1",
+    required((f"SELECT 1 {tables.EVICTED}", ()))[0],
+    "UPDATE _mesh_store_claims SET owner = NULL WHERE owner = $1",
+    "DELETE FROM _mesh_store_view_hosts WHERE member = $1",
+    tables.CHANGE_CLAIMS.format(
+        shards=f"1 + (SELECT claims_seq {tables.EVICTED})",
+        leases=f"1 + (SELECT leases_seq {tables.EVICTED})",
+    ),
+    f"DELETE {tables.EVICTED}",
+)
+
+_COUNTERS: Final = """
+SELECT 0, claims_version FROM _mesh_store
+UNION ALL SELECT id, claims_seq FROM _mesh_store_members"""
+
+_MESSAGES: Final = "FROM _mesh_store_messages WHERE"
+
+
+def _total(kind: str) -> str:
+    members = f"SELECT coalesce(sum({kind}_seq), 0)::bigint FROM _mesh_store_members"
+    return f"({kind}_version + ({members}))"
+
+
+class DistributedStore(SqlStore):
+    """A store in the database at `url`, which is a URL for libpq, in its current schema."""
+
+    NOW = NOW
+    POSITION = "strpos"
+    CONTAINS = "strpos(encode({data}, 'hex'), encode({part}, 'hex')) > 0"
+    IS_LISTED = "{value} IN (SELECT json_array_elements_text({list}::text::json))"
+    CLAIMS_VERSION = _total("claims")
+    LEASES_VERSION = _total("leases")
+    HAS_RECURSION = False
+    # Each range is a subquery that the database must plan.
+    _MAX_JOURNAL_RANGES = 128
+
+    def __init__(self, url: str) -> None:
+        super().__init__(f"the distributed store{location_of(url)}")
+        self.url = url
+        self._connection: DistributedConnection | None = None
+        # The types that have had a message. A poll looks up their timers, and searches for others.
+        self._message_types: set[str] = set()
+
+    @property
+    def is_cockroach(self) -> bool:
+        """Whether the database is CockroachDB. It is valid after the first statement."""
+        return self._connection is not None and self._connection.is_cockroach
+
+    # Statements.
+
+    async def _run(
+        self, sql: str, send: Callable[[DistributedConnection], Awaitable[T]], allowance: float
+    ) -> T:
+        if self._connection is None:
+            await load_driver(_DRIVER)
+            self._connection = sys.modules[_DRIVER].DistributedConnection(self.url, self.name)
+        verified = self._verified
+        self._verified = False
+        await self._connection.connect()
+        try:
+            # The rest of a statement depends on the number of its rows.
+            result = await self._within_deadline(sql[:40], send(self._connection), allowance)
+        except UnmetCondition:
+            self._verified = verified
+            raise
+        self._verified = verified
+        return result
+
+    async def _query(self, sql: str, *parameters: Any) -> list[Row]:
+        sql = schema.with_flags(sql)
+        allowance = len(parameters) * _SECONDS_PER_VALUE
+        return await self._run(sql, lambda connection: connection.run(sql, parameters), allowance)
+
+    async def _write(self, sql: str, *parameters: Any) -> list[Row]:
+        return await self._query(sql.replace("{guard}", "true"), *parameters)
+
+    async def transact(self, *statements: Statement, allowance: float = 0.0) -> bool:
+        """Run statements in one transaction, and return false if a `required` one has aborted it.
+
+        It may take `allowance` seconds longer than a small one. Raises `StoreError`.
+        """
+        allowance += sum(len(values) for _, values in statements) * _SECONDS_PER_VALUE
+        try:
+            await self._run(statements[0][0], lambda c: c.transact(statements), allowance)
+        except UnmetCondition:
+            return False
+        return True
+
+    async def write_if(self, condition: Statement, *statements: Statement) -> bool:
+        await self._verify()
+        writes = (required(condition), *statements)
+        return await self.transact(*[(sql.replace("{guard}", "true"), v) for sql, v in writes])
+
+    async def select_each(
+        self, kind: type[Record], sql: str, executions: Sequence[Row]
+    ) -> list[Record]:
+        if not executions:
+            return []
+        union, parameters = for_each(sql, executions)
+        return await self.select_records(kind, union, *parameters)
+
+    def first_rows(self, select: str, order: str, limit: int) -> str:
+        first = super().first_rows
+        parts = (f"({first(f'{select} AND bucket = {n}', order, limit)})" for n in BUCKETS)
+        return first(f"SELECT * FROM ({' UNION ALL '.join(parts)}) AS buckets", order, limit)
+
+    async def distinct_types(self, table: str, condition: str) -> list[str]:
+        sql = f"SELECT type FROM {table} WHERE {condition} AND type > $1 ORDER BY type LIMIT 1"
+        types = [""]
+        while rows := await self.select(sql, types[-1]):
+            types.append(rows[0][0])
+        return types[1:]
+
+    async def in_shards_of(self, member: int, type: str, parameters: Parameters) -> str:
+        # A subquery would become a join, and the database would sort all of its rows.
+        prefix = shard_name(type, 0)[:-1]
+        sql = f"""SELECT name FROM _mesh_store_claims
+            WHERE owner = $1 AND substr(name, 1, {len(prefix)}) = $2"""
+        shards = [name for (name,) in await self.select(sql, member, prefix)]
+        return f"shard || '' IN ({parameters.add('', *shards)})"
+
+    # Views.
+
+    def view_dialect(self) -> Dialect:
+        raise StoreFailure(f"{self.name} does not support views")
+
+    async def change_schema_if(self, condition: str, statements: Sequence[str]) -> None:
+        raise StoreFailure(f"{self.name} does not support views")
+
+    async def change_indexes(self, table: str, wanted: Collection[Index]) -> bool:
+        raise StoreFailure(f"{self.name} does not support views")
+
+    # Opening.
+
+    async def _has_tables(self) -> bool:
+        names = await self._query(_FIND_TABLES)
+        if ("_mesh_store_stamps",) in names:
+            raise StoreFailure(
+                f"{self.name} was created with a postgres:// URL. Use that scheme in MESH_STORE"
+            )
+        return bool(names and await self._query("SELECT 1 FROM _mesh_store"))
+
+    async def create_empty_tables(self) -> None:
+        """Create the missing tables and indexes, without the header. Raises `StoreError`.
+
+        Not every engine has transactional DDL, so any program can finish the work of another.
+        """
+        statements = [(sql, ()) for sql in schema.creation(self.is_cockroach)]
+        try:
+            await self.transact(*statements, allowance=_CREATION_TIMEOUT)
+        except DuplicateKey:
+            # PostgreSQL reports this once a concurrent creation has committed.
+            await self.transact(*statements, allowance=_CREATION_TIMEOUT)
+        if self.is_cockroach:
+            zones = [(schema.short_history(table), ()) for table in schema.TABLE_NAMES]
+            await self.transact(*zones, allowance=_CREATION_TIMEOUT)
+
+    async def _create_tables(self) -> bool:
+        await self.create_empty_tables()
+        return bool(await self._write(_CREATE_HEADER, secrets.token_hex(16)))
+
+    async def _migrate_tables(self) -> None:
+        raise self.corrupt(f"no such store has had the schema version {self.version}")
+
+    # Members.
+
+    async def join(self, member: Member) -> int | None:
+        await self.open()
+        rows = await self._write(
+            tables.JOIN.format(guard="true"), *tables.member_parameters(member)
+        )
+        return rows[0][0] if rows else None
+
+    async def evict(self, member: int, seq: int) -> None:
+        await self._verify()
+        await self.transact(*[(sql, (member, seq)) for sql in _EVICT], allowance=self.timeout)
+
+    async def _changed_claims(self, version: Version, is_complete: bool) -> ClaimChanges:
+        # The claims may be newer than the counters, which only makes the caller read them again.
+        counters = tuple(sorted(await self.select(_COUNTERS)))
+        known = dict(version.counters)
+        # An eviction or an import advances the first counter, and stamps no claim.
+        if is_complete or counters[0] not in version.counters:
+            return ClaimChanges(await self._claims("NOT is_lease"), True, counters)
+        stamps = [(id, known.get(id, 0)) for id, seq in counters if seq != known.get(id, 0)]
+        if not stamps:
+            return ClaimChanges([], False, counters)
+        changed = """SELECT name FROM _mesh_store_claims
+            WHERE NOT is_lease AND changed_by = $1 AND stamp > $2"""
+        union, parameters = for_each(changed, stamps)
+        return ClaimChanges(await self._claims(f"name IN ({union})", *parameters), False, counters)
+
+    # Commits.
+
+    async def _apply(self, commit: Commit) -> Receipt | None:
+        purge = await expiry.find_purge(self, commit)
+        ids = await self._transact_with_ids(
+            commit.messages,
+            lambda ids: commits.statements(commit, ids, purge),
+            tables.allowance(commit),
+        )
+        # A search for earlier casts would conflict with their senders, so the receipt has no ids.
+        return None if ids is None else Receipt([])
+
+    async def insert_messages(self, query: str, *parameters: Any) -> list[Row]:
+        rows = await self.select(query.replace("{guard}", "true"), *parameters)
+        if not (messages := [Message(*row) for row in rows]):
+            return []
+        ids = await self._transact_with_ids(messages, lambda ids: commits.insertion(messages, ids))
+        return [(id, *each.address) for id, each in zip(ids or (), messages, strict=True)]
+
+    async def _transact_with_ids(
+        self,
+        messages: Sequence[Message],
+        statements: Callable[[range], list[Statement]],
+        allowance: float = 0.0,
+    ) -> range | None:
+        """Run the transaction that inserts `messages`. Return their ids, or None if it aborts."""
+
+        async def attempt() -> range | None:
+            ids = await self._new_ids(messages)
+            return ids if await self.transact(*statements(ids), allowance=allowance) else None
+
+        for _ in range(_ID_ATTEMPTS - 1 if messages else 0):
+            with suppress(DuplicateKey):
+                return await attempt()
+        return await attempt()
+
+    async def _new_ids(self, messages: Sequence[Message]) -> range:
+        """Return ids above those of the stored messages that `messages` must not overtake.
+
+        An id is the time in nanoseconds, unless such a message has a greater one. Their order thus
+        depends neither on a shared counter nor on synchronized clocks.
+        """
+        last = time.time_ns()
+        queues = sorted({(*each.address, due) for each in messages for due in (0, each.due)})
+        query = f"SELECT max(id) {_MESSAGES} (type, key, due) IN ({{rows}}) AND id > $1"
+        for sql, parameters in with_rows(query, queues, last):
+            last = (await self.select(sql, *parameters))[0][0] or last
+        first = last + 1 + secrets.randbelow(1 << 16)
+        return range(first, first + len(messages))
+
+    async def missing_messages(self, messages: Sequence[tuple[int, int]]) -> Sequence[int]:
+        query = f"SELECT id {_MESSAGES} (bucket, id, checksum) IN ({{rows}})"
+        stored: set[Row] = set()
+        for sql, parameters in with_rows(query, commits.with_buckets(messages)):
+            stored.update(await self.select(sql, *parameters))
+        return [id for id, _ in messages if (id,) not in stored]
+
+    # Reads.
+
+    async def _look_up(
+        self, table: str, key: str, columns: str, size: str, keys: Sequence[Row]
+    ) -> list[Row]:
+        """Return the rows with `keys` in their order, each with its size, up to `READ_BYTES`."""
+        if not keys:
+            return []
+        parameters = Parameters()
+        listed = [parameters.add(*each) for each in keys]
+        numbered = ", ".join(f"({each}, {n})" for n, each in enumerate(listed))
+        # The list of keys keeps a planner with outdated statistics from scanning the table.
+        rows = f"""
+            SELECT *, {size} AS size FROM (
+                SELECT * FROM {table} WHERE ({key}) IN (({"), (".join(listed)}))
+            ) AS found JOIN (VALUES {numbered}) AS wanted ({key}, n) USING ({key})"""
+        sql = LIMITED.format(columns=columns, rows=rows, window="ORDER BY n", order="n")
+        return await self.select(sql, *parameters)
+
+    async def _find(
+        self, entities: Sequence[Address], requests: Sequence[tuple[str, bytes, bytes]]
+    ) -> tuple[list[Row], list[Row]]:
+        size = "coalesce(length(state), 0) + length(replies)"
+        states = await self._look_up(
+            "_mesh_store_states", "type, key", tables.STATE_COLUMNS, size, entities
+        )
+        # An expired row counts as empty, so that it never hides a row beyond the limit.
+        is_expired = f"expiry < {NOW}"
+        columns = f"{tables.REQUEST_COLUMNS}, {is_expired}"
+        size = f"CASE WHEN {is_expired} THEN 0 ELSE length(reply) END"
+        rows = await self._look_up("_mesh_store_requests", "type, key, id", columns, size, requests)
+        expired = [row for row in rows if row[-2]]
+        verdicts = await expiry.are_held(self, [(row[2], row[-3]) for row in expired])
+        gone = {row[:3] for row, is_held in zip(expired, verdicts, strict=True) if not is_held}
+        return states, [(*row[:-2], row[-1]) for row in rows if row[:3] not in gone]
+
+    async def _find_journals(self, ranges: Sequence[JournalRange]) -> list[Row]:
+        query = f"""
+            SELECT {tables.JOURNAL_COLUMNS}, $6 AS n, length(data) AS size FROM _mesh_store_journal
+            WHERE type = $1 AND key = $2 AND stream = $3 AND position >= $4
+            ORDER BY position LIMIT $5"""
+        rows, parameters = for_each(query, [(*each, n) for n, each in enumerate(ranges)])
+        columns = f"{tables.JOURNAL_COLUMNS}, n"
+        order = "n, position"
+        sql = LIMITED.format(columns=columns, rows=rows, window=f"ORDER BY {order}", order=order)
+        return await self.select(sql, *parameters)
+
+    async def _find_messages(
+        self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int
+    ) -> tuple[list[Row], list[Row]]:
+        columns = f"{tables.MESSAGE_COLUMNS}, id"
+        select = f"""
+            SELECT {columns}, $3 AS n, length(arguments) AS size
+            {_MESSAGES} type = $1 AND key = $2 AND due BETWEEN $4 AND $5
+            ORDER BY due, id LIMIT $6"""
+        rows, parameters = for_each(
+            select,
+            [
+                (type, key, n, *dues, limit)
+                for n, (_, key) in enumerate(entities)
+                for dues in ((0, 0), (1, now))
+            ],
+        )
+        order = "n, due, id"
+        window = f"PARTITION BY due > 0 ORDER BY {order}"
+        sql = LIMITED.format(columns=columns, rows=rows, window=window, order=order)
+        found = await self.select(sql, *parameters)
+        return [row for row in found if row[3] <= 0], [row for row in found if row[3] > 0]
+
+    async def due_queues(self, now: int) -> Sequence[Queue]:
+        queues: set[Queue] = set()
+        while True:
+            parameters = Parameters([now])
+            casts = {queue.type for queue in queues if not queue.is_timers}
+            timers = self._message_types - {queue.type for queue in queues if queue.is_timers}
+            conditions = (
+                f"is_cast{_other_types(casts, parameters)}",
+                f"type IN ({parameters.add('', *sorted(timers))}) AND {IN_ANY_BUCKET} "
+                "AND due BETWEEN 1 AND $1",
+                f"true{_other_types(self._message_types, parameters)}",
+            )
+            sql = " UNION ALL ".join(
+                f"(SELECT type, {kind} {_MESSAGES} {condition} LIMIT {_POLL_ROWS})"
+                for kind, condition in enumerate(conditions)
+            )
+            rows = await self.select(sql, *parameters)
+            queues.update(Queue(type, kind == 1) for type, kind in rows if kind < 2)
+            new_types = {type for type, kind in rows if kind == 2}
+            self._message_types |= new_types
+            if len(rows) < _POLL_ROWS and not new_types:
+                return sorted(queues)
+
+    async def scan(
+        self, member: int, shards: Sequence[str], queue: Queue, after: Cursor | None, now: int
+    ) -> Scan:
+        parameters = Parameters()
+        in_shards = f"shard IN ({parameters.add('', *shards)})"
+        if not queue.is_timers:
+            start = after if isinstance(after, tuple) else ("", b"")
+            sql = f"""
+                SELECT shard, key {_MESSAGES} is_cast AND type = {parameters.add(queue.type)}
+                AND {in_shards} AND (shard, key) > {tuples(parameters, [start])}
+                ORDER BY shard, key LIMIT {_SCAN_ROWS}"""
+            casts = await self.select(sql, *parameters)
+            keys = list(dict.fromkeys(key for _, key in casts))
+            end = casts[-1] if len(casts) == _SCAN_ROWS else None
+            return Scan(keys, len(keys), end, await self._newest(queue) if after and end else ())
+        if after is None or isinstance(after, int):
+            # Few timers are due at a time, so a subquery for each shard would mostly be wasted.
+            sql = f"""
+                SELECT due, id, key {_MESSAGES} {in_shards} AND due > {parameters.add(after or 0)}
+                AND due <= {parameters.add(now)} LIMIT {_SCAN_ROWS}"""
+            if len(timers := await self.select(sql, *parameters)) < _SCAN_ROWS:
+                return Scan(
+                    list(dict.fromkeys(key for *_, key in sorted(timers))), len(timers), None
+                )
+        return await super().scan(member, shards, queue, after, now)
+
+    async def _newest(self, queue: Queue) -> tuple[bytes, ...]:
+        """Return `Scan.newest`."""
+        query = f"SELECT id, type, key, due {_MESSAGES} bucket = $1 ORDER BY id DESC LIMIT 200"
+        rows, parameters = for_each(query, [(bucket,) for bucket in BUCKETS])
+        sql = f"""
+            SELECT key FROM ({rows}) AS newest WHERE type = {parameters.add(queue.type)} AND due = 0
+            ORDER BY id DESC LIMIT 64"""
+        return tuple(key for (key,) in await self.select(sql, *parameters))
+
+    async def aclose(self) -> None:
+        self._verified = False
+        if self._connection is not None:
+            self._connection.close()
+
+
+def _other_types(types: Collection[str], parameters: Parameters) -> str:
+    """Return further conditions that exclude `types`. Unlike `NOT IN`, they skip index entries."""
+    return "".join(f" AND type <> {parameters.add(name)}" for name in sorted(types))
