@@ -33,6 +33,10 @@ def state(key: bytes, data: bytes | None = b"state", shard: str = SHARD) -> Stat
     return StateRow("Cart", key, shard, "Int", data, b"")
 
 
+def tombstone(key: bytes, shard: str = SHARD) -> StateRow:
+    return state(key, None, shard)._replace(replies=b"replies")
+
+
 def message(
     arguments: bytes, due: int = 0, timer: bytes | None = None, key: bytes = b"k"
 ) -> Message:
@@ -54,7 +58,8 @@ def run_row(key: bytes = b"k", state: str = "running") -> RunRow:
 async def published_view(store: SqlStore, type: str, definition: ViewDefinition) -> ViewChanges:
     """Create and publish a view, and return its changes without rows."""
     await view_catalogue.create(store, type, definition)
-    (entry,) = [entry for entry in await view_catalogue.read(store) if entry.type == type]
+    wanted = type, view_catalogue.version_of(definition)
+    (entry,) = [e for e in await view_catalogue.read(store) if (e.type, e.version) == wanted]
     await view_catalogue.publish(store, entry)
     if entry.layout is None:
         raise Violation("a view with a layout", entry)

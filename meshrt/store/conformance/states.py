@@ -12,12 +12,12 @@ from meshrt.store.conformance.rows import (
     expiries,
     request,
     state,
+    tombstone,
 )
 from meshrt.store.interface import (
     ID_LIFETIME,
     NEVER,
     READ_BYTES,
-    StateRow,
     encode_key,
 )
 
@@ -59,10 +59,6 @@ async def check_requests_expire_by_the_clock_of_the_store(nodes: Nodes) -> None:
         expect_between(found.expiry - ID_LIFETIME, max(before, 1), await node.time())
         await expire(node.store, b"id")
         expect((await node.store.load([], wanted)).requests, [])
-
-
-def tombstone(key: bytes, shard: str = SHARD) -> StateRow:
-    return state(key, None, shard)._replace(replies=b"replies")
 
 
 async def check_tombstone_with_replies_lasts_into_the_next_life(nodes: Nodes) -> None:

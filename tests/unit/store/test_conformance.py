@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+import inspect
+import pkgutil
 from collections.abc import Callable, Iterator
 from contextlib import aclosing
 from functools import partial
-from itertools import count
+from importlib import import_module
+from itertools import count, repeat
 from pathlib import Path
 from typing import Any
 
 import pytest
 import trio
 
+from meshrt.store import queries
 from meshrt.store.conformance import messages
 from meshrt.store.conformance.nodes import Nodes
 from meshrt.store.conformance.rows import CASTS, SHARDS, TIMERS, message
@@ -87,6 +91,34 @@ def conformance(check: Check) -> Callable[..., None]:
 
 
 globals().update({f"test_{name}": conformance(check) for name, check in CHECKS.items()})
+
+
+def test_checks_call_every_public_function_of_the_queries(monkeypatch: pytest.MonkeyPatch) -> None:
+    uncalled = set()
+
+    def watch(owner: Any, module: str) -> None:
+        for name, value in [*vars(owner).items()]:
+            if name.startswith("_") or getattr(value, "__module__", "") != module:
+                continue
+            if inspect.isclass(value) and not issubclass(value, tuple):
+                watch(value, module)
+            elif inspect.isfunction(value):
+                uncalled.add(label := f"{module}.{value.__qualname__}")
+
+                def call(
+                    *args: Any, _label: str = label, _function: Any = value, **named: Any
+                ) -> Any:
+                    uncalled.discard(_label)
+                    return _function(*args, **named)
+
+                monkeypatch.setattr(owner, name, call)
+
+    for info in pkgutil.iter_modules(queries.__path__, f"{queries.__name__}."):
+        watch(import_module(info.name), info.name)
+    assert len(uncalled) > 90
+    for check in CHECKS.values():
+        conformance(check)(repeat(memory_store()).__next__)
+    assert uncalled == set(), "Add a check to meshrt/store/conformance"
 
 
 def detail(check: Check) -> Callable[..., None]:
