@@ -14,12 +14,13 @@ import re
 import socket
 import ssl
 from math import inf
-from typing import Final, NamedTuple
+from typing import Final
 
 import trio
 from psycopg import OperationalError, pq
 from trio.lowlevel import wait_readable, wait_writable
 
+from meshrt.sql.postgres.failover import Address, avoid, by_health
 from meshrt.system.descriptors import real_cause
 from meshrt.system.forking import closing_on_fork
 
@@ -48,26 +49,24 @@ class ConnectionFailed(Exception):
     """A failure to connect. The message is for the program, and never contains a password."""
 
 
-class _Address(NamedTuple):
-    """A candidate address. The fields are libpq options. `hostaddr` is empty for a Unix socket."""
-
-    host: str
-    hostaddr: str
-    port: str
-
-
 async def connect(
-    conninfo: str, seconds: float, defaults: Options | None = None, rotation: int = 0
+    conninfo: str,
+    seconds: float,
+    defaults: Options | None = None,
+    rotation: int = 0,
+    *,
+    fails_over: bool = False,
 ) -> pq.abc.PGconn:
     """Open a non-blocking connection, in at most `seconds` for all hosts together.
 
     `conninfo` is a URL or a list of `key=value` pairs, and overrides the libpq options in
-    `defaults`. The first `rotation` addresses are tried last. Raises `ConnectionFailed`.
+    `defaults`. The first `rotation` addresses are tried last. With `fails_over`, those that have
+    failed come after all others. Raises `ConnectionFailed`.
     """
     explicit_options = (defaults or {}) | _parse(conninfo)
     try:
         with trio.move_on_after(max(0.0, seconds)):
-            return await _connect(explicit_options, rotation)
+            return await _connect(explicit_options, rotation, fails_over)
     except ConnectionFailed:
         if not _may_have_misplaced_password(explicit_options):
             raise
@@ -113,7 +112,7 @@ def _may_have_misplaced_password(explicit_options: Options) -> bool:
     )
 
 
-async def _connect(explicit_options: Options, rotation: int) -> pq.abc.PGconn:
+async def _connect(explicit_options: Options, rotation: int, fails_over: bool) -> pq.abc.PGconn:
     effective = _with_defaults(explicit_options)
     options = explicit_options | {"client_encoding": "UTF8"}
     if effective.get("sslrootcert") == "system" and effective.get("sslmode") == "verify-full":
@@ -122,19 +121,22 @@ async def _connect(explicit_options: Options, rotation: int) -> pq.abc.PGconn:
     addresses = await _addresses(effective)
     first = rotation % len(addresses)
     addresses = addresses[first:] + addresses[:first]
+    if fails_over:
+        addresses = by_health(addresses)
     while addresses:
         lists = map(",".join, zip(*addresses, strict=True))
-        connection = _start(options | dict(zip(_Address._fields, lists, strict=True)))
+        connection = _start(options | dict(zip(Address._fields, lists, strict=True)))
         try:
             if await _establish(connection, timeout):
                 return connection
             # libpq moves on after other failures, but has no way to skip an unresponsive server.
-            silent = _current(connection)
+            silent = address_of(connection)
         except BaseException:
             connection.finish()
             raise
         connection.finish()
-        others = [address for address in addresses if not _matches(address, silent)]
+        avoid(silent)
+        others = [address for address in addresses if not address.matches(silent)]
         addresses = others if len(others) < len(addresses) else addresses[1:]
     raise ConnectionFailed(explain(_TIMED_OUT))
 
@@ -186,22 +188,22 @@ def _timeout(options: Options) -> float:
         raise ConnectionFailed("connection failed: connect_timeout must be an integer") from None
 
 
-async def _addresses(options: Options) -> list[_Address]:
+async def _addresses(options: Options) -> list[Address]:
     """Resolve the host names. Like libpq, skip a name that is unknown if there are others."""
-    hosts, numbers, ports = (options.get(name, "").split(",") for name in _Address._fields)
+    hosts, numbers, ports = (options.get(name, "").split(",") for name in Address._fields)
     count = max(len(hosts), len(numbers))
     hosts, numbers = (
         option_values * count if option_values == [""] else option_values
         for option_values in (hosts, numbers)
     )
     ports = ports * count if len(ports) == 1 else ports
-    addresses: list[_Address] = []
+    addresses: list[Address] = []
     reason = "no address"
     for host, number, port in zip(hosts, numbers, ports, strict=True):
         if not re.fullmatch(r"\s*\+?[0-9]*\s*", port):
             raise ConnectionFailed("invalid port: it must be a number")
         if number or not host or host.startswith(("/", "@")):
-            addresses.append(_Address(host, number, port))
+            addresses.append(Address(host, number, port))
             continue
         try:
             address_infos = await trio.socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
@@ -210,7 +212,7 @@ async def _addresses(options: Options) -> list[_Address]:
         except UnicodeError:
             reason = "invalid host name"
         else:
-            addresses += (_Address(host, str(place[0]), port) for *_, place in address_infos)
+            addresses += (Address(host, str(place[0]), port) for *_, place in address_infos)
     if not addresses:
         raise ConnectionFailed(f"DNS resolution failed: {reason}")
     return addresses
@@ -224,7 +226,7 @@ async def _establish(connection: pq.abc.PGconn, timeout: float) -> bool:
         while step != pq.PollingStatus.OK:
             if connection.status == pq.ConnStatus.BAD:
                 raise ConnectionFailed(explain(connection.get_error_message()))
-            if address != (address := _current(connection)):
+            if address != (address := address_of(connection)):
                 scope.deadline = trio.current_time() + timeout
             wait = wait_readable if step == pq.PollingStatus.READING else wait_writable
             with closing_on_fork(connection.socket):
@@ -235,14 +237,9 @@ async def _establish(connection: pq.abc.PGconn, timeout: float) -> bool:
     return False
 
 
-def _current(connection: pq.abc.PGconn) -> _Address:
-    """Return the address that libpq is trying."""
-    return _Address(*map(os.fsdecode, (connection.host, connection.hostaddr, connection.port)))
-
-
-def _matches(address: _Address, current: _Address) -> bool:
-    """Compare with the address that libpq reports, in which it has filled the empty fields."""
-    return all(mine in ("", theirs) for mine, theirs in zip(address, current, strict=True))
+def address_of(connection: pq.abc.PGconn) -> Address:
+    """Return the address that libpq is trying or has reached."""
+    return Address(*map(os.fsdecode, (connection.host, connection.hostaddr, connection.port)))
 
 
 def explain(message: str) -> str:

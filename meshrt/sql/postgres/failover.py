@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import re
-from typing import Final
+from collections import deque
+from collections.abc import Callable
+from typing import Final, NamedTuple
+
+from meshrt.process.core.run_state import per_run
 
 FAST_FAILURE: Final = {
-    "connect_timeout": "3",
+    "connect_timeout": "2",
     "tcp_user_timeout": "3000",
     "keepalives_idle": "1",
     "keepalives_interval": "1",
@@ -25,6 +29,53 @@ _MISCONFIGURED: Final = re.compile(
     r"authentication|password|does not exist|invalid |pg_hba|permission denied|certificate|^URL "
     r"|does not support SSL|unsupported startup parameter"
 )
+
+
+class Address(NamedTuple):
+    """A server's address. The fields are libpq options. `hostaddr` is empty for a Unix socket."""
+
+    host: str
+    hostaddr: str
+    port: str
+
+    def matches(self, reported: Address) -> bool:
+        """Compare with an address that libpq reports, in which it has filled the empty fields."""
+        return all(mine in ("", theirs) for mine, theirs in zip(self, reported, strict=True))
+
+
+# The addresses that have failed, oldest first.
+_failed: Final[deque[Address]] = per_run(deque(maxlen=64))
+
+READERS: Final[dict[Callable[[], None], Address]] = per_run({})
+"""For each read-only connection, a function that closes it, and the address of its server."""
+
+
+def avoid(address: Address) -> None:
+    """Record that a server has failed, so that `by_health` puts it last."""
+    if address in _failed:
+        _failed.remove(address)
+    _failed.append(address)
+
+
+def by_health(addresses: list[Address]) -> list[Address]:
+    """Return the addresses that have never failed, and then the others by their last failure.
+
+    A frozen server would otherwise delay each new connection, and a replaced primary that still
+    runs would be chosen again.
+    """
+    failed = list(enumerate(_failed, 1))
+    return sorted(
+        addresses, key=lambda mine: max((n for n, each in failed if mine.matches(each)), default=0)
+    )
+
+
+def abandon(address: Address) -> None:
+    """Close the read-only connections to a server that is no longer the primary.
+
+    If it is frozen, their queries would wait until their timeout, or until it returns stale rows.
+    """
+    for close in [close for close, server in READERS.items() if server == address]:
+        close()
 
 
 def is_misconfigured(reason: str) -> bool:

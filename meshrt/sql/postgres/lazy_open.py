@@ -23,11 +23,10 @@ NOT_INSTALLED: Final = (
 
 
 class ReadOnly(NamedTuple):
-    """The options of a `ReadOnlyPostgresSession`. The last two are arguments of `connect`."""
+    """The options of a `ReadOnlyPostgresSession`. `defaults` is an argument of `connect`."""
 
     timeout: float
     defaults: dict[str, str]
-    rotation: int
 
 
 def is_conninfo(text: str) -> bool:
@@ -72,7 +71,7 @@ async def _open(url: str, seconds: float, read_only: ReadOnly | None) -> Variant
     try:
         if read_only is None:
             return Ok(PostgresSession(await connect(url, seconds)))
-        connection = await connect(url, seconds, read_only.defaults, read_only.rotation)
+        connection = await connect(url, seconds, read_only.defaults, fails_over=True)
         return Ok(ReadOnlyPostgresSession(connection, read_only.timeout))
     except ConnectionFailed as error:
         return Err(str(error))

@@ -13,7 +13,9 @@ from typing import Any, Final
 
 from psycopg import pq
 
-from meshrt.sql.postgres.failover import REJECT_STANDBY
+from meshrt.process import scheduler
+from meshrt.sql.postgres.connecting import address_of
+from meshrt.sql.postgres.failover import READERS, REJECT_STANDBY, avoid
 from meshrt.sql.postgres.session import PostgresSession
 
 _BEGIN: Final = b"BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"
@@ -39,7 +41,7 @@ class ReadOnlyPostgresSession(PostgresSession):
     The connection closes when a pooler has sent a transaction to a standby.
     """
 
-    __slots__ = ("_idle_limit", "_limit", "_position", "_stays_open")
+    __slots__ = ("_idle_limit", "_limit", "_position", "_stays_open", "address")
 
     def __init__(self, connection: pq.abc.PGconn, timeout: float) -> None:
         super().__init__(connection)
@@ -50,6 +52,7 @@ class ReadOnlyPostgresSession(PostgresSession):
         # The position of the program's statement in the pipeline.
         self._position = 0
         self._stays_open = False
+        self.address = READERS[self._abandon] = address_of(connection)
 
     def _submit(self, sql: str, send: Callable[..., None], *arguments: Any) -> None:
         connection = self._connection
@@ -78,6 +81,14 @@ class ReadOnlyPostgresSession(PostgresSession):
     def overdue(self, now: float) -> None:
         # A working server has reported its own timeout by now.
         self._lose("the server is not responding")
+
+    def _abandon(self) -> None:
+        scheduler.hooks.in_turn(self._lose, "the store has moved to another server")
+
+    def _lose(self, reason: str) -> None:
+        if READERS.pop(self._abandon, None) and self._in_flight:
+            avoid(self.address)
+        super()._lose(reason)
 
     def _on_pipeline_end(self) -> None:
         connection, results = self._connection, self._results

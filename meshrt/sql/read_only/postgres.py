@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
-from meshrt.sql.postgres.failover import FAST_FAILURE, is_misconfigured
+from meshrt.sql.postgres.failover import FAST_FAILURE, avoid, is_misconfigured
 from meshrt.sql.postgres.lazy_open import NOT_INSTALLED, ReadOnly, open_session
 from meshrt.values import Err
 
@@ -35,26 +35,22 @@ class PrimaryOpener:
     def __init__(self, url: str, timeout: float) -> None:
         self._url = url
         self._timeout = timeout
-        self._rotation = 0
 
     def __call__(self, me: Process, seconds: float) -> Steps:
         """Connect. After a transient failure, try again for up to `seconds`."""
         due, interval = monotonic() + seconds, _FIRST_INTERVAL
         while True:
-            rotation = self._rotation
-            result = yield from self._connect(me, min(due, monotonic() + _ATTEMPT), rotation)
+            result = yield from self._connect(me, min(due, monotonic() + _ATTEMPT))
             if not isinstance(result, Err):
                 return result
-            # A pooler accepts a login even if its server is down, so libpq stays with its address.
-            self._rotation = rotation + 1
             is_lasting = result._0 == NOT_INSTALLED or is_misconfigured(result._0)
             if is_lasting or monotonic() + 2 * interval >= due:
                 return result
             yield from me.trio(trio.sleep, interval)
             interval = min(2 * interval, _MAX_INTERVAL)
 
-    def _connect(self, me: Process, due: float, rotation: int) -> Steps:
-        options = ReadOnly(self._timeout, _DEFAULTS, rotation)
+    def _connect(self, me: Process, due: float) -> Steps:
+        options = ReadOnly(self._timeout, _DEFAULTS)
         result: Any = yield from open_session(me, self._url, due - monotonic(), options)
         if not isinstance(result, Err) and result._0.pooled:
             is_primary = False
@@ -64,5 +60,7 @@ class PrimaryOpener:
                 if not is_primary:
                     result._0.close()
             if not is_primary:
+                # A pooler accepts a login even if its server is down, so libpq would stay with it.
+                avoid(result._0.address)
                 return Err("the connection pooler does not reach the primary server")
         return result  # type: ignore[no-any-return]

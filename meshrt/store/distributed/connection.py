@@ -9,6 +9,7 @@ from typing import Any, Final
 import trio
 from psycopg import OperationalError, pq
 
+from meshrt.sql.postgres.failover import avoid
 from meshrt.store.distributed.errors import DuplicateKey, UnmetCondition
 from meshrt.store.distributed.statements import PLACEHOLDER
 from meshrt.store.interface import StoreError, StoreUnavailable
@@ -100,7 +101,8 @@ class DistributedConnection(Connection):
 
     def close(self) -> None:
         # A server that is cut off from the others still accepts connections.
-        self._rotation += self._connection is not None
+        if self._connection is not None and self._address is not None:
+            avoid(self._address)
         super().close()
 
 

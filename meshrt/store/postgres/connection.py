@@ -17,8 +17,15 @@ from psycopg import OperationalError, pq
 from psycopg.adapt import Transformer
 from trio.lowlevel import wait_readable, wait_writable
 
-from meshrt.sql.postgres.connecting import ConnectionFailed, connect
-from meshrt.sql.postgres.failover import FAST_FAILURE, REJECT_STANDBY, is_misconfigured
+from meshrt.sql.postgres.connecting import ConnectionFailed, address_of, connect
+from meshrt.sql.postgres.failover import (
+    FAST_FAILURE,
+    REJECT_STANDBY,
+    Address,
+    abandon,
+    avoid,
+    is_misconfigured,
+)
 from meshrt.store.interface import StoreError, StoreFailure, StoreUnavailable
 from meshrt.system.forking import close_on_fork
 
@@ -103,6 +110,8 @@ class Connection:
         self._connection: pq.abc.PGconn | None = None
         self._lock_timeout = lock_timeout
         self._rotation = 0
+        # The address of the last connection that has worked.
+        self._address: Address | None = None
         self._read_only = read_only
         # The names of the prepared statements, or None if the connection may be a pooler's.
         self._prepared: dict[tuple[str, tuple[int, ...]], bytes] | None = None
@@ -122,16 +131,18 @@ class Connection:
         try:
             with trio.fail_after(_CONNECT_TIMEOUT):
                 connection = await connect(
-                    self._url, _CONNECT_TIMEOUT, self._defaults, self._rotation
+                    self._url, _CONNECT_TIMEOUT, self._defaults, self._rotation, fails_over=True
                 )
-                # A pooler accepts a login from its cache, even if its server is down or a standby.
-                # Unless the first statement succeeds, the next attempt starts at another address.
-                self._rotation += 1
+                address = address_of(connection)
                 self._connection = connection
                 self._prepared = None
                 connection.notice_handler = self._on_notice
-                await self._configure(connection)
-                self._rotation -= 1
+                try:
+                    await self._configure(connection)
+                except StoreError:
+                    # A pooler accepts a login even if its server is down or a standby.
+                    avoid(address)
+                    raise
         except trio.TooSlowError:
             raise StoreUnavailable(f"{self._name} is unavailable: connection timed out") from None
         except ConnectionFailed as error:
@@ -144,6 +155,9 @@ class Connection:
         if connection.parameter_status(b"server_encoding") not in (b"UTF8", b"SQL_ASCII"):
             self.close()
             raise StoreFailure(f"cannot use {self._name}: the database's encoding must be UTF8")
+        if self._address and self._address != address and not self._read_only:
+            abandon(self._address)
+        self._address = address
 
     async def _configure(self, connection: pq.abc.PGconn) -> None:
         """Run the first statement of a new connection."""
@@ -195,6 +209,9 @@ class Connection:
 
     def _abandon(self, error: BaseException) -> BaseException:
         """Close the connection after an exception, and return the one that the caller gets."""
+        if isinstance(error, trio.Cancelled) and self._connection is not None:
+            # The server has missed a deadline.
+            avoid(address_of(self._connection))
         self.close()
         if isinstance(error, OperationalError):
             reason = str(error).strip().partition("\n")[0]

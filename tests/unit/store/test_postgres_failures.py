@@ -267,10 +267,10 @@ def test_silence_during_connection_setup_has_a_deadline(
 
     shake_hands = postgres_connection.connect
 
-    async def connect_to_silence(*arguments: Any) -> Any:
+    async def connect_to_silence(*arguments: Any, **options: Any) -> Any:
         if stage == "handshake":
             gate.cut()
-        connection = await shake_hands(*arguments)
+        connection = await shake_hands(*arguments, **options)
         gate.cut()
         return connection
 
