@@ -17,10 +17,10 @@ from meshrt.store.statements import Row
 LAST_KEY: Final = b"\xff"
 """A bound that is greater than every encoded key."""
 
-_SHARDS_PER_PAGE: Final = 256
-
 
 class _Store(Protocol):
+    SHARDS_PER_PAGE: int
+
     async def select_each(self, kind: Any, sql: str, executions: Sequence[Row]) -> list[Any]: ...
 
 
@@ -48,7 +48,7 @@ async def read_page(
     `sql` runs for each shard. `$1` is the shard, `$2` the limit of its entries, `$3` the `bound`,
     and the further parameters are the position after which it must start.
     """
-    shards = list(islice(positions, _SHARDS_PER_PAGE))
+    shards = list(islice(positions, store.SHARDS_PER_PAGE))
     limit = max(size // max(len(shards), 1), 1)
     parameters = [(shard, limit, bound, *positions[shard]) for shard in shards]
     records: list[R] = await store.select_each(kind, sql, parameters)

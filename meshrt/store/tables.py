@@ -350,6 +350,9 @@ class SqlStore(Store, ABC):
     HAS_RECURSION = True
     """Whether the database has recursive queries."""
 
+    SHARDS_PER_PAGE = 256
+    """The maximum number of shards in one statement of `shard_pages`."""
+
     _MAX_JOURNAL_RANGES = JOURNAL_ROWS
 
     def __init__(self, name: str) -> None:

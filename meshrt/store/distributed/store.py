@@ -102,7 +102,8 @@ class DistributedStore(SqlStore):
     CLAIMS_VERSION = _total("claims")
     LEASES_VERSION = _total("leases")
     HAS_RECURSION = False
-    # Each range is a subquery that the database must plan.
+    # Each shard and each range is a subquery that the database must plan.
+    SHARDS_PER_PAGE = 32
     _MAX_JOURNAL_RANGES = 128
 
     def __init__(self, url: str) -> None:
