@@ -14,7 +14,7 @@ from meshrt.store.distributed.errors import DuplicateKey, UnmetCondition
 from meshrt.store.distributed.statements import PLACEHOLDER
 from meshrt.store.interface import StoreError, StoreUnavailable
 from meshrt.store.postgres.connection import Connection, encode_parameters, sqlstate
-from meshrt.store.statements import Statement
+from meshrt.store.statements import Row, Statement
 
 # These SQLSTATEs prove that the transaction was rolled back. 40003, an ambiguous result, does not.
 _CONFLICTS: Final = ("40001", "40P01")
@@ -28,11 +28,15 @@ _SERVER_ERRORS: Final = ("58", "XX")
 _FIRST_DELAY: Final = 0.002
 _MAX_DELAY: Final = 0.25
 
-_SERIALIZABLE: Final = "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL SERIALIZABLE"
+# In YugabyteDB, a serializable read takes locks unless its transaction is read-only.
+_BEGIN: Final = "BEGIN ISOLATION LEVEL SERIALIZABLE"
+_BEGIN_READING: Final = f"{_BEGIN} READ ONLY".encode()
 
 
 class DistributedConnection(Connection):
     """A connection to any server of a cluster. The caller's deadline limits the repetitions.
+
+    With parameters, `run` can only read. The session has no settings, so it may be a pooler's.
 
     Attributes:
         is_cockroach: Whether the last server that it has reached is CockroachDB.
@@ -48,10 +52,9 @@ class DistributedConnection(Connection):
 
     async def _configure(self, connection: pq.abc.PGconn) -> None:
         self.is_cockroach = connection.parameter_status(b"crdb_version") is not None
-        await self.run(_SERIALIZABLE, None)
 
-    async def transact(self, statements: Sequence[Statement]) -> None:
-        """Run statements in one transaction on the open connection. Raises `StoreError`.
+    async def transact(self, statements: Sequence[Statement]) -> list[Row]:
+        """Run statements in one transaction, and return the last rows. Raises `StoreError`.
 
         The server receives them as one message, so it holds no lock while it waits for this node.
         The protocol allows no parameters in such a message, so libpq quotes the values.
@@ -68,7 +71,7 @@ class DistributedConnection(Connection):
             body = "".join(f"{bind(*statement)};\n" for statement in statements)
         except (OperationalError, UnicodeError) as error:
             raise self._abandon(error) from None
-        await self.run(f"BEGIN ISOLATION LEVEL SERIALIZABLE;\n{body}COMMIT", None)
+        return await self.run(f"{_BEGIN};\n{body}COMMIT", None)
 
     async def _execute(self, sql: str, parameters: Any, lock_timeout: int) -> pq.abc.PGresult:
         connection = self._connection
@@ -79,7 +82,11 @@ class DistributedConnection(Connection):
                 connection.send_query(sql.encode())
             else:
                 types, values = encode_parameters(parameters)
+                connection.enter_pipeline_mode()
+                connection.send_query_params(_BEGIN_READING, None)
                 connection.send_query_params(sql.encode(), values, types, [1] * len(types), 1)
+                connection.send_query_params(b"COMMIT", None)
+                connection.pipeline_sync()
             result = await self._result(connection)
             if connection.transaction_status == pq.TransactionStatus.INERROR:
                 connection.send_query(b"ROLLBACK")
@@ -88,6 +95,10 @@ class DistributedConnection(Connection):
                 return result
             await trio.sleep(random.SystemRandom().uniform(0, max_delay))
             max_delay = min(2 * max_delay, _MAX_DELAY)
+
+    def _supersedes(self, result: pq.abc.PGresult) -> bool:
+        # Neither COMMIT nor a skipped statement has a result of interest.
+        return result.status in (pq.ExecStatus.TUPLES_OK, pq.ExecStatus.FATAL_ERROR)
 
     def _error(self, result: pq.abc.PGresult) -> StoreError:
         state = sqlstate(result)

@@ -46,7 +46,7 @@ T = TypeVar("T")
 
 _DRIVER: Final = "meshrt.store.distributed.connection"
 
-# The seconds that the creation of the tables may take, and those that each written row adds.
+# The seconds that the creation of the tables may take, and those that each value adds.
 _CREATION_TIMEOUT: Final = 120.0
 _SECONDS_PER_VALUE: Final = 0.0003
 
@@ -144,16 +144,19 @@ class DistributedStore(SqlStore):
         return await self._run(sql, lambda connection: connection.run(sql, parameters), allowance)
 
     async def _write(self, sql: str, *parameters: Any) -> list[Row]:
-        return await self._query(sql.replace("{guard}", "true"), *parameters)
+        return await self._transact([(sql.replace("{guard}", "true"), parameters)], 0.0)
+
+    async def _transact(self, statements: Sequence[Statement], allowance: float) -> list[Row]:
+        allowance += sum(len(values) for _, values in statements) * _SECONDS_PER_VALUE
+        return await self._run(statements[0][0], lambda c: c.transact(statements), allowance)
 
     async def transact(self, *statements: Statement, allowance: float = 0.0) -> bool:
         """Run statements in one transaction, and return false if a `required` one has aborted it.
 
         It may take `allowance` seconds longer than a small one. Raises `StoreError`.
         """
-        allowance += sum(len(values) for _, values in statements) * _SECONDS_PER_VALUE
         try:
-            await self._run(statements[0][0], lambda c: c.transact(statements), allowance)
+            await self._transact(statements, allowance)
         except UnmetCondition:
             return False
         return True

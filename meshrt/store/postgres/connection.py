@@ -287,7 +287,7 @@ class Connection:
         return await self._result(connection)
 
     async def _result(self, connection: pq.abc.PGconn) -> pq.abc.PGresult:
-        """Send the request, and return the last result once the transaction has finished."""
+        """Send the request, and return its result once the transaction has finished."""
         while connection.flush():
             await wait_writable(connection.socket)
         last = None
@@ -310,7 +310,12 @@ class Connection:
             is_error = result.status == pq.ExecStatus.FATAL_ERROR
             if is_error and sqlstate(result) not in self._RECOVERABLE:
                 return result
-            last = result
+            if last is None or self._supersedes(result):
+                last = result
+
+    def _supersedes(self, result: pq.abc.PGresult) -> bool:
+        """Return whether the caller gets `result` instead of the request's earlier results."""
+        return True
 
     def _error(self, result: pq.abc.PGresult) -> StoreError:
         state = sqlstate(result)
