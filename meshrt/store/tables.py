@@ -228,7 +228,9 @@ _CLAIMS: Final = "SELECT name, owner, epoch, released FROM _mesh_store_claims WH
 _IS_CHANGED: Final = "name IN (SELECT name FROM _mesh_store_stamps WHERE version > $1)"
 
 
-class _Header(NamedTuple):
+class Header(NamedTuple):
+    """The result of `HEADER`."""
+
     schema_version: int
     identifier: str
 
@@ -526,14 +528,14 @@ class SqlStore(Store, ABC):
         self.may_create = False
         return identifier
 
-    async def _header(self) -> _Header:
+    async def _header(self) -> Header:
         return self.header_of(await self._query(HEADER))
 
-    def header_of(self, rows: Sequence[Row]) -> _Header:
+    def header_of(self, rows: Sequence[Row]) -> Header:
         """Check the result of `HEADER`. Raises `StoreFailure`, also for a newer schema."""
         if len(rows) != 1:
             raise self.corrupt("the table _mesh_store must have one row")
-        (header,) = self.records(_Header, rows)
+        (header,) = self.records(Header, rows)
         if header.schema_version > SCHEMA_VERSION:
             raise StoreFailure(
                 f"{self.name} was written by a newer version of Mesh (schema "

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, nullcontext
 from typing import Final
 
 from meshrt.sql.postgres.lazy_open import NOT_INSTALLED
@@ -12,6 +12,7 @@ from meshrt.store.bulk.contents import CLAIMS, SCHEMAS, STATES, TABLES, Table
 from meshrt.store.bulk.export_format import Header, InvalidExport, Line, Reader, Writer
 from meshrt.store.bulk.transaction import Transaction
 from meshrt.store.bulk.views import withdraw_views
+from meshrt.store.distributed.store import DistributedStore
 from meshrt.store.interface import StoreFailure
 from meshrt.store.opening import migration_needed
 from meshrt.store.postgres.store import PostgresStore
@@ -40,11 +41,14 @@ _REMEDY: Final = "set MESH_STORE to a new file or an empty database"
 def _transaction(store: SqlStore) -> Transaction:
     if isinstance(store, SqliteStore):
         return SqliteTransaction(store)
-    assert isinstance(store, PostgresStore)
     try:
+        from meshrt.store.distributed.transaction import DistributedTransaction
         from meshrt.store.postgres.transaction import PostgresTransaction
     except ImportError:
         raise StoreFailure(NOT_INSTALLED) from None
+    if isinstance(store, DistributedStore):
+        return DistributedTransaction(store)
+    assert isinstance(store, PostgresStore)
     return PostgresTransaction(store)
 
 
@@ -98,33 +102,43 @@ def import_rows(
     progress: Callable[[int], None],
     before_commit: Callable[[], None],
 ) -> None:
-    """Fill a missing or empty store in one transaction, which any exception rolls back.
+    """Fill a missing or empty store. After an exception, no program can see any of the rows.
 
     `progress` receives the number of rows so far. Raises `StoreError` or `InvalidExport`.
     """
+    store.package = reader.header.package
     with closing(_transaction(store)) as transaction:
         transaction.begin_writing()
-        if not transaction.query(HEADER):
-            raise StoreFailure(
-                f"{store.name} has the tables of a store, but _mesh_store has no row, as in a copy "
-                f"without data. An import creates the tables itself, so {_REMEDY}"
-            )
-        # The first check keeps the locks away from a store that is in use.
-        _require_empty(transaction, reader.header.package)
-        transaction.exclude_writers()
-        _require_empty(transaction, reader.header.package)
-        leases = _reset(transaction, reader.header.package)
-        for batch in _batches(reader.rows()):
-            _insert(transaction, batch)
-            progress(batch[-1].number - 1)
-            batch.clear()
-        for lease in leases:
-            transaction.query(_MERGE_LEASE, *lease)
-        transaction.query(STAMP_SHARDS)
+        # On distributed SQL, the store is always new.
+        with nullcontext() if isinstance(store, DistributedStore) else _reusing(transaction):
+            for batch in _batches(reader.rows()):
+                _insert(transaction, batch)
+                progress(batch[-1].number - 1)
+                batch.clear()
         transaction.skip_message_ids(reader.header.last_message_id)
         transaction.prepare_commit(TABLES)
         before_commit()
         transaction.commit()
+
+
+@contextmanager
+def _reusing(transaction: Transaction) -> Iterator[None]:
+    """Lock and clear a store that programs may have opened. Afterwards, restore their leases."""
+    store = transaction.store
+    if not transaction.query(HEADER):
+        raise StoreFailure(
+            f"{store.name} has the tables of a store, but _mesh_store has no row, as in a copy "
+            f"without data. An import creates the tables itself, so {_REMEDY}"
+        )
+    # The first check keeps the locks away from a store that is in use.
+    _require_empty(transaction, store.package)
+    transaction.exclude_writers()
+    _require_empty(transaction, store.package)
+    leases = _reset(transaction, store.package)
+    yield
+    for lease in leases:
+        transaction.query(_MERGE_LEASE, *lease)
+    transaction.query(STAMP_SHARDS)
 
 
 def _require_empty(transaction: Transaction, package: str) -> None:

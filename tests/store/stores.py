@@ -14,7 +14,7 @@ from typing import Any
 import trio
 
 from meshrt.store.interface import Member
-from meshrt.store.opening import command_store
+from meshrt.store.opening import command_store, postgres_url
 from meshrt.store.tables import SqlStore
 from tests.support import forking
 from tests.unit.store.rows import Node
@@ -37,7 +37,7 @@ class Store:
                 return database.execute(statement).fetchall()
         import psycopg
 
-        with psycopg.connect(self.setting) as connection:
+        with psycopg.connect(str(postgres_url(self.setting))) as connection:
             cursor = connection.execute(statement.encode())
             return cursor.fetchall() if cursor.description else []
 

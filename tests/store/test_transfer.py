@@ -9,7 +9,6 @@ import re
 import signal
 import sqlite3
 import subprocess
-from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
 
@@ -17,71 +16,24 @@ import pytest
 import trio
 
 from meshc.cli import main
-from meshc.cli.output.terminal import Meter
 from meshrt.store.bulk import export_format
 from meshrt.store.bulk.contents import DERIVED, TABLES
 from meshrt.store.interface import (
-    NEVER,
     Claim,
-    JournalRow,
-    RequestRow,
-    Retry,
-    RunRow,
-    StateRow,
     StoreUnavailable,
     encode_key,
 )
 from meshrt.store.opening import command_store
-from meshrt.store.queries import controls
 from meshrt.store.sqlite import database as sqlite_database
 from meshrt.store.tables import SqlStore
 from meshrt.store.transfer import snapshot_of
+from tests.store.exports import Command, on_progress, rows_of
 from tests.store.stores import Store, joined, using
 from tests.support import forking
 from tests.support.full_disk import file_size_limit
 from tests.support.postgres.gate import Gate
 from tests.support.postgres.pooler import pgbouncer
 from tests.unit.store.rows import message
-
-Command = Callable[..., tuple[int, str]]
-
-KEYS = [None, "", "7", 7, -(2**63), 2**53, 'a\0"\n\u2028é', "\ud800"]
-LARGE = bytes(range(256)) * 100
-
-
-async def fill(store: SqlStore) -> None:
-    """Write a row of every kind. The member is then evicted while it holds a lease."""
-    node, key = await joined(store), encode_key("k")
-    states = [StateRow("b", encode_key(key), "s", "Int", b"\1", b"", 2**32 - 1) for key in KEYS]
-    states += [StateRow(name, key, "s", "T", LARGE, b"\xff") for name in ("a", "B", "é", "@x y")]
-    states += [StateRow("b", b"?", "s", "Int", None, b"replies")]
-    await node.commit(
-        states=states,
-        messages=[message(b"1"), message(b"2", 5, b"\xff"), message(b"3", 9, b"x"), message(b"4")],
-        requests=[
-            RequestRow("b", key, b"\xff", b"d", b"", 1, NEVER),
-            RequestRow("b", key, b"id", b"d", b"r"),
-        ],
-        journal=[JournalRow("b", key, stream, n, b"j") for stream in "aB" for n in (1, 9, 10)],
-        runs=[RunRow("b", key, "s", "running", 1, 2**62, "é\x85\u2029")],
-        claim={"lease:held": 1, "lease:free": 1, "shard:b:1": 1},
-    )
-    await node.commit(
-        consumed=[(4, 7)],
-        retries=[Retry(3, NEVER, 2, "no\nstock", 3)],
-        trims=[("b", key, "a", 9)],
-        release=["lease:free"],
-    )
-    await store.write("INSERT INTO _mesh_store_schemas SELECT 'd', '[]', 1, '[]', 5 WHERE {guard}")
-    await controls.write(store, {"pause é": 2**62})
-    await store.evict(1, node.member.seq)
-
-
-def rows_of(store: Store) -> list[list[str]]:
-    return [
-        sorted(map(repr, store.sql(f"SELECT {table.sql_columns} FROM ~{table.name}")))
-        for table in TABLES
-    ]
 
 
 def resealed(lines: list[bytes]) -> bytes:
@@ -90,36 +42,6 @@ def resealed(lines: list[bytes]) -> bytes:
     return (
         body + json.dumps(trailer | {"sha256": hashlib.sha256(body).hexdigest()}).encode() + b"\n"
     )
-
-
-@pytest.fixture
-def command(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> Command:
-    """Return a function that runs an action on a store, and returns its status and its messages."""
-    monkeypatch.chdir(tmp_path)
-
-    def run(store: Store, *arguments: str) -> tuple[int, str]:
-        monkeypatch.setenv("MESH_STORE", store.setting)
-        return main(["store", *arguments]), capsys.readouterr().err
-
-    return run
-
-
-@pytest.fixture
-def source(tmp_path: Path, command: Command) -> Store:
-    """Return a filled SQLite store, whose export is the file `export`."""
-    source = Store(tmp_path / "source.db")
-    using(source, fill)
-    status, text = command(source, "export", "export")
-    assert status == 0 and "warning" not in text
-    return source
-
-
-def on_progress(monkeypatch: pytest.MonkeyPatch, action: Callable[[], object]) -> None:
-    """Run an action once, when a command first reports its progress."""
-    pending = [action]
-    monkeypatch.setattr(Meter, "update", lambda *_: pending and pending.pop()())
 
 
 def test_every_column_is_exported_or_listed_as_derived(tmp_path: Path) -> None:

@@ -49,7 +49,7 @@ class Transaction(ABC):
 
     @abstractmethod
     def begin_writing(self) -> None:
-        """Create the store if it is missing. Other programs see nothing of it before `commit`."""
+        """Create the store if it is missing. No other program can use it before `commit`."""
 
     @abstractmethod
     def exclude_writers(self) -> None:
@@ -112,4 +112,4 @@ class Transaction(ABC):
 
     @abstractmethod
     def close(self) -> None:
-        """Undo the changes unless they are committed, and close the connection. It never raises."""
+        """Abandon any uncommitted changes, and close the connection. It never raises."""

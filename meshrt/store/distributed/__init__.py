@@ -7,4 +7,5 @@ connection   serializable statements, which are repeated after a conflict
 commits      the statements of a commit
 expiry       the search for expired requests and old tombstones
 store        the store
+transaction  snapshots, and imports in batches
 """

@@ -22,7 +22,7 @@ _DIVISION_BY_ZERO: Final = "22012"
 _UNIQUE_VIOLATION: Final = "23505"
 
 # CockroachDB reports the loss of another server as a system error or an internal error.
-_SERVER_ERRORS: Final = ("58", "XX")
+SERVER_ERRORS: Final = ("58", "XX")
 
 # The first and the greatest limit of the random delay before a repetition, in seconds.
 _FIRST_DELAY: Final = 0.002
@@ -103,7 +103,7 @@ class DistributedConnection(Connection):
     def _error(self, result: pq.abc.PGresult) -> StoreError:
         state = sqlstate(result)
         error = super()._error(result)
-        if state.startswith(_SERVER_ERRORS):
+        if state.startswith(SERVER_ERRORS):
             reason = result.error_field(pq.DiagnosticField.MESSAGE_PRIMARY) or b""
             text = reason.decode(errors="replace").partition("\n")[0]
             return StoreUnavailable(f"{self._name} is unavailable: {text}")

@@ -40,7 +40,7 @@ CREATE TABLE _mesh_store (
     schema_version bigint NOT NULL, identifier text NOT NULL, claims_version bigint NOT NULL,
     package text NOT NULL DEFAULT '', schemas_version bigint NOT NULL DEFAULT 0,
     controls_version bigint NOT NULL DEFAULT 0, leases_version bigint NOT NULL DEFAULT 0,
-    PRIMARY KEY (identifier));
+    last_message_id bigint NOT NULL DEFAULT 0, PRIMARY KEY (identifier));
 CREATE TABLE _mesh_store_fences (id bigint PRIMARY KEY, seq bigint NOT NULL);
 CREATE TABLE _mesh_store_members (
     id bigint PRIMARY KEY, node text NOT NULL, types text NOT NULL, leaving bigint NOT NULL,

@@ -61,11 +61,18 @@ _FIND_TABLES: Final = """
 SELECT tablename::text FROM pg_tables WHERE schemaname = current_schema()
 AND tablename IN ('_mesh_store', '_mesh_store_stamps')"""
 
+IMPORTING: Final = -1
+"""The schema version in the header until an import is complete. See `transaction`."""
+
+_TAKE_OVER: Final = f"""
+UPDATE _mesh_store SET identifier = $1 WHERE schema_version = {IMPORTING} RETURNING 1"""
+
 # Without its header, a store with data has lost a row, and must not pass for a new one.
 _CREATE_HEADER: Final = f"""
-INSERT INTO _mesh_store (schema_version, identifier, claims_version) SELECT {SCHEMA_VERSION}, $1, 0
-WHERE NOT EXISTS (SELECT 1 FROM _mesh_store) AND NOT EXISTS (SELECT 1 FROM _mesh_store_claims)
-AND NOT EXISTS (SELECT 1 FROM _mesh_store_states) RETURNING 1"""
+INSERT INTO _mesh_store (schema_version, identifier, claims_version) SELECT $1, $2, 0
+WHERE NOT EXISTS (SELECT 1 FROM _mesh_store)
+{" ".join(f"AND NOT EXISTS (SELECT 1 FROM {name})" for name in schema.TABLE_NAMES[1:])}
+RETURNING 1"""
 
 # The shared row takes over the counters of the member, so that their sums never go back.
 _EVICT: Final = (
@@ -232,7 +239,26 @@ class DistributedStore(SqlStore):
 
     async def _create_tables(self) -> bool:
         await self.create_empty_tables()
-        return bool(await self._write(_CREATE_HEADER, secrets.token_hex(16)))
+        return bool(await self._write(_CREATE_HEADER, SCHEMA_VERSION, secrets.token_hex(16)))
+
+    async def begin_import(self, identifier: str) -> bool:
+        """Create a store that no program can open, or take over one. Raises `StoreError`.
+
+        Returns false if the database has another store, or the data of one.
+        """
+        if not await self._has_tables():
+            await self.create_empty_tables()
+            if await self._write(_CREATE_HEADER, IMPORTING, identifier):
+                return True
+        return bool(await self._write(_TAKE_OVER, identifier))
+
+    def header_of(self, rows: Sequence[Row]) -> tables.Header:
+        if rows and rows[0][0] == IMPORTING:
+            raise StoreFailure(
+                f"an import into {self.name} has not finished. Wait for it, or run `meshc store "
+                "import` again if it has failed"
+            )
+        return super().header_of(rows)
 
     async def _migrate_tables(self) -> None:
         raise self.corrupt(f"no such store has had the schema version {self.version}")

@@ -12,7 +12,7 @@ import trio
 
 from meshrt.store.bulk.contents import TABLES, Table
 from meshrt.store.bulk.transaction import Transaction
-from meshrt.store.interface import StoreUnavailable
+from meshrt.store.interface import StoreError, StoreUnavailable
 from meshrt.store.postgres.connection import Connection, statement_error
 from meshrt.store.postgres.store import FIND_SCHEMA, PostgresStore, creation
 from meshrt.store.postgres.watchdog import Watchdog
@@ -20,7 +20,7 @@ from meshrt.store.statements import Row
 from meshrt.store.tables import MIGRATION_TIMEOUT
 
 # A busy server may stop reading for longer than a node would wait.
-_OPTIONS: Final = {
+OPTIONS: Final = {
     "tcp_user_timeout": "60000",
     "keepalives_idle": "30",
     "keepalives_interval": "10",
@@ -40,22 +40,24 @@ SET LOCAL enable_seqscan = off; SET LOCAL enable_indexscan = on; SET LOCAL jit =
 _SEQUENCE: Final = "pg_get_serial_sequence('_mesh_store_messages', 'id')"
 
 # A page has only the rows up to this size in bytes, and the locations of the larger ones.
-_PAGE_ROWS: Final = 500
+PAGE_ROWS: Final = 500
 _MAX_PAGED_SIZE: Final = 16 << 10
 
 _TYPES: Final = {str: "text", int: "int8", bytes: "bytea"}
 
 
-class PostgresTransaction(Transaction):
-    """A transaction on the database of `store`."""
+class ServerTransaction(Transaction):
+    """A transaction on a blocking connection to a server that has PostgreSQL's protocol."""
 
-    store: PostgresStore
     _connection: psycopg.Connection[Row]
+    _is_open = False
 
-    def __init__(self, store: PostgresStore) -> None:
-        super().__init__(store)
-        self._is_open = False
-        self._cursor_numbers = count()
+    def _attach(self, connection: psycopg.pq.abc.PGconn, url: str) -> None:
+        self._connection = psycopg.Connection(connection)
+        self._watchdog = Watchdog(self._connection, url)
+        self._is_open = True
+        self._connection.autocommit = True
+        self._connection.prepare_threshold = None
 
     @contextmanager
     def _errors(self) -> Iterator[None]:
@@ -68,21 +70,57 @@ class PostgresTransaction(Transaction):
                 reason = "the server has stopped responding"
             # An error without a code is a lost connection, or a value that psycopg cannot convert.
             state = error.sqlstate or ("22" if isinstance(error, psycopg.DataError) else "08")
-            raise statement_error(self.store.name, state, reason) from None
+            raise self._error(state, reason) from None
 
-    def _begin(self, mode: str, *, read_only: bool) -> None:
-        store = self.store
-        opener = Connection(store.url, store.name, read_only, store.lock_timeout, _OPTIONS)
-        self._connection = psycopg.Connection(trio.run(opener.detach))
-        self._watchdog = Watchdog(self._connection, store.url)
-        self._is_open = True
-        self._connection.autocommit = True
-        self._connection.prepare_threshold = None
-        self._run_script(f"BEGIN ISOLATION LEVEL {mode}; {opener.preamble(0)}; {_SETTINGS}")
+    def _error(self, state: str, reason: str) -> StoreError:
+        return statement_error(self.store.name, state, reason)
 
     def _run_script(self, statements: str) -> None:
         with self._errors():
             self._connection.execute(statements.encode())
+
+    def query(self, sql: str, *parameters: Any) -> list[Row]:
+        with self._errors(), psycopg.RawCursor(self._connection) as cursor:
+            cursor.execute(sql.encode(), parameters, binary=True)
+            return cursor.fetchall() if cursor.description else []
+
+    def _read(self, sql: str, *parameters: Any) -> list[Row]:
+        """Run a query whose failure leaves the transaction and the other cursors usable."""
+        self._run_script("SAVEPOINT reading")
+        try:
+            return self.query(sql, *parameters)
+        finally:
+            is_failed = self._connection.info.transaction_status.name == "INERROR"
+            if not self._connection.closed:
+                self._run_script("ROLLBACK TO reading; " * is_failed + "RELEASE reading")
+
+    def count(self, table: Table) -> int:
+        return int(self._read(f"SELECT count(*) FROM {table.sql_name}")[0][0])
+
+    def close(self) -> None:
+        if self._is_open:
+            self._is_open = False
+            # The server would notice the closed connection only later, and keep its locks so long.
+            with suppress(psycopg.Error), self._watchdog.watching():
+                self._connection.rollback()
+            self._connection.close()
+            self._watchdog.close()
+
+
+class PostgresTransaction(ServerTransaction):
+    """A transaction on the database of `store`."""
+
+    store: PostgresStore
+
+    def __init__(self, store: PostgresStore) -> None:
+        super().__init__(store)
+        self._cursor_numbers = count()
+
+    def _begin(self, mode: str, *, read_only: bool) -> None:
+        store = self.store
+        opener = Connection(store.url, store.name, read_only, store.lock_timeout, OPTIONS)
+        self._attach(trio.run(opener.detach), store.url)
+        self._run_script(f"BEGIN ISOLATION LEVEL {mode}; {opener.preamble(0)}; {_SETTINGS}")
 
     def begin_reading(self) -> None:
         self._begin("REPEATABLE READ READ ONLY", read_only=True)
@@ -100,21 +138,6 @@ class PostgresTransaction(Transaction):
         names = ["_mesh_store", "_mesh_store_members", *(table.sql_name for table in TABLES)]
         self._run_script(f"LOCK TABLE {', '.join(names)} IN {mode} MODE")
 
-    def query(self, sql: str, *parameters: Any) -> list[Row]:
-        with self._errors(), psycopg.RawCursor(self._connection) as cursor:
-            cursor.execute(sql.encode(), parameters, binary=True)
-            return cursor.fetchall() if cursor.description else []
-
-    def _read(self, sql: str, *parameters: Any) -> list[Row]:
-        """Run a query whose failure leaves the transaction and the other cursors usable."""
-        self._run_script("SAVEPOINT reading")
-        try:
-            return self.query(sql, *parameters)
-        finally:
-            is_failed = self._connection.info.transaction_status.name == "INERROR"
-            if not self._connection.closed:
-                self._run_script("ROLLBACK TO reading; " * is_failed + "RELEASE reading")
-
     def look_up(self, sql: str, *parameters: Any) -> list[Row]:
         self._run_script(f"SAVEPOINT lookup; {_USE_INDEXES}")
         try:
@@ -124,14 +147,13 @@ class PostgresTransaction(Transaction):
                 # This also restores the settings.
                 self._run_script("ROLLBACK TO lookup; RELEASE lookup")
 
-    def count(self, table: Table) -> int:
-        return int(self._read(f"SELECT count(*) FROM {table.sql_name}")[0][0])
-
     def rows(self, table: Table) -> Iterator[Row]:
         cursor = f"rows_{next(self._cursor_numbers)}"
-        self._read(f"DECLARE {cursor} NO SCROLL CURSOR FOR {_paged_query(table)}")
+        keys, columns = paged_columns(table, ' COLLATE "C"', "ctid::text")
+        sql = f"SELECT {columns} FROM {table.sql_name} ORDER BY {keys}"
+        self._read(f"DECLARE {cursor} NO SCROLL CURSOR FOR {sql}")
         large_row = f"SELECT {table.sql_columns} FROM {table.sql_name} WHERE ctid = $1::text::tid"
-        while page := self._read(f"FETCH {_PAGE_ROWS} FROM {cursor}"):
+        while page := self._read(f"FETCH {PAGE_ROWS} FROM {cursor}"):
             for row in page:
                 yield row[:-1] if row[-1] is None else self._read(large_row, row[-1])[0]
         self._read(f"CLOSE {cursor}")
@@ -164,25 +186,24 @@ class PostgresTransaction(Transaction):
         try:
             self._run_script("COMMIT")
         except StoreUnavailable as error:
-            raise StoreUnavailable(
-                f"{error}. The store has either all rows or none. Run the command again, which "
-                "refuses a store with data"
-            ) from None
-
-    def close(self) -> None:
-        if self._is_open:
-            self._is_open = False
-            # The server would notice the closed connection only later, and keep its locks so long.
-            with suppress(psycopg.Error), self._watchdog.watching():
-                self._connection.rollback()
-            self._connection.close()
-            self._watchdog.close()
+            raise unknown_outcome(error) from None
 
 
-def _paged_query(table: Table) -> str:
-    """Return the query for all rows. A large one has only its key, and its location at the end."""
+def unknown_outcome(error: StoreUnavailable) -> StoreUnavailable:
+    """Return the error of an import whose commit has failed."""
+    return StoreUnavailable(
+        f"{error}. The store has either all rows or none. Run the command again, which refuses a "
+        "store with data"
+    )
+
+
+def paged_columns(table: Table, collation: str, location: str) -> tuple[str, str]:
+    """Return the sort key and the select list of a page, whose text keys have `collation`.
+
+    A large row has only its key, and the expression `location` in a further column.
+    """
     keys = [
-        f'"{column.name}"' + ' COLLATE "C"' * (column.type is str)
+        f'"{column.name}"' + collation * (column.type is str)
         for column in table.columns[: table.key_length]
     ]
     others = table.columns[table.key_length :]
@@ -193,6 +214,5 @@ def _paged_query(table: Table) -> str:
     ]
     is_small = f"{' + '.join(sizes) or 0} <= {_MAX_PAGED_SIZE}"
     values = [f'CASE WHEN {is_small} THEN "{column.name}" END' for column in others]
-    location = f"CASE WHEN NOT {is_small} THEN ctid::text END"
-    columns = ", ".join([*keys, *values, location])
-    return f"SELECT {columns} FROM {table.sql_name} ORDER BY {', '.join(keys)}"
+    values.append(f"CASE WHEN NOT {is_small} THEN {location} END")
+    return ", ".join(keys), ", ".join([*keys, *values])
