@@ -1,4 +1,4 @@
-"""`meshc store`: export, import and verify a store."""
+"""`meshc store`: export, import and verify a store, and check an engine."""
 
 from __future__ import annotations
 
@@ -17,5 +17,9 @@ def store(options: argparse.Namespace) -> int:
         from meshc.cli.store.verification import verify_store
 
         action = verify_store
+    elif options.action == "check":
+        from meshc.cli.store.check import check_store
+
+        action = check_store
     as_json = options.action == "verify" and options.json
     return reporting_errors("store", partial(action, options), as_json=as_json)

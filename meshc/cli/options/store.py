@@ -7,9 +7,10 @@ import sys
 
 from meshc.cli.parser import Parser, UsageError, whole_number
 
-HELP = "export, import and verify a store"
+HELP = "export, import and verify a store, or check a database engine"
 DESCRIPTION = (
-    "Export, import and verify the store of a program's entities and workflows. "
+    "Export, import and verify the store of a program's entities and workflows, or check that a "
+    "database engine can hold one. "
     "$MESH_STORE specifies the store, which defaults to .mesh/store.db in the current directory."
 )
 
@@ -17,6 +18,7 @@ _ACTIONS = {
     "export": "write a consistent snapshot of the store as JSON Lines",
     "import": "fill a missing or empty store from an export, completely or not at all",
     "verify": "read every row with a build, and report the damaged or unreadable ones",
+    "check": "run the conformance checks on an engine, in a scratch schema that touches no data",
 }
 
 
@@ -24,7 +26,7 @@ def add_options(parser: Parser) -> None:
     actions = parser.add_subparsers(
         dest="action", metavar="ACTION", required=True, parser_class=Parser
     )
-    export, import_, verify = (
+    export, import_, verify, check = (
         actions.add_parser(name, help=text, description=f"{text[0].upper()}{text[1:]}.")
         for name, text in _ACTIONS.items()
     )
@@ -52,10 +54,19 @@ def add_options(parser: Parser) -> None:
         help="the CPU time that `upgrade` and `view` may take for one state (default: 5000)",
     )
     verify.add_argument("--json", action="store_true", help="print JSON")
+    check.add_argument(
+        "url",
+        metavar="URL",
+        nargs="?",
+        help="sqlite:PATH, or a postgres://, cockroachdb:// or yugabytedb:// URL "
+        "(default: $MESH_STORE)",
+    )
 
 
 def execute(options: argparse.Namespace) -> int:
-    if options.action != "verify":
+    if options.action == "check":
+        options.url = _checked_url(options.url)
+    elif options.action != "verify":
         stream = sys.stdout if options.action == "export" else sys.stdin
         if not options.file:
             raise UsageError("FILE is empty")
@@ -64,3 +75,21 @@ def execute(options: argparse.Namespace) -> int:
     from meshc.cli.commands.store import store
 
     return store(options)
+
+
+def _checked_url(argument: str | None) -> str:
+    from meshrt.system.settings import STORE, InvalidSetting
+
+    if argument is None:
+        if (setting := STORE.get()) is None:
+            raise UsageError(f"pass a URL, or set {STORE}")
+        return setting
+    try:
+        STORE.validated(argument)
+    except InvalidSetting:
+        # The argument may contain a password.
+        raise UsageError(
+            "URL must be sqlite:PATH with the path of a file, or start with postgres://, "
+            "cockroachdb:// or yugabytedb://"
+        ) from None
+    return argument

@@ -2,4 +2,5 @@
 
 transfer      `export` and `import`
 verification  `verify`
+check         `check`
 """

@@ -145,7 +145,12 @@ async def check_rejected_commit_writes_nothing(nodes: Nodes) -> None:
         return [sorted(rows, key=repr) for rows in tables]
 
     before = await contents()
-    fenced = [(1, 1, []), (1, 2, []), (1, 4, []), (2, 1, [])]
+    fenced: list[tuple[int, int, list[tuple[int, int]]]] = [
+        (1, 1, []),
+        (1, 2, []),
+        (1, 4, []),
+        (2, 1, []),
+    ]
     for id, seq, missing in (*fenced, (1, 3, [(stored[-1].id + 100, 7)])):
         commit = Commit(
             Member(id, "n", (), seq=seq),

@@ -69,7 +69,10 @@ async def _store_messages(node: Node) -> list[int]:
     messages = [message(b"0"), message(b"1")._replace(handler="other")]
     messages += [message(b"2", 5, b"name")._replace(sent=9), message(b"3"), message(b"4", key=b"z")]
     await node.apply(messages=[*messages, message(b"5")._replace(type="@internal")])
-    ids = sorted(await message_table.matching_ids(node.store, MessageFilter()))
+    stored = await message_table.read(
+        node.store, await message_table.matching_ids(node.store, MessageFilter())
+    )
+    ids = [each.id for each in sorted(stored, key=lambda each: each.arguments)]
     expect(len(ids), 6)
     await node.apply(retries=[Retry(ids[3], 7, 1, "100% é"), Retry(ids[4], NEVER, 9, "boom", 3)])
     return ids
@@ -91,7 +94,7 @@ async def check_messages_are_selected_by_each_filter(nodes: Nodes) -> None:
         (MessageFilter(spares_internal=True), [0, 1, 2, 3, 4]),
     ]:
         found = await message_table.matches(node.store, criteria, 0, NEVER)
-        expect([match.id for match in found], [ids[n] for n in expected])
+        expect([match.id for match in found], sorted(ids[n] for n in expected))
 
 
 async def check_messages_are_read_by_id_and_by_entity(nodes: Nodes) -> None:
@@ -99,14 +102,13 @@ async def check_messages_are_read_by_id_and_by_entity(nodes: Nodes) -> None:
     store = node.store
     expect(await message_table.newest_id(store), 0)
     ids = await _store_messages(node)
-    expect(await message_table.newest_id(store), ids[-1])
-    expect(
-        [await message_table.id_after(store, ids[1], n) for n in (0, 3, 4)], [ids[2], ids[5], None]
-    )
-    found = await message_table.matches(store, MessageFilter(), ids[1], ids[2])
+    _, second, third, *_, last = sorted(ids)
+    expect(await message_table.newest_id(store), last)
+    expect([await message_table.id_after(store, second, n) for n in (0, 3, 4)], [third, last, None])
+    found = await message_table.matches(store, MessageFilter(), ids[2] - 1, ids[2])
     expect(found, [(ids[2], "Cart", b"k", b"name", "add", "pending")])
     aside = ids[4], "Cart", b"z", NEVER, None, "add", b"4", 9, "boom", "set-aside"
-    expect(await message_table.read(store, [ids[4], ids[-1] + 1]), [aside])
+    expect(await message_table.read(store, [ids[4], last + 1]), [aside])
     expect(
         [each.id for each in await message_table.messages_for(store, ("Cart", b"k"), 3)], ids[:3]
     )
@@ -131,8 +133,10 @@ async def check_messages_are_retried_and_discarded(nodes: Nodes) -> None:
     (retried,) = await node.due(b"z", now=NEVER)
     expect_between(retried.due, before, await node.time())
     expect(retried.crashes, 2)
-    expect(sorted(await message_table.delete(store, MessageFilter("failed"))), ids[3:5])
-    expect(sorted(await message_table.matching_ids(store, MessageFilter())), [*ids[:3], ids[5]])
+    expect(sorted(await message_table.delete(store, MessageFilter("failed"))), sorted(ids[3:5]))
+    expect(
+        sorted(await message_table.matching_ids(store, MessageFilter())), sorted([*ids[:3], ids[5]])
+    )
 
 
 async def check_casts_of_an_operator_follow_the_stored_ones(nodes: Nodes) -> None:

@@ -46,7 +46,7 @@ async def check_commit_writes_and_deletes_the_rows_of_views_unless_it_is_fenced(
         return orders + await store.select('SELECT * FROM "group"')
 
     # The last three keys cannot have a row.
-    impossible = dict.fromkeys(map(encode_key, ["\0", "\ud800", 5]))
+    impossible = dict.fromkeys([encode_key("\0"), encode_key("\ud800"), encode_key(5)])
     expect(await write({b"sa": (1,), b"sb": (2,), b"sc": (3,), **impossible}, "first"), True)
     expect(await write({b"sa": (4,), b"sb": None}, "second"), True)
     expect(await contents(), [("a", 4), ("c", 3), ("second",)])

@@ -19,8 +19,10 @@ from tests.support.free_ports import free_ports
 
 
 @contextmanager
-def pgbouncer(url: str, mode: str) -> Iterator[str]:
+def pgbouncer(url: str, mode: str, options: str = "") -> Iterator[str]:
     """Run PgBouncer in a pool mode, and yield its URL for the database at `url`.
+
+    `options` are further lines of its configuration.
 
     Skips the test if PgBouncer is not installed. conda-forge has no package for it.
     """
@@ -36,6 +38,7 @@ def pgbouncer(url: str, mode: str) -> Iterator[str]:
             f"[databases]\n* = host={server.hostname} port={server.port} user={server.username}\n"
             f"[pgbouncer]\nlisten_addr=127.0.0.1\nlisten_port={port}\nunix_socket_dir=\n"
             f"auth_type=any\npool_mode={mode}\ndefault_pool_size=2\nserver_round_robin=1\n"
+            f"{options}\n"
         )
         settings.chmod(0o644)
         # PgBouncer does not run as root.
