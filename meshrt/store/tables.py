@@ -100,9 +100,12 @@ SELECT $1, $2, $3, $4, $5, $6, coalesce({LIFE}, $1), $7, $8, {SCHEMA_VERSION}, '
 WHERE {{guard}} AND NOT EXISTS (
     SELECT 1 FROM _mesh_store_members WHERE id <> $1 AND (node IN ('', $2) OR $2 = ''))
 ON CONFLICT (id) DO UPDATE SET life = _mesh_store_members.life RETURNING life"""
+# PostgreSQL stores a long list of types outside of the row. It would write the list again in every
+# commit, unless the new row takes it from the old one.
 FENCE: Final = """
 UPDATE _mesh_store_members
-SET node = $2, types = $3, leaving = $4, seq = $5, age = $6, unreachable = $7, pins = $8
+SET node = $2, types = CASE WHEN types = $3 THEN types ELSE $3 END, leaving = $4, seq = $5,
+    age = $6, unreachable = $7, pins = $8
 WHERE id = $1 AND seq = $5 - 1 AND {guard} RETURNING life"""
 RESOLVE: Final = """
 UPDATE _mesh_store_members SET seq = CASE WHEN seq IN ($2 - 1, $2) THEN seq + 2 ELSE seq END

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterator
 from functools import partial
+from hashlib import sha256
 from typing import Any
 
 import pytest
@@ -509,6 +510,24 @@ def test_most_updates_of_states_are_heap_only(postgres: str) -> None:
         await node.commit(states=[state(key, b"x" * 100) for key in keys[::4]])
         ((updated, heap_only),) = await store.select(updates)
         assert updated == 250 and heap_only > 0.9 * updated
+        await store.aclose()
+
+    trio.run(main)
+
+
+def test_commit_does_not_write_a_long_list_of_types_again(postgres: str) -> None:
+    size = "SELECT pg_relation_size(reltoastrelid) FROM pg_class WHERE relname = $1"
+    member = MEMBER._replace(types=tuple(sha256(b"%d" % n).hexdigest() for n in range(200)))
+
+    async def main() -> None:
+        node = Node(store := PostgresStore(postgres), member)
+        await store.join(member)
+        before = await store.select(size, "_mesh_store_members")
+        await node.apply()
+        assert await store.select(size, "_mesh_store_members") == before != [(0,)]
+        node.member = node.member._replace(types=("Cart",))
+        await node.apply()
+        assert await store.hosted_types() == {"Cart"}
         await store.aclose()
 
     trio.run(main)
