@@ -39,31 +39,49 @@ PROGRAM = Path(__file__).with_name("scale.mpl")
 ENTITY = "Main.Counter"
 SECONDS, CALLERS, KEYS, TIMEOUT = 10.0, 240, 10_000, 120.0
 
+# The helpers of the tests report a timeout as an `AssertionError`.
+FAILURES = (Failed, AssertionError, Missing, databases.Unavailable, psycopg.Error, OSError)
+
 _OWNERS = "SELECT name, node FROM _mesh_store_claims JOIN _mesh_store_members ON owner = id"
+_TYPES = "SELECT DISTINCT json_array_elements_text(types::json) FROM _mesh_store_members"
 _STATISTICS = "SELECT xact_commit, numbackends - 1 FROM pg_stat_database WHERE datname = 'postgres'"
 
 
 class Cluster:
-    """Nodes on the store of `server`. Unlike in the tests, no proxy slows their connections."""
+    """Nodes on the store of `server`. Unlike in the tests, no proxy slows their connections.
 
-    def __init__(self, resources: ExitStack, server: Server) -> None:
+    Each node runs `program` with the variables in `environment`, and prints `ready` and its name.
+    """
+
+    def __init__(
+        self, resources: ExitStack, server: Server, program: Path = PROGRAM, **environment: str
+    ) -> None:
         databases.connect(server.url).finish()
         self.store = resources.enter_context(closing(psycopg.connect(server.url, autocommit=True)))
         self.nodes: dict[str, Program] = {}
         self.results: dict[str, str] = {}
         self._resources, self._server, self._numbers = resources, server, count(1)
+        self._program = program
+        self._environment = {"MESH_STORE": server.url, "MESH_CORES": "1", **environment}
 
     def grow(self, size: int) -> None:
         """Start nodes until `size` are running, and wait until all shards are placed."""
         while len(self.nodes) < size:
             name = f"n{next(self._numbers)}@127.0.0.1:0"
-            node = Program(PROGRAM, name, MESH_STORE=self._server.url, MESH_CORES="1")
+            node = Program(self._program, name, **self._environment)
             self._resources.callback(node.kill)
             self.nodes[node.match("ready (.+)", TIMEOUT)[1]] = node
-        homes = dict(
-            zip(shards_of(ENTITY), homes_of(ENTITY, tuple(sorted(self.nodes))), strict=True)
-        )
-        wait_until(lambda: self._owners() == homes, "all shards are placed", TIMEOUT)
+        wait_until(self._is_placed, "all shards are placed", TIMEOUT, pause=0.2)
+
+    def _is_placed(self) -> bool:
+        owners = self._owners()
+        if not owners:
+            return False
+        nodes = tuple(sorted(self.nodes))
+        homes: dict[str, str] = {}
+        for (name,) in self.store.execute(_TYPES):
+            homes.update(zip(shards_of(name), homes_of(name, nodes), strict=True))
+        return owners == homes
 
     def _owners(self) -> dict[str, str]:
         for name, node in self.nodes.items():
@@ -175,15 +193,7 @@ def main(arguments: list[str]) -> int:
             columns[str(size)] = measure(size, seconds, options.rounds, options.max_connections)
     except KeyboardInterrupt:
         status = 130
-    # The helpers of the tests report a timeout as an `AssertionError`.
-    except (
-        Failed,
-        AssertionError,
-        Missing,
-        databases.Unavailable,
-        psycopg.Error,
-        OSError,
-    ) as error:
+    except FAILURES as error:
         print(f"bench: {size} nodes: {error}", file=sys.stderr)
         status = 1
     if columns:

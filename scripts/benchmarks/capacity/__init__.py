@@ -1,0 +1,1 @@
+"""The benchmark of the database's work for each operation."""
