@@ -25,3 +25,11 @@ def literals(names: Iterable[str]) -> str:
     The names must need no escaping. Pass anything that comes from a user as a parameter.
     """
     return ", ".join(map(repr, names))
+
+
+def via(index: str) -> str:
+    """Return the comment that follows a table's name, and names the index that a query needs.
+
+    It becomes a hint on CockroachDB, where the statistics of a queue would favour a scan.
+    """
+    return f"/*@_mesh_store_{index}*/"

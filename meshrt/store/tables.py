@@ -43,7 +43,7 @@ from meshrt.store.interface import (
     Version,
 )
 from meshrt.store.schema import SCHEMA_VERSION
-from meshrt.store.statements import Parameters, Row, Statement
+from meshrt.store.statements import Parameters, Row, Statement, via
 
 if TYPE_CHECKING:
     from meshrt.store.view_tables import Dialect
@@ -215,8 +215,8 @@ SELECT key FROM (
 
 # Only `_mesh_store_due_by_shard` has the condition `due <> 0`, which also competes with no bound.
 # The next page skips an entity's further timers with the same due time, because a fetch finds them.
-_SCAN_TIMERS: Final = """
-SELECT due, id, key, shard FROM _mesh_store_messages
+_SCAN_TIMERS: Final = f"""
+SELECT due, id, key, shard FROM _mesh_store_messages{via("due_by_shard")}
 WHERE shard = $1 AND due <> 0 AND (due, key) > ($4, $5) AND due <= $3 + 0
 ORDER BY due, key LIMIT $2 + 0"""
 

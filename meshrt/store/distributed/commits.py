@@ -18,13 +18,14 @@ from meshrt.store.distributed.expiry import Purge
 from meshrt.store.distributed.schema import BUCKETS
 from meshrt.store.distributed.statements import NOW, required, with_rows
 from meshrt.store.interface import LEASE_PREFIX, NEVER, Commit, Message
-from meshrt.store.statements import Row, Statement
+from meshrt.store.statements import Row, Statement, via
 
 _LOCK: Final = """
 INSERT INTO _mesh_store_fences SELECT id, $2 FROM _mesh_store_members WHERE id = $1 AND seq = $2 - 1
 ON CONFLICT (id) DO UPDATE SET seq = excluded.seq RETURNING 1"""
 
 _DELETE_MESSAGES: Final = "DELETE FROM _mesh_store_messages WHERE"
+_DELETE_TIMERS: Final = f"DELETE FROM _mesh_store_messages{via('timers')} WHERE"
 _CHANGE_MESSAGES: Final = """
 UPDATE _mesh_store_messages SET {changes} FROM (VALUES {{rows}}) AS changed
 WHERE bucket = column1 AND id = column2 AND (bucket, id) IN ({keys})"""
@@ -86,8 +87,8 @@ def _message_changes(commit: Commit) -> list[Statement]:
         required(deletion, len(commit.consumed))
         for deletion in with_rows(consume, with_buckets(commit.consumed))
     ]
-    changes += with_rows(f"{_DELETE_MESSAGES} (type, key, timer) IN ({{rows}})", commit.cancelled)
-    clear = f"{_DELETE_MESSAGES} (type, key) IN ({{rows}}) AND timer IS NOT NULL"
+    changes += with_rows(f"{_DELETE_TIMERS} (type, key, timer) IN ({{rows}})", commit.cancelled)
+    clear = f"{_DELETE_TIMERS} (type, key) IN ({{rows}}) AND timer IS NOT NULL"
     changes += with_rows(clear, commit.cleared)
     retry = "due = column3, attempts = column4, error = column5, crashes = column6"
     for columns, rows in ((retry, commit.retries), ("crashes = column3", commit.crashes)):

@@ -11,6 +11,7 @@ from psycopg import OperationalError, pq
 
 from meshrt.sql.postgres.failover import avoid
 from meshrt.store.distributed.errors import DuplicateKey, UnmetCondition
+from meshrt.store.distributed.schema import adapted
 from meshrt.store.distributed.statements import PLACEHOLDER
 from meshrt.store.interface import StoreError, StoreUnavailable
 from meshrt.store.postgres.connection import Connection, encode_parameters, sqlstate
@@ -65,6 +66,7 @@ class DistributedConnection(Connection):
         def bind(sql: str, values: Sequence[Any]) -> str:
             if not values:
                 return sql
+            sql = adapted(sql, self.is_cockroach)
             return PLACEHOLDER.sub(lambda match: _literal(escaping, values[int(match[1]) - 1]), sql)
 
         try:
@@ -81,10 +83,11 @@ class DistributedConnection(Connection):
             if parameters is None:
                 connection.send_query(sql.encode())
             else:
+                query = adapted(sql, self.is_cockroach).encode()
                 types, values = encode_parameters(parameters)
                 connection.enter_pipeline_mode()
                 connection.send_query_params(_BEGIN_READING, None)
-                connection.send_query_params(sql.encode(), values, types, [1] * len(types), 1)
+                connection.send_query_params(query, values, types, [1] * len(types), 1)
                 connection.send_query_params(b"COMMIT", None)
                 connection.pipeline_sync()
             result = await self._result(connection)

@@ -14,15 +14,15 @@ from meshrt.store import tables
 from meshrt.store.distributed.schema import IN_ANY_BUCKET
 from meshrt.store.distributed.statements import NOW
 from meshrt.store.interface import BODY_ID_PREFIX, STEP_UID, Commit
-from meshrt.store.statements import Parameters, Row
+from meshrt.store.statements import Parameters, Row, via
 from meshrt.store.tables import SqlStore
 
 _EXPIRED: Final = f"""
-SELECT type, key, id, holder FROM _mesh_store_requests WHERE {IN_ANY_BUCKET} AND expiry < $1
-LIMIT {tables.PURGE_LIMIT}"""
+SELECT type, key, id, holder FROM _mesh_store_requests{via("expiry")}
+WHERE {IN_ANY_BUCKET} AND expiry < $1 LIMIT {tables.PURGE_LIMIT}"""
 _TOMBSTONES: Final = f"""
-SELECT type, key FROM _mesh_store_states WHERE {tables.OLD_TOMBSTONES.format(age="$2")}
-LIMIT {tables.PURGE_LIMIT}"""
+SELECT type, key FROM _mesh_store_states{via("tombstones")}
+WHERE {tables.OLD_TOMBSTONES.format(age="$2")} LIMIT {tables.PURGE_LIMIT}"""
 _LAST_POSITIONS: Final = """
 SELECT stream, max(position) FROM _mesh_store_journal WHERE stream IN ({}) GROUP BY stream"""
 

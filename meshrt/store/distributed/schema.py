@@ -4,7 +4,7 @@ They have the columns of `meshrt.store.schema`, and generated ones that replace 
 
 * `bucket` spreads the entries of an index that is ordered by time or by id over ten places, so that
   no single range receives all insertions (CockroachDB manual, "Hash-sharded Indexes").
-* A flag replaces the condition of a partial index. See `with_flags`.
+* A flag replaces the condition of a partial index. See `adapted`.
 
 There are no foreign keys, because an eviction changes the dependent rows itself.
 """
@@ -12,7 +12,6 @@ There are no foreign keys, because an eviction changes the dependent rows itself
 from __future__ import annotations
 
 import re
-from functools import lru_cache
 from typing import Final
 
 from meshrt.store.interface import LEASE_PREFIX
@@ -138,12 +137,14 @@ def short_history(table: str) -> str:
     return f"ALTER TABLE {table} CONFIGURE ZONE USING gc.ttlseconds = {HISTORY}"
 
 
-@lru_cache(maxsize=64)
-def with_flags(sql: str) -> str:
-    """Replace the conditions of partial indexes in a shared query with the equivalent columns.
+def adapted(sql: str, is_cockroach: bool) -> str:
+    """Return an equivalent statement that uses the indexes of this schema.
 
-    Every such query repeats the condition word for word, as the other databases require.
+    A shared query repeats the condition of a partial index word for word, as the other databases
+    require, so the flag can replace it. The comments of `statements.via` become index hints.
     """
+    if is_cockroach:
+        sql = re.sub(r"/\*(@\w+)\*/", r"\1", sql)
     for condition, flag in _FLAGS.items():
         sql = sql.replace(condition, flag)
     return sql.replace("state || ''", "state")

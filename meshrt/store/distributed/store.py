@@ -35,7 +35,7 @@ from meshrt.store.interface import (
 from meshrt.store.postgres.store import LIMITED, load_driver, location_of
 from meshrt.store.schema import SCHEMA_VERSION
 from meshrt.store.shards import shard_name
-from meshrt.store.statements import Parameters, Row, Statement
+from meshrt.store.statements import Parameters, Row, Statement, via
 from meshrt.store.tables import ClaimChanges, Record, SqlStore
 
 if TYPE_CHECKING:
@@ -91,7 +91,9 @@ _COUNTERS: Final = """
 SELECT 0, claims_version FROM _mesh_store
 UNION ALL SELECT id, claims_seq FROM _mesh_store_members"""
 
-_MESSAGES: Final = "FROM _mesh_store_messages WHERE"
+
+def _messages(index: str = "") -> str:
+    return f"FROM _mesh_store_messages{index and via(index)} WHERE"
 
 
 def _total(kind: str) -> str:
@@ -146,7 +148,6 @@ class DistributedStore(SqlStore):
         return result
 
     async def _query(self, sql: str, *parameters: Any) -> list[Row]:
-        sql = schema.with_flags(sql)
         allowance = len(parameters) * _SECONDS_PER_VALUE
         return await self._run(sql, lambda connection: connection.run(sql, parameters), allowance)
 
@@ -335,14 +336,16 @@ class DistributedStore(SqlStore):
         """
         last = time.time_ns()
         queues = sorted({(*each.address, due) for each in messages for due in (0, each.due)})
-        query = f"SELECT max(id) {_MESSAGES} (type, key, due) IN ({{rows}}) AND id > $1"
+        query = (
+            f"SELECT max(id) {_messages('due_by_key')} (type, key, due) IN ({{rows}}) AND id > $1"
+        )
         for sql, parameters in with_rows(query, queues, last):
             last = (await self.select(sql, *parameters))[0][0] or last
         first = last + 1 + secrets.randbelow(1 << 16)
         return range(first, first + len(messages))
 
     async def missing_messages(self, messages: Sequence[tuple[int, int]]) -> Sequence[int]:
-        query = f"SELECT id {_MESSAGES} (bucket, id, checksum) IN ({{rows}})"
+        query = f"SELECT id {_messages()} (bucket, id, checksum) IN ({{rows}})"
         stored: set[Row] = set()
         for sql, parameters in with_rows(query, commits.with_buckets(messages)):
             stored.update(await self.select(sql, *parameters))
@@ -401,7 +404,7 @@ class DistributedStore(SqlStore):
         columns = f"{tables.MESSAGE_COLUMNS}, id"
         select = f"""
             SELECT {columns}, $3 AS n, length(arguments) AS size
-            {_MESSAGES} type = $1 AND key = $2 AND due BETWEEN $4 AND $5
+            {_messages("due_by_key")} type = $1 AND key = $2 AND due BETWEEN $4 AND $5
             ORDER BY due, id LIMIT $6"""
         rows, parameters = for_each(
             select,
@@ -423,15 +426,15 @@ class DistributedStore(SqlStore):
             parameters = Parameters([now])
             casts = {queue.type for queue in queues if not queue.is_timers}
             timers = self._message_types - {queue.type for queue in queues if queue.is_timers}
-            conditions = (
-                f"is_cast{_other_types(casts, parameters)}",
-                f"type IN ({parameters.add('', *sorted(timers))}) AND {IN_ANY_BUCKET} "
-                "AND due BETWEEN 1 AND $1",
-                f"true{_other_types(self._message_types, parameters)}",
+            sources = (
+                f"{_messages('casts')} is_cast{_other_types(casts, parameters)}",
+                f"{_messages('due')} type IN ({parameters.add('', *sorted(timers))}) "
+                f"AND {IN_ANY_BUCKET} AND due BETWEEN 1 AND $1",
+                f"{_messages('due')} true{_other_types(self._message_types, parameters)}",
             )
             sql = " UNION ALL ".join(
-                f"(SELECT type, {kind} {_MESSAGES} {condition} LIMIT {_POLL_ROWS})"
-                for kind, condition in enumerate(conditions)
+                f"(SELECT type, {kind} {source} LIMIT {_POLL_ROWS})"
+                for kind, source in enumerate(sources)
             )
             rows = await self.select(sql, *parameters)
             queues.update(Queue(type, kind == 1) for type, kind in rows if kind < 2)
@@ -448,7 +451,8 @@ class DistributedStore(SqlStore):
         if not queue.is_timers:
             start = after if isinstance(after, tuple) else ("", b"")
             sql = f"""
-                SELECT shard, key {_MESSAGES} is_cast AND type = {parameters.add(queue.type)}
+                SELECT shard, key {_messages("casts")} is_cast
+                AND type = {parameters.add(queue.type)}
                 AND {in_shards} AND (shard, key) > {tuples(parameters, [start])}
                 ORDER BY shard, key LIMIT {_SCAN_ROWS}"""
             casts = await self.select(sql, *parameters)
@@ -458,7 +462,8 @@ class DistributedStore(SqlStore):
         if after is None or isinstance(after, int):
             # Few timers are due at a time, so a subquery for each shard would mostly be wasted.
             sql = f"""
-                SELECT due, id, key {_MESSAGES} {in_shards} AND due > {parameters.add(after or 0)}
+                SELECT due, id, key {_messages("due_by_shard")} {in_shards}
+                AND due > {parameters.add(after or 0)}
                 AND due <= {parameters.add(now)} LIMIT {_SCAN_ROWS}"""
             if len(timers := await self.select(sql, *parameters)) < _SCAN_ROWS:
                 return Scan(
@@ -468,7 +473,7 @@ class DistributedStore(SqlStore):
 
     async def _newest(self, queue: Queue) -> tuple[bytes, ...]:
         """Return `Scan.newest`."""
-        query = f"SELECT id, type, key, due {_MESSAGES} bucket = $1 ORDER BY id DESC LIMIT 200"
+        query = f"SELECT id, type, key, due {_messages()} bucket = $1 ORDER BY id DESC LIMIT 200"
         rows, parameters = for_each(query, [(bucket,) for bucket in BUCKETS])
         sql = f"""
             SELECT key FROM ({rows}) AS newest WHERE type = {parameters.add(queue.type)} AND due = 0

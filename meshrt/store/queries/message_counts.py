@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 from meshrt.store import shard_pages
 from meshrt.store.interface import NEVER, Positions
 from meshrt.store.shards import shards_of
-from meshrt.store.statements import Row
+from meshrt.store.statements import Row, via
 from meshrt.store.tables import SqlStore
 
 _PAGE_SIZE: Final = 10_000
@@ -18,13 +18,14 @@ _COUNT: Final = """
 SELECT shard, type, due, key, id, count(*) OVER () AS size, min({since}) OVER () AS oldest,
     count(*) FILTER (WHERE due = {never}) OVER () AS set_aside
 FROM (
-    SELECT shard, type, due, key, id, sent FROM _mesh_store_messages
+    SELECT shard, type, due, key, id, sent FROM _mesh_store_messages{index}
     WHERE shard = $1 AND {condition} AND ({order}) > ({position}) ORDER BY {order} LIMIT $2 + 0
 ) AS page ORDER BY {reverse} LIMIT 1"""
 
 
-def _count_query(condition: str, *order: str) -> str:
+def _count_query(index: str, condition: str, *order: str) -> str:
     return _COUNT.format(
+        index=via(index),
         condition=condition,
         order=", ".join(order),
         reverse=", ".join(f"{column} DESC" for column in order),
@@ -34,9 +35,9 @@ def _count_query(condition: str, *order: str) -> str:
     )
 
 
-_CASTS: Final = _count_query("due <= 0 AND type = $4", "key", "id")
-_TIMERS: Final = _count_query("due <> 0 AND due <= $3 + 0", "due", "key", "id")
-_FAILED: Final = _count_query("attempts > 0 AND type = $4", "key", "id")
+_CASTS: Final = _count_query("casts", "due <= 0 AND type = $4", "key", "id")
+_TIMERS: Final = _count_query("due_by_shard", "due <> 0 AND due <= $3 + 0", "due", "key", "id")
+_FAILED: Final = _count_query("failed", "attempts > 0 AND type = $4", "key", "id")
 
 
 class MessageCount(NamedTuple):

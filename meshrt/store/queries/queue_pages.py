@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final, NamedTuple
 
 from meshrt.store.interface import NEVER
-from meshrt.store.statements import Parameters
+from meshrt.store.statements import Parameters, via
 from meshrt.store.tables import SqlStore
 
 # A query must repeat the condition of a partial index word for word. The concatenation keeps the
@@ -14,11 +14,11 @@ _IN_LANE: Final = "state || '' IN ('ready', 'suspect', 'isolated')"
 _AT_LIMITER: Final = "state || '' = 'queued'"
 
 _NEXT_LANE: Final = f"""
-SELECT type, state, queue FROM _mesh_store_runs
+SELECT type, state, queue FROM _mesh_store_runs{via("runs_by_lane")}
 WHERE {_IN_LANE} AND (type, state, queue, priority) >= ($1, $2, $3, {NEVER})"""
 
 _PAGE: Final = """
-SELECT priority, since, ticket, key, type, state, queue FROM _mesh_store_runs
+SELECT priority, since, ticket, key, type, state, queue FROM _mesh_store_runs{index}
 WHERE {condition} AND ({queue}, priority, since, ticket, key) >= ({values}, $1, $2, $3, $4)
 AND ({queue}) <= ({values})"""
 
@@ -59,18 +59,18 @@ async def in_lane(
     """Return the first `size` runs of a lane in the member's shards, from the rank `start` on."""
     parameters = Parameters([*start, *lane])
     condition = f"{_IN_LANE} AND {await store.in_shards_of(member, lane[0], parameters)}"
-    sql = _page(store, condition, "type, state, queue", "$5, $6, $7", size)
+    sql = _page(store, "runs_by_lane", condition, "type, state, queue", "$5, $6, $7", size)
     return sorted(await store.select_records(QueuedRun, sql, *parameters))
 
 
 async def at_limiter(store: SqlStore, limiter: str, start: _Rank, size: int) -> list[QueuedRun]:
     """Return the first `size` runs that wait for a limiter, from the rank `start` on."""
-    sql = _page(store, _AT_LIMITER, "queue", "$5", size)
+    sql = _page(store, "runs_by_limiter", _AT_LIMITER, "queue", "$5", size)
     return sorted(await store.select_records(QueuedRun, sql, *start, limiter))
 
 
-def _page(store: SqlStore, condition: str, queue: str, values: str, size: int) -> str:
+def _page(store: SqlStore, index: str, condition: str, queue: str, values: str, size: int) -> str:
     """Return the query for a page of the runs whose columns `queue` have `values`."""
-    select = _PAGE.format(condition=condition, queue=queue, values=values)
+    select = _PAGE.format(index=via(index), condition=condition, queue=queue, values=values)
     rows = store.first_rows(select, f"{queue}, priority, since, ticket, key", size)
     return f"SELECT {', '.join(QueuedRun._fields)} FROM ({rows}) AS page"

@@ -7,15 +7,16 @@ from typing import Final, NamedTuple
 from meshrt.store import shard_pages
 from meshrt.store.interface import Positions
 from meshrt.store.queries.run_queues import queue_without_key
-from meshrt.store.statements import Row
+from meshrt.store.statements import Row, via
 from meshrt.store.tables import SqlStore
 
 _PAGE_SIZE: Final = 4096
 
 # With a plain `state` and outdated statistics, PostgreSQL would read that state in all shards.
-_COUNT: Final = """
+_COUNT: Final = f"""
 WITH page AS (
-    SELECT shard, state, key, type, since, {queue} AS queue FROM _mesh_store_runs
+    SELECT shard, state, key, type, since, {{queue}} AS queue
+    FROM _mesh_store_runs{via("runs_by_shard")}
     WHERE shard = $1 AND expiry = 0 AND state || '' = $4 AND key > $5
     ORDER BY key LIMIT $2 + 0)
 SELECT shard, state, (SELECT key FROM page ORDER BY key DESC LIMIT 1) AS last_key, type,

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from meshrt.store.interface import NEVER
-from meshrt.store.statements import Parameters, literals
+from meshrt.store.statements import Parameters, literals, via
 from meshrt.store.tables import SqlStore
 
 PAGE_SIZE: Final = 256
@@ -14,6 +14,7 @@ PAGE_SIZE: Final = 256
 
 
 _SELECT: Final = "SELECT type, key, since, member, queue, priority FROM _mesh_store_runs"
+_BY_STATE: Final = _SELECT + via("runs_by_state")
 
 # This is a loose index scan, like `SqlStore.distinct_types`. With `state = $1`, PostgreSQL could
 # filter the primary key instead.
@@ -85,7 +86,7 @@ async def waiting_runs(
     parameters = Parameters([*lane, *after, cohort])
     in_cohort = f"substr(cohort, 1, {len(cohort)}) {'<>' if is_excluded else '='} $5"
     select = f"""
-        {_SELECT} WHERE type = $1 AND state = $2 AND (since, key) > ($3, $4) AND {in_cohort}
+        {_BY_STATE} WHERE type = $1 AND state = $2 AND (since, key) > ($3, $4) AND {in_cohort}
         AND {await store.in_shards_of(member, lane[0], parameters)}"""
     sql = store.first_rows(select, "since, key", PAGE_SIZE)
     runs = await store.select_records(IndexedRun, sql, *parameters)
@@ -96,7 +97,7 @@ async def first_runs(store: SqlStore, state: str, types: Sequence[str]) -> list[
     """Return the first page of the runs in a state that have one of `types`, on any member."""
     parameters = Parameters()
     sql = f"""
-        {_SELECT} WHERE {_one_of([state])} AND type IN ({parameters.add(*types)})
+        {_BY_STATE} WHERE {_one_of([state])} AND type IN ({parameters.add(*types)})
         ORDER BY type, since, key LIMIT {PAGE_SIZE}"""
     return await store.select_records(IndexedRun, sql, *parameters)
 
@@ -104,7 +105,7 @@ async def first_runs(store: SqlStore, state: str, types: Sequence[str]) -> list[
 async def runs_without_member(store: SqlStore, state: str) -> list[IndexedRun]:
     """Return all runs in a state whose `member` does not exist."""
     is_lost = "member NOT IN (SELECT id FROM _mesh_store_members)"
-    sql = f"{_SELECT} WHERE {_one_of([state])} AND {is_lost}"
+    sql = f"{_BY_STATE} WHERE {_one_of([state])} AND {is_lost}"
     return await store.select_records(IndexedRun, sql)
 
 
@@ -121,15 +122,15 @@ async def journal_spans(store: SqlStore, uids: Sequence[str]) -> list[JournalSpa
 
 async def owns_run(store: SqlStore, member: int, states: Sequence[str]) -> bool:
     """Return whether the member's shards have a run in one of `states`."""
-    sql = f"SELECT 1 FROM _mesh_store_runs WHERE {_one_of(states)} AND {_IS_OWNER} LIMIT 1"
+    sql = f"{_BY_STATE} WHERE {_one_of(states)} AND {_IS_OWNER} LIMIT 1"
     return bool(await store.select(sql, member))
 
 
 async def children(store: SqlStore, uid: str, after: tuple[str, bytes]) -> list[IndexedRun]:
     """Return the next page of the unfinished runs that a run has started, by type and key."""
     sql = f"""
-        {_SELECT} WHERE parent <> '' AND parent = $1 AND (type, key) > ($2, $3)
-        ORDER BY type, key LIMIT {PAGE_SIZE}"""
+        {_SELECT}{via("runs_by_parent")} WHERE parent <> '' AND parent = $1
+        AND (type, key) > ($2, $3) ORDER BY type, key LIMIT {PAGE_SIZE}"""
     return await store.select_records(IndexedRun, sql, uid, *after)
 
 

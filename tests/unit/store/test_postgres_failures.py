@@ -151,7 +151,7 @@ def test_polls_are_not_jit_compiled(admin: Any, connect: Any) -> None:
     trio.run(store.open)
     assert trio.run(store.select, "SHOW jit") == [("off",)]
     # Through a pooler the setting is skipped, so the estimate must stay low as well.
-    poll = tables.MEMBERS.format(now=store.NOW)
+    poll = tables.MEMBERS.format(claims=0, leases=0, now=store.NOW)
     (plan,) = json.loads(value(admin, f"EXPLAIN (FORMAT JSON) {poll}"))
     assert plan["Plan"]["Total Cost"] < float(value(admin, "SHOW jit_above_cost"))
 
