@@ -355,6 +355,9 @@ class SqlStore(Store, ABC):
     HAS_RECURSION = True
     """Whether the database has recursive queries."""
 
+    COMMIT_ENTITIES: int | None = None
+    """The maximum number of entities in a commit, if their bytes are not a sufficient limit."""
+
     SHARDS_PER_PAGE = 256
     """The maximum number of shards in one statement of `shard_pages`."""
 

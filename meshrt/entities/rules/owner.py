@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Collection, Iterable, Sequence
+from itertools import islice
 from typing import Final
 
 from meshrt.entities.rules.activation import Activation, IdRecord
@@ -352,7 +353,7 @@ class Owner:
     ) -> None:
         """Add the finished turns of a group from `bisection`, or else those of `changed`."""
         if entities is None:
-            entities = list(self.changed)
+            entities = list(islice(self.changed, self.membership.settings.commit_entities))
         else:
             self.changed.update(dict.fromkeys(entities))
         size = 0

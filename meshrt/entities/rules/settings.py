@@ -15,12 +15,14 @@ class Settings(NamedTuple):
         max_entities: The number of active entities above which idle ones are passivated.
         max_bytes: The same limit for the stored size of the active entities.
         turn_timeout: The time after which a running turn fails.
+        commit_entities: The maximum number of entities in a commit, or None for no limit.
     """
 
     lease: float = LEASE_MS.default / 1000
     max_entities: int = ENTITIES_MAX.default
     max_bytes: int = ENTITIES_MAX_MB.default << 20
     turn_timeout: float = TURN_TIMEOUT_MS.default / 1000
+    commit_entities: int | None = None
 
     @property
     def heartbeat(self) -> float:

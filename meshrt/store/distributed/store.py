@@ -111,6 +111,8 @@ class DistributedStore(SqlStore):
     CLAIMS_VERSION = _total("claims")
     LEASES_VERSION = _total("leases")
     HAS_RECURSION = False
+    # The reads of all members can wait for a commit, and each row of one takes about a millisecond.
+    COMMIT_ENTITIES = 128
     # Each shard and each range is a subquery that the database must plan.
     SHARDS_PER_PAGE = 32
     _MAX_JOURNAL_RANGES = 128

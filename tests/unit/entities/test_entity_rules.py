@@ -146,6 +146,20 @@ def test_large_states_are_spread_over_several_commits(
     assert [size for size in sizes if size] == [2, 2, 1]
 
 
+def test_commit_has_at_most_the_entities_that_the_store_allows(
+    cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    node.holds = lambda _turn: True
+    calls = [node.call(("Box", key), "add", b"") for key in "abcde"]
+    cluster.until(lambda: len(node.host.owner.running) == 5)
+    node.host.membership.settings = node.host.settings._replace(commit_entities=2)
+    sizes, commit = [], cluster.store.commit
+    monkeypatch.setattr(cluster.store, "commit", lambda c: sizes.append(len(c.states)) or commit(c))
+    node.holds = lambda _turn: False
+    assert [cluster.outcome(call) for call in calls] == [(OK, 1)] * 5
+    assert [size for size in sizes if size] == [2, 2, 1]
+
+
 def test_large_requests_for_one_entity_leave_room_for_others(cluster: Cluster, node: Node) -> None:
     node.holds = lambda turn: turn.key == "a"
     calls = [node.call(BOX, "drop", LARGE) for _ in range(40)]
