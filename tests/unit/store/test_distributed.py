@@ -1,0 +1,391 @@
+"""The safeguards of the store on distributed SQL. test_conformance.py has its operations."""
+
+from __future__ import annotations
+
+import re
+import sqlite3
+import time
+from collections.abc import Awaitable, Callable
+from contextlib import aclosing, closing
+from functools import partial
+from typing import Any
+from urllib.parse import urlsplit
+
+import pytest
+import trio
+
+from meshrt.store import schema as shared_schema
+from meshrt.store.conformance.nodes import Node, Nodes
+from meshrt.store.conformance.rows import (
+    CASTS,
+    SHARD,
+    TIMERS,
+    arguments,
+    message,
+    run_row,
+    state,
+)
+from meshrt.store.distributed import commits, schema
+from meshrt.store.distributed import store as distributed_store
+from meshrt.store.distributed.expiry import Purge
+from meshrt.store.distributed.store import DistributedStore
+from meshrt.store.interface import Commit, Member, StoreFailure, StoreUnavailable, Version
+from meshrt.store.opening import postgres_url, server_store
+from meshrt.store.postgres.store import PostgresStore
+from meshrt.store.queries import queue_pages, run_index
+from meshrt.store.statements import Statement
+from tests.support.proxy import Proxy
+
+STATEMENTS = schema.creation(is_cockroach=False)
+
+
+def on(url: str, test: Callable[[Nodes], Awaitable[None]]) -> None:
+    async def run() -> None:
+        async with aclosing(Nodes(partial(DistributedStore, str(postgres_url(url))))) as nodes:
+            await test(nodes)
+
+    trio.run(run)
+
+
+def connect(url: str) -> Any:
+    import psycopg
+
+    return psycopg.connect(str(postgres_url(url)), autocommit=True, prepare_threshold=None)
+
+
+@pytest.fixture(params=["postgres", "cockroach"])
+def url(request: pytest.FixtureRequest) -> str:
+    return str(request.getfixturevalue(request.param))
+
+
+# The schema and the statements.
+
+
+@pytest.mark.parametrize("scheme", ["cockroachdb", "yugabytedb"])
+def test_scheme_selects_the_store(scheme: str) -> None:
+    store = server_store(f"{scheme}://ann:secret@a:1,b:2/shop?sslmode=require")
+    assert isinstance(store, DistributedStore)
+    assert store.url == "postgres://ann:secret@a:1,b:2/shop?sslmode=require"
+    assert store.name == "the distributed store at a:1,b:2/shop"
+
+
+def test_tables_start_with_the_columns_of_the_other_stores() -> None:
+    def columns(statements: str) -> dict[str, list[str]]:
+        with closing(sqlite3.connect(":memory:")) as database:
+            database.executescript(statements)
+            sql = """SELECT tables.name, columns.name FROM sqlite_master AS tables,
+                pragma_table_info(tables.name) AS columns WHERE tables.type = 'table'"""
+            found: dict[str, list[str]] = {}
+            for table, column in database.execute(sql):
+                found.setdefault(table, []).append(column)
+            return found
+
+    # SQLite lacks these functions, and allows no generated column in a primary key.
+    plain = (
+        ";".join(STATEMENTS).replace("ascii(right(shard, 1))", "0").replace("(bucket, id)", "(id)")
+    )
+    distributed = columns(plain)
+    shared = columns(shared_schema.creation("blob", "integer PRIMARY KEY"))
+    del shared["_mesh_store_stamps"]
+    assert {name: distributed[name][: len(shared[name])] for name in shared} == shared
+
+
+def test_no_index_starts_with_increasing_values() -> None:
+    spreading = {"bucket", "shard", "key", "changed_by"}
+    keys = re.findall(r"(?:ON \w+|PRIMARY KEY) \(([^)]*)\)", ";".join(STATEMENTS))
+    assert len(keys) > 25
+    for key in keys:
+        names = key.split(", ")
+        for increasing in {"id", "due", "expiry", "since", "stamp", "position"} & set(names):
+            assert spreading & set(names[: names.index(increasing)]), key
+
+
+def test_commit_locks_the_fence_first_and_writes_no_shared_row() -> None:
+    commit = Commit(
+        Member(7, "n", (), seq=1),
+        states=[state(b"k")],
+        messages=[message(b"")],
+        claim={SHARD: 1, "lease:a": 1},
+        release=["lease:b"],
+    )
+    pattern = r"(?:INSERT INTO|UPDATE|DELETE FROM) _mesh_store(\w*)"
+    written = [re.findall(pattern, sql) for sql, _ in commits.statements(commit, [1], Purge())]
+    assert [name for (name,) in written] == [
+        *("_fences", "_states", "_messages", "_claims", "_claims", "_claims"),
+        *("_members", "_members"),
+    ]
+
+
+def test_shared_queries_name_existing_indexes_and_flags() -> None:
+    lanes = schema.adapted(queue_pages._NEXT_LANE, is_cockroach=True)
+    assert "_mesh_store_runs@_mesh_store_runs_by_lane\nWHERE in_lane AND" in lanes
+    assert "/*@" in schema.adapted(queue_pages._NEXT_LANE, is_cockroach=False)
+
+
+# Opening.
+
+
+def test_postgres_url_of_cockroachdb_names_the_scheme(cockroach: str) -> None:
+    with pytest.raises(StoreFailure, match=r"is CockroachDB.* start MESH_STORE with cockroachdb://"):
+        trio.run(PostgresStore(str(postgres_url(cockroach))).open)
+
+
+@pytest.mark.parametrize(
+    "kinds", [(PostgresStore, DistributedStore), (DistributedStore, PostgresStore)]
+)
+def test_store_is_refused_in_the_other_dialect(postgres: str, kinds: Any) -> None:
+    async def run() -> None:
+        async with aclosing(kinds[0](postgres)) as first, aclosing(kinds[1](postgres)) as second:
+            await first.open()
+            with pytest.raises(StoreFailure, match=r"was created .* MESH_STORE"):
+                await second.open()
+
+    trio.run(run)
+
+
+@pytest.mark.parametrize("done", [1, 6, len(STATEMENTS)])
+def test_interrupted_creation_is_finished(postgres: str, done: int) -> None:
+    with connect(postgres) as database:
+        database.execute(";".join(STATEMENTS[:done]))
+
+    async def test(nodes: Nodes) -> None:
+        await (await nodes.join(1)).apply(states=[state(b"k")], runs=[run_row()])
+
+    on(postgres, test)
+
+
+def test_store_that_has_lost_its_header_is_not_created_again(postgres: str) -> None:
+    async def test(nodes: Nodes) -> None:
+        node = await nodes.join(1)
+        await node.apply(states=[state(b"k")])
+        await node.store.write("DELETE FROM _mesh_store WHERE {guard}")
+        with pytest.raises(StoreFailure, match="is corrupt"):
+            await nodes.connect().open()
+
+    on(postgres, test)
+
+
+def test_cockroachdb_keeps_a_short_history(cockroach: str) -> None:
+    async def test(nodes: Nodes) -> None:
+        await nodes.connect().open()
+
+    on(cockroach, test)
+    with connect(cockroach) as database:
+        zone = database.execute("SHOW ZONE CONFIGURATION FOR TABLE _mesh_store_messages").fetchone()
+    assert f"gc.ttlseconds = {schema.HISTORY}," in zone[-1]
+
+
+# Values.
+
+
+@pytest.mark.external
+def test_values_cannot_change_a_statement(url: str) -> None:
+    texts = ["'; DROP TABLE _mesh_store; --", "\\", "\\'", "$1 {rows} %s", "due <= 0 /*@a*/", "é\n"]
+    states = [state(text.encode(), text.encode())._replace(state_type=text) for text in texts]
+
+    async def test(nodes: Nodes) -> None:
+        node = await nodes.join(1)
+        await node.apply(states=states)
+        assert await node.states(*[row.key for row in states]) == sorted(states)
+        for text in ("a\0b", "\udc80"):
+            with pytest.raises(StoreFailure, match="not valid UTF-8"):
+                await node.commit(states=[state(b"k")._replace(state_type=text)])
+
+    on(url, test)
+
+
+# Message ids.
+
+
+@pytest.mark.external
+def test_casts_keep_their_order_when_the_next_clock_is_behind(
+    url: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def test(nodes: Nodes) -> None:
+        senders = await nodes.join_two()
+        now = time.time_ns()
+        for number in range(6):
+            monkeypatch.setattr(time, "time_ns", partial(int, now - number * 10**12))
+            text = b"%d" % number
+            await senders[number % 2].apply(messages=[message(text), message(text, 5)])
+        assert arguments(await senders[0].due()) == b"0 1 2 3 4 5".split() * 2
+
+    on(url, test)
+
+
+@pytest.mark.external
+def test_commit_draws_new_ids_after_a_collision(url: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    async def test(nodes: Nodes) -> None:
+        first, second = await nodes.join_two()
+        monkeypatch.setattr(time, "time_ns", partial(int, time.time_ns()))
+        offsets = [0, 0, 9]
+        monkeypatch.setattr(distributed_store.secrets, "randbelow", lambda _: offsets.pop(0))
+        await first.apply(messages=[message(b"", key=b"a")])
+        await second.apply(messages=[message(b"", key=b"b")])
+        assert len(await first.due(b"a", b"b")) == 2 and not offsets
+
+    on(url, test)
+
+
+# Conflicts and ambiguous results.
+
+# A sequence counts the attempts, because it ignores their rollbacks.
+_FAIL_FIRST = """
+CREATE SEQUENCE attempts;
+CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
+    IF nextval('attempts') <= {count} THEN RAISE 'injected' USING ERRCODE = '{code}'; END IF;
+    RETURN NULL;
+END$$;
+CREATE CONSTRAINT TRIGGER fail AFTER INSERT ON _mesh_store_states {when}
+FOR EACH ROW EXECUTE FUNCTION fail()"""
+
+
+def fail_commits(url: str, code: str, count: int, when: str = "") -> None:
+    with connect(url) as database:
+        database.execute(_FAIL_FIRST.format(code=code, count=count, when=when))
+
+
+@pytest.mark.parametrize(("code", "when"), [("40001", "INITIALLY DEFERRED"), ("40P01", "")])
+def test_conflicts_are_repeated_with_growing_delays(
+    postgres: str, code: str, when: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    limits = []
+    monkeypatch.setattr("random.SystemRandom.uniform", lambda _, a, b: limits.append(b) or a)
+
+    async def test(nodes: Nodes) -> None:
+        node = await nodes.join(1)
+        fail_commits(postgres, code, 9, when)
+        await node.apply(states=[state(b"k")], messages=[message(b"once")])
+        assert arguments(await node.due()) == [b"once"]
+
+    on(postgres, test)
+    assert limits == [0.002 * 2**n for n in range(7)] + [0.25] * 2
+
+
+def test_endless_conflicts_miss_the_deadline(postgres: str) -> None:
+    async def test(nodes: Nodes) -> None:
+        node = await nodes.join(1)
+        fail_commits(postgres, "40001", 10**9)
+        node.store.timeout = 0.2
+        with pytest.raises(StoreUnavailable, match="no answer"):
+            await node.commit(states=[state(b"k")])
+
+    on(postgres, test)
+
+
+@pytest.mark.parametrize("code", ["40003", "XX000", "58C01"])
+def test_ambiguous_result_is_resolved_and_not_repeated(postgres: str, code: str) -> None:
+    async def test(nodes: Nodes) -> None:
+        node = await nodes.join(1)
+        fail_commits(postgres, code, 1, "INITIALLY DEFERRED")
+        with pytest.raises(StoreUnavailable, match="injected"):
+            await node.commit(states=[state(b"k")])
+        assert await node.store.resolve(1, 1) == 2 and await node.states(b"k") == []
+
+    on(postgres, test)
+
+
+def test_commit_without_an_answer_is_resolved_through_the_next_server(postgres: str) -> None:
+    address = urlsplit(postgres)
+    proxies = [Proxy(int(address.port or 5432)) for _ in range(2)]
+    hosts = ",".join(f"127.0.0.1:{proxy.port}" for proxy in proxies)
+
+    async def test(nodes: Nodes) -> None:
+        node = await nodes.join(1)
+        for proxy in proxies:
+            proxy.drop_answer(b"_mesh_store_fences")
+        with pytest.raises(StoreUnavailable):
+            await node.commit(states=[state(b"k")])
+        (used,) = [proxy for proxy in proxies if proxy.dropped_answer.is_set()]
+        used.cut()
+        assert await node.store.resolve(1, 1) == 3 and await node.states(b"k") == [state(b"k")]
+
+    with closing(proxies[0]), closing(proxies[1]):
+        netloc = f"{address.netloc.rpartition('@')[0]}@{hosts}"
+        on(address._replace(netloc=netloc, query="sslmode=disable").geturl(), test)
+
+
+def test_open_commit_delays_its_eviction_but_no_view(cockroach: str) -> None:
+    async def test(nodes: Nodes) -> None:
+        node, other = await nodes.join_two()
+        *work, last = commits.statements(node.next_commit(states=[state(b"k")]), [], Purge())
+        with connect(cockroach) as database:
+            import psycopg
+
+            cursor = psycopg.RawCursor(database)
+            with database.transaction():
+                for sql, values in work:
+                    cursor.execute(re.sub(r"\$\d+", _literals(values), sql))
+                assert len((await other.store.view(Version())).members) == 2
+                other.store.timeout = 0.2
+                with pytest.raises(StoreUnavailable):
+                    await other.store.evict(1, 0)
+                cursor.execute(re.sub(r"\$\d+", _literals(last[1]), last[0]))
+        other.store.timeout = 60
+        await other.store.evict(1, 0)
+        assert await other.store.is_current(1, 1)
+
+    on(cockroach, test)
+
+
+def _literals(values: Any) -> Callable[[re.Match[str]], str]:
+    from psycopg import sql
+
+    return lambda match: sql.quote(values[int(match[0][1:]) - 1])
+
+
+# Plans.
+
+
+def test_frequent_statements_use_their_indexes_when_the_statistics_are_empty(
+    cockroach: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    statements: list[Statement] = []
+
+    async def work(node: Node) -> None:
+        store = node.store
+        await node.apply(
+            claim={SHARD: 1},
+            messages=[message(b""), message(b"", 5, b"name")],
+            cancelled=[("Cart", b"k", b"name")],
+        )
+        await node.due(b"k", b"other")
+        for queue in (CASTS, TIMERS):
+            await node.scan(queue, [SHARD])
+        await run_index.waiting_runs(store, 1, ("Cart", "blocked"), (0, b""))
+        await run_index.runs_without_member(store, "running")
+        await run_index.children(store, "uid", ("", b""))
+        await queue_pages.in_lane(store, 1, ("Cart", "ready", ""), (0, 0, 0, b""), 9)
+        await queue_pages.at_limiter(store, "step", (0, 0, 0, b""), 9)
+
+    async def test(nodes: Nodes) -> None:
+        node = await nodes.join(1)
+        query, transact = node.store._query, node.store._transact
+        monkeypatch.setattr(
+            node.store, "_query", lambda s, *v: statements.append((s, v)) or query(s, *v)
+        )
+        monkeypatch.setattr(
+            node.store, "_transact", lambda s, a: statements.extend(s) or transact(s, a)
+        )
+        await work(node)
+
+    on(cockroach, test)
+    empty = (
+        '[{"columns": ["type"], "created_at": "2020-01-01", "row_count": 0, "distinct_count": 0}]'
+    )
+    scanned = set()
+    with connect(cockroach) as database:
+        for table in ("messages", "runs"):
+            database.execute(f"ALTER TABLE _mesh_store_{table} INJECT STATISTICS '{empty}'")
+        for sql, values in statements:
+            bound = re.sub(r"\$\d+", _literals(values), schema.adapted(sql, is_cockroach=True))
+            plan = str(database.execute(f"EXPLAIN {bound}").fetchall())
+            scanned |= set(
+                re.findall(
+                    r"_mesh_store_(?:messages|runs)@(?:_mesh_store_)?(\w+)'\), \('', 'spans'", plan
+                )
+            )
+    assert scanned == {
+        *("casts", "due_by_key", "due_by_shard", "timers"),
+        *("runs_by_state", "runs_by_parent", "runs_by_lane", "runs_by_limiter"),
+    }
