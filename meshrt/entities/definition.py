@@ -62,8 +62,12 @@ if is_tracing():
 
     spans.install()
 
-CALL_TIMEOUT: Final = 15_000
-"""The default timeout of a call in milliseconds. It is long enough to cover a failover."""
+CALL_TIMEOUT: Final = 30_000
+"""The default timeout of a call in milliseconds.
+
+It covers a failover of the database. Patroni needs 20 s to give up a silent primary, and a few more
+to promote a replica.
+"""
 
 RecordedCaller = Callable[[Process, CallFields], Generator[Any, Any, Any]]
 

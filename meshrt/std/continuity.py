@@ -27,7 +27,7 @@ def submit(me: Process, request_key: str, payload_hash: str) -> Generator[Any, A
     work and call `Continuity.mark_completed`. The outcome is `duplicate` if the key is already
     claimed or completed, and `conflict` if it was submitted with a different `payload_hash`. If the
     calling process crashes or its node is lost first, the key can be submitted again. Returns `Err`
-    if this program is not a node, or if the store does not respond within 15 seconds.
+    if this program is not a node, or if the store does not respond within 30 seconds.
 
     Example: Continuity.submit("order 7", "") == Err("the node is not started")
     """

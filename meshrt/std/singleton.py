@@ -12,8 +12,8 @@ if TYPE_CHECKING:
     from meshrt.process import Pid, Process
     from meshrt.values.structs.typed_names import Name
 
-# This covers the eviction of a crashed node and the wait for its lease, at the default settings.
-_GET_TIMEOUT = 15_000
+# This covers a failover of the database, during which no node holds the lease.
+_GET_TIMEOUT = 30_000
 
 
 @mesh("Singleton.start", "(Name<T>, () -> Pid<T>) -> Pid", suspends=True)
@@ -43,7 +43,7 @@ def start(me: Process, name: Name, function: Callable[..., Any]) -> Generator[An
 
 @mesh("Singleton.get", "(Name<T>) -> Pid<T>", suspends=True)
 def get(me: Process, name: Name) -> Generator[Any, Any, Pid]:
-    """Return the current instance of a singleton. Wait up to 15 seconds while it starts or moves.
+    """Return the current instance of a singleton. Wait up to 30 seconds while it starts or moves.
 
     After that time, it fails like a service call, with `NoProcess`. Call it for each request,
     because the pid changes. On a node, it reads only local memory.

@@ -52,9 +52,9 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--timeout-ms",
         type=_MILLISECONDS,
-        default=15_000,
+        default=30_000,
         metavar="N",
-        help="wait N milliseconds for the reply, or for the result of a run (default: 15000)",
+        help="wait N milliseconds for the reply, or for the result of a run (default: 30000)",
     )
     parser.add_argument(
         "--id",

@@ -187,7 +187,7 @@ fn wall_clock() = DateTime.to_unix_ms(DateTime.utc_now())
   end
 end
 
-fn patience() = Env.get_int("CALL_TIMEOUT_MS", 15000)
+fn patience() = Env.get_int("CALL_TIMEOUT_MS", 30000)
 
 fn outcome(body :: Fun() -> Int) -> String do
   case Entity.attempt(body) do

@@ -112,7 +112,7 @@ def test_pass_is_repeated_after_a_failure_of_the_store(
     with monkeypatch.context() as patch:
         patch.setattr(run_expiry, "due_runs", fail)
         program.advance(WEEK)
-        program.wait(16_000)
+        program.wait(31_000)
     program.advance(60_000)
     assert run.result == NOT_FOUND
 

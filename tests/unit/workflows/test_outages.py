@@ -15,7 +15,16 @@ from meshrt.python import thread
 from meshrt.values import Ok
 from meshrt.workflows import live_steps
 from tests.unit.workflows.owner import Owner
-from tests.unit.workflows.program import CANCELLED, FakeStep, Program, RunHandle
+from tests.unit.workflows.program import (
+    CANCELLED,
+    GO,
+    FakeStep,
+    Program,
+    RunHandle,
+    receive,
+    signal,
+    start,
+)
 
 
 def stall_until_evicted(program: Program, *thread_users: FakeStep) -> None:
@@ -35,6 +44,18 @@ def test_sole_member_continues_its_step_through_a_stall_and_an_outage(program: P
     pay.finish()
     program.reconnect_store()
     assert (run.result, program.effects, run.entries[0].attempts) == (Ok(None), ["pay"], 1)
+
+
+def test_start_and_signal_outlast_a_failover_of_the_database(program: Program) -> None:
+    workflow = program.workflow(receive)
+    waiting = program.start(workflow, "waiting")
+    program.disconnect_store()
+    started = program.in_background(start, "new", workflow)
+    signalled = program.in_background(signal, waiting.run, GO, 0)
+    program.wait(27_000)
+    assert not started and not signalled
+    program.reconnect_store()
+    assert started and signalled and waiting.state == "completed"
 
 
 def test_step_stops_without_the_store_and_a_peer(
@@ -95,7 +116,7 @@ def test_step_that_fails_during_an_outage_uses_no_retry(program: Program) -> Non
     run = program.run(pay)
     program.disconnect_store()
     pay.finish()
-    program.wait(15_000)
+    program.wait(30_000)
     program.reconnect_store()
     assert (run.state, run.record.attempts, run.record.failures) == ("running", 2, 0)
 
