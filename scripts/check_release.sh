@@ -75,6 +75,7 @@ assert meshc.__file__.startswith(sys.prefix) and meshrt.__file__.startswith(sys.
     unprivileged meshc build samples/hello.mpl
     unprivileged samples/hello
     unprivileged meshc test samples/shop --sim-seeds 1 --sim-limit 120
+    unprivileged meshc store check "sqlite:$work/tmp/store.db"
     unprivileged meshc doc --html "$work/site"
     # Without the source tree, the documents can only have come from the installation.
     [ -n "$(find "$work/site" -name '*upgrading*')" ]
