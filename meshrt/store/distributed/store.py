@@ -426,10 +426,10 @@ class DistributedStore(SqlStore):
         queues: set[Queue] = set()
         while True:
             parameters = Parameters([now])
-            casts = {queue.type for queue in queues if not queue.is_timers}
+            with_casts = {queue.type for queue in queues if not queue.is_timers}
             timers = self._message_types - {queue.type for queue in queues if queue.is_timers}
             sources = (
-                f"{_messages('casts')} is_cast{_other_types(casts, parameters)}",
+                f"{_messages('casts')} is_cast{_other_types(with_casts, parameters)}",
                 f"{_messages('due')} type IN ({parameters.add('', *sorted(timers))}) "
                 f"AND {IN_ANY_BUCKET} AND due BETWEEN 1 AND $1",
                 f"{_messages('due')} true{_other_types(self._message_types, parameters)}",
