@@ -19,7 +19,10 @@ if TYPE_CHECKING:
 
 # A heartbeat has only the statement that starts every commit.
 _POLLS: Final = [
-    number_parameters(sql.format(guard="true", now=SqliteStore.NOW)) for sql in (FENCE, MEMBERS)
+    number_parameters(FENCE.format(guard="true")),
+    MEMBERS.format(
+        claims=SqliteStore.CLAIMS_VERSION, leases=SqliteStore.LEASES_VERSION, now=SqliteStore.NOW
+    ),
 ]
 
 
