@@ -9,7 +9,7 @@ from meshrt.sql.read_only.pool import ReadOnlyPool
 from meshrt.sql.read_only.postgres import PrimaryOpener
 from meshrt.sql.read_only.sqlite import CopyOpener, FileOpener
 from meshrt.store.interface import StoreError
-from meshrt.store.opening import MemoryStore, existing_file, postgres_url
+from meshrt.store.opening import MemoryStore, existing_file, is_distributed, postgres_url
 from meshrt.store.view_tables import quote
 from meshrt.values import Err
 
@@ -26,6 +26,9 @@ if TYPE_CHECKING:
 
 _CATALOGUE: Final = """
 SELECT type, name, version, complete FROM _mesh_store_views WHERE version IS NOT NULL"""
+
+# A server that is cut off from the others still answers a query that reads no table.
+_QUORUM_CHECK: Final = "SELECT 1 FROM _mesh_store"
 
 # The errors of a missing or an incomplete relation. PostgreSQL keeps the relation of the previous
 # version during a fill, so a query can also fail for a column that is missing or has another type.
@@ -62,7 +65,7 @@ class PoolFactory:
             self._opener = CopyOpener(memory.connection, timeout)
         elif (url := postgres_url(setting)) is not None:
             self._dialect = "postgresql"
-            self._opener = PrimaryOpener(url, timeout)
+            self._opener = PrimaryOpener(url, timeout, _QUORUM_CHECK * is_distributed(setting))
 
     def create(self, name: str, size: int, policy: Policy) -> ReadOnlyPool:
         """Return a new pool of at most `size` connections."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import random
 import re
 from collections import deque
 from collections.abc import Callable
@@ -17,6 +18,12 @@ FAST_FAILURE: Final = {
     "keepalives_count": "2",
 }
 """The libpq options that detect an unreachable server within 3 seconds. A URL can override them."""
+
+SPREAD: Final = random.SystemRandom().randrange(1 << 16)
+"""The rotation of addresses that spreads the nodes over the servers of distributed SQL.
+
+The queries of a node thus use the server of its store, and leave it when the store does.
+"""
 
 REJECT_STANDBY: Final = "CASE WHEN pg_is_in_recovery() THEN pg_current_wal_lsn() END"
 """An expression that raises SQLSTATE 55000 on a standby.

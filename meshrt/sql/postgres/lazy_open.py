@@ -26,6 +26,7 @@ class ReadOnly(NamedTuple):
     """The options of a `ReadOnlyPostgresSession`. `defaults` is an argument of `connect`."""
 
     timeout: float
+    quorum_check: str
     defaults: dict[str, str]
 
 
@@ -61,6 +62,7 @@ async def _open(url: str, seconds: float, read_only: ReadOnly | None) -> Variant
         # The import is slow enough to stall other processes.
         await to_thread.run_sync(_load)
         from meshrt.sql.postgres.connecting import ConnectionFailed, connect
+        from meshrt.sql.postgres.failover import SPREAD
         from meshrt.sql.postgres.read_only_session import ReadOnlyPostgresSession
         from meshrt.sql.postgres.session import PostgresSession
     except ImportError:
@@ -71,8 +73,10 @@ async def _open(url: str, seconds: float, read_only: ReadOnly | None) -> Variant
     try:
         if read_only is None:
             return Ok(PostgresSession(await connect(url, seconds)))
-        connection = await connect(url, seconds, read_only.defaults, fails_over=True)
-        return Ok(ReadOnlyPostgresSession(connection, read_only.timeout))
+        timeout, quorum_check, defaults = read_only
+        rotation = SPREAD if quorum_check else 0
+        connection = await connect(url, seconds, defaults, rotation, fails_over=True)
+        return Ok(ReadOnlyPostgresSession(connection, timeout, quorum_check))
     except ConnectionFailed as error:
         return Err(str(error))
 

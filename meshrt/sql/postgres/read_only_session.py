@@ -7,16 +7,20 @@ back. The additional statements share its round trip, in libpq's pipeline mode.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Generator
 from math import ceil
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from psycopg import pq
 
 from meshrt.process import scheduler
 from meshrt.sql.postgres.connecting import address_of
 from meshrt.sql.postgres.failover import READERS, REJECT_STANDBY, avoid
-from meshrt.sql.postgres.session import PostgresSession
+from meshrt.sql.postgres.session import EXACT_FLOATS, PostgresSession
+
+if TYPE_CHECKING:
+    from meshrt.process import Process
+    from meshrt.values import Variant
 
 _BEGIN: Final = b"BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"
 _STANDBY_CHECK: Final = f"SELECT {REJECT_STANDBY}".encode()
@@ -29,6 +33,11 @@ _GRACE: Final = 2.0
 
 _MAX_MILLISECONDS: Final = 2**31 - 1
 
+# The first version with `idle_in_transaction_session_timeout`. CockroachDB 19.2 announces 9.5.
+_HAS_IDLE_LIMIT: Final = 90600
+
+_CANCELLED: Final = b"57014"
+
 _IDLE: Final = int(pq.TransactionStatus.IDLE)
 _OPEN: Final = int(pq.TransactionStatus.INTRANS)
 _FAILED: Final = int(pq.ExecStatus.FATAL_ERROR)
@@ -39,27 +48,44 @@ class ReadOnlyPostgresSession(PostgresSession):
 
     The statement `BEGIN` opens a transaction for several queries. The caller must not commit it.
     The connection closes when a pooler has sent a transaction to a standby.
+
+    For distributed SQL, `quorum_check` is a query that a server answers only while it reaches the
+    others. It is the health check, and a timeout closes the connection, which may be cut off.
     """
 
-    __slots__ = ("_idle_limit", "_limit", "_position", "_stays_open", "address")
+    __slots__ = ("_idle_limit", "_position", "_prologue", "_quorum_check", "_stays_open", "address")
 
-    def __init__(self, connection: pq.abc.PGconn, timeout: float) -> None:
+    def __init__(self, connection: pq.abc.PGconn, timeout: float, quorum_check: str = "") -> None:
         super().__init__(connection)
+        self._quorum_check = quorum_check
         self.read_timeout = timeout + _GRACE
         # The server enforces both limits, because this OS process may be paused or killed.
-        self._limit = _setting("statement_timeout", timeout)
+        self._prologue = [_BEGIN, _setting("statement_timeout", timeout)]
         self._idle_limit = _setting("idle_in_transaction_session_timeout", timeout + _GRACE)
+        if connection.server_version < _HAS_IDLE_LIMIT:
+            self._idle_limit = _STAY_READ_ONLY
         # The position of the program's statement in the pipeline.
         self._position = 0
         self._stays_open = False
         self.address = READERS[self._abandon] = address_of(connection)
 
+    def start(self, me: Process, seconds: float) -> Generator[Any, Any, Variant]:
+        result = yield from super().start(me, seconds)
+        if self.pooled and not self._quorum_check:
+            self._prologue.append(_STANDBY_CHECK)
+        if self._rounds_floats:
+            self._prologue.append(EXACT_FLOATS)
+            self._rounds_floats = False
+        return result
+
+    def test(self, me: Process, seconds: float, sql: str = "SELECT 1") -> Generator[Any, Any, bool]:
+        return super().test(me, seconds, self._quorum_check or sql)
+
     def _submit(self, sql: str, send: Callable[..., None], *arguments: Any) -> None:
         connection = self._connection
         status = connection.transaction_status
         if status == _IDLE:
-            prologue = [_BEGIN, _STANDBY_CHECK] if self.pooled else [_BEGIN]
-            prologue.append(self._limit)
+            prologue = self._prologue
         else:
             prologue = [_STAY_READ_ONLY] if status == _OPEN else []
         self._position = len(prologue)
@@ -92,7 +118,15 @@ class ReadOnlyPostgresSession(PostgresSession):
 
     def _on_pipeline_end(self) -> None:
         connection, results = self._connection, self._results
-        if not self._stays_open and connection.transaction_status != _IDLE:
+        states = (result.error_field(pq.DiagnosticField.SQLSTATE) for result in results)
+        if self._quorum_check and _CANCELLED in states:
+            # CockroachDB 19.2 would also reject the rollback.
+            avoid(self.address)
+            self.end()
+        elif not self._stays_open and connection.transaction_status != _IDLE:
+            if results[-1].status == _FAILED:
+                self._lose("the server has rejected a rollback")
+                return
             # After an error, the server has skipped the rest of the pipeline.
             connection.send_query_params(b"ROLLBACK", None)
             connection.pipeline_sync()
@@ -106,4 +140,5 @@ class ReadOnlyPostgresSession(PostgresSession):
 
 
 def _setting(name: str, seconds: float) -> bytes:
-    return f"SET LOCAL {name} = {min(ceil(seconds * 1000), _MAX_MILLISECONDS)}".encode()
+    # The rollback undoes it. CockroachDB 19.2 has no `SET LOCAL`.
+    return f"SET {name} = {min(ceil(seconds * 1000), _MAX_MILLISECONDS)}".encode()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from decimal import Decimal
 from functools import lru_cache
 from typing import Final
 
@@ -31,6 +32,7 @@ BYTEA: Final = 17
 """The OID of the type `bytea`."""
 
 _FLOATS: Final = (700, 701, 1021, 1022)
+_NUMERIC: Final = 1700
 
 _NOT_UTF8: Final = Err("read query: a string in the result is not valid UTF-8")
 _ROUNDED: Final = Err(
@@ -44,23 +46,33 @@ class _BlobLoader(Loader):
         return Blob(pq.Escaping().unescape_bytea(bytes(data)))
 
 
+class _DecimalLoader(Loader):
+    def load(self, data: Buffer) -> str:
+        return f"{Decimal(bytes(data).decode()):f}"
+
+
 class _Texts:
     """The context in which psycopg reads a `bytea` as a `Blob`, and all other types as text."""
 
     connection = None
 
-    def __init__(self) -> None:
+    def __init__(self, has_exponents: bool) -> None:
         self.adapters = AdaptersMap()
         self.adapters.register_loader(0, TextLoader)
         self.adapters.register_loader(BYTEA, _BlobLoader)
+        if has_exponents:
+            self.adapters.register_loader(_NUMERIC, _DecimalLoader)
 
 
 # psycopg's C loader is four times as fast as fetching each value from Python.
-_transformer: Final = Transformer(_Texts())
+_transformers: Final = Transformer(_Texts(False)), Transformer(_Texts(True))
 
 
-def rows(result: pq.abc.PGresult, rounds_floats: bool) -> Variant:
-    """Return `Ok` of the rows, or `Err`. With `rounds_floats`, a column of floats is an error."""
+def rows(result: pq.abc.PGresult, rounds_floats: bool, has_exponents: bool = False) -> Variant:
+    """Return `Ok` of the rows, or `Err`. With `rounds_floats`, a column of floats is an error.
+
+    `has_exponents` is for CockroachDB, which sends the decimal 0.0000001 as `1E-7`.
+    """
     if result.status != _TUPLES:
         return Ok(EMPTY_LIST) if result.status in _DONE else Err(error(result))
     numbers = range(result.nfields)
@@ -68,8 +80,9 @@ def rows(result: pq.abc.PGresult, rounds_floats: bool) -> Variant:
         return _ROUNDED
     try:
         columns = _columns(*map(result.fname, numbers))
-        _transformer.set_pgresult(result)
-        values = _transformer.load_rows(0, result.ntuples, tuple)
+        transformer = _transformers[has_exponents]
+        transformer.set_pgresult(result)
+        values = transformer.load_rows(0, result.ntuples, tuple)
     except UnicodeDecodeError:
         return _NOT_UTF8
     return Ok(columns.table(values))

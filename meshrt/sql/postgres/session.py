@@ -62,7 +62,7 @@ _PROBE: Final = (
     "SELECT pg_catalog.pg_backend_pid()::text AS pid,"
     " pg_catalog.current_setting('extra_float_digits') AS digits"
 )
-_EXACT_FLOATS: Final = b"SET extra_float_digits = 3"
+EXACT_FLOATS: Final = b"SET extra_float_digits = 3"
 _RESETS: Final = (b"RESET", b"DISCARD ALL")
 
 _UTC: Final = (b"UTC", b"Etc/UTC", b"GMT")
@@ -92,6 +92,7 @@ class PostgresSession:
         "_copying",
         "_floats_in_doubt",
         "_in_flight",
+        "_is_cockroach",
         "_number",
         "_plans",
         "_process",
@@ -115,6 +116,7 @@ class PostgresSession:
     def __init__(self, connection: pq.abc.PGconn) -> None:
         self._connection = connection
         self._number = connection.socket
+        self._is_cockroach = connection.parameter_status(b"crdb_version") is not None
         self._plans = Plans()
         self._waiters: WaitQueue[bool] = WaitQueue(lambda _turn: self._settle())
         self._taken = False
@@ -167,7 +169,9 @@ class PostgresSession:
     @preemptible_in_callback
     def _query(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
         result = yield from self._run(me, sql, parameters)
-        return result if isinstance(result, Err) else rows(result, self._rounds_floats)
+        if isinstance(result, Err):
+            return result
+        return rows(result, self._rounds_floats, self._is_cockroach)
 
     def execute(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
         """Run a statement and return `Ok(number of affected rows)` or `Err`."""
@@ -187,11 +191,11 @@ class PostgresSession:
         """Whether the current transaction has failed and can only be rolled back."""
         return self.usable and self._connection.transaction_status == _ABORTED
 
-    def test(self, me: Process, seconds: float) -> Generator[Any, Any, bool]:
+    def test(self, me: Process, seconds: float, sql: str = "SELECT 1") -> Generator[Any, Any, bool]:
         """Run a health check, and return whether the server responds within `seconds`."""
         usual, self.read_timeout = self.read_timeout, seconds
         try:
-            result = yield from self._run(me, "SELECT 1", ())
+            result = yield from self._run(me, sql, ())
         finally:
             self.read_timeout = usual
         return not isinstance(result, Err)
@@ -246,7 +250,7 @@ class PostgresSession:
                 reply: Result | Err = yield
                 if isinstance(reply, Err) or reply.status != _COMMAND:
                     return reply
-                if setting is _EXACT_FLOATS:
+                if setting is EXACT_FLOATS:
                     # A rollback would undo it.
                     self._floats_in_doubt = connection.transaction_status != _IDLE
             if types and (times := times_of_day(sql, parameters)):
@@ -290,7 +294,7 @@ class PostgresSession:
         if connection.parameter_status(b"client_encoding") not in (b"UTF8", None):
             wrong.append(b"SET client_encoding = UTF8")
         if self._floats_in_doubt:
-            wrong.append(_EXACT_FLOATS)
+            wrong.append(EXACT_FLOATS)
         return wrong if wrong and connection.transaction_status != _ABORTED else []
 
     def _run_unprepared(

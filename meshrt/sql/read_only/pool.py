@@ -59,7 +59,7 @@ class ReadOnlyPool(Pool):
                 if losses < _MAX_LOSSES and monotonic() < due:
                     continue
             query = FailedQuery(sql, result, due, is_first)
-            if (failure := (yield from self._policy.recover(me, query))) is not None:
+            if (failure := (yield from self._policy.treat(me, query))) is not None:
                 return failure
             is_first = False
 

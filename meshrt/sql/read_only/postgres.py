@@ -30,11 +30,15 @@ _MAX_INTERVAL: Final = 0.5
 
 
 class PrimaryOpener:
-    """The `Opener` for the addresses of `url`. Each statement is limited to `timeout` seconds."""
+    """The `Opener` for the addresses of `url`. Each statement is limited to `timeout` seconds.
 
-    def __init__(self, url: str, timeout: float) -> None:
+    With the `quorum_check` of `ReadOnlyPostgresSession`, it accepts any server that answers it.
+    """
+
+    def __init__(self, url: str, timeout: float, quorum_check: str = "") -> None:
         self._url = url
         self._timeout = timeout
+        self._quorum_check = quorum_check
 
     def __call__(self, me: Process, seconds: float) -> Steps:
         """Connect. After a transient failure, try again for up to `seconds`."""
@@ -50,9 +54,9 @@ class PrimaryOpener:
             interval = min(2 * interval, _MAX_INTERVAL)
 
     def _connect(self, me: Process, due: float) -> Steps:
-        options = ReadOnly(self._timeout, _DEFAULTS)
+        options = ReadOnly(self._timeout, self._quorum_check, _DEFAULTS)
         result: Any = yield from open_session(me, self._url, due - monotonic(), options)
-        if not isinstance(result, Err) and result._0.pooled:
+        if not isinstance(result, Err) and (result._0.pooled or self._quorum_check):
             is_primary = False
             try:
                 is_primary = yield from result._0.test(me, due - monotonic())
@@ -62,5 +66,7 @@ class PrimaryOpener:
             if not is_primary:
                 # A pooler accepts a login even if its server is down, so libpq would stay with it.
                 avoid(result._0.address)
+                if self._quorum_check:
+                    return Err("the server does not reach the other servers of the database")
                 return Err("the connection pooler does not reach the primary server")
         return result  # type: ignore[no-any-return]

@@ -11,6 +11,8 @@ from math import inf
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+import trio
+
 from meshrt.process import scheduler
 from meshrt.sql.read_only.statements import Kind, kind_of
 from meshrt.values import Err
@@ -37,6 +39,13 @@ _WRITE_ERROR: Final = re.compile(
     r"|55000\t.*\tcannot (insert into|update|delete from) view"
 )
 _INTERRUPTION: Final = re.compile(r"57014\t|interrupted\Z")
+
+# The SQLSTATEs with which distributed SQL reports a conflict, or the loss of another server.
+_TRANSIENT: Final = re.compile(r"(08|40|58)\w{3}\t|57P01\t")
+
+# The shortest and the longest pause before a query with such an error is repeated, in seconds.
+_MIN_PAUSE: Final = 0.005
+_MAX_PAUSE: Final = 0.5
 
 
 class FailedQuery(NamedTuple):
@@ -70,6 +79,16 @@ class Policy(NamedTuple):
     expiry: Err
     recover: Callable[[Process, FailedQuery], Generator[Any, Any, Err | None]]
     checks: Callable[[str, Dialect], Sequence[str]] = lambda _sql, _dialect: ()
+
+    def treat(self, me: Process, query: FailedQuery) -> Generator[Any, Any, Err | None]:
+        """Apply `recover`, unless the error is transient and the query can be repeated in time."""
+        left = query.due - monotonic()
+        # The pause is as long as all attempts so far, so it doubles.
+        pause = min(max(self.timeout - left, _MIN_PAUSE), _MAX_PAUSE)
+        if pause >= left or not _TRANSIENT.match(query.error._0):
+            return (yield from self.recover(me, query))
+        yield from me.trio(trio.sleep, pause)
+        return None
 
 
 class ReadOnlySession:
@@ -124,7 +143,7 @@ class ReadOnlySession:
             if not isinstance(result, Err):
                 return result
             query = FailedQuery(sql, result, due if can_repeat else -inf, is_first)
-            if (failure := (yield from self._policy.recover(me, query))) is not None:
+            if (failure := (yield from self._policy.treat(me, query))) is not None:
                 return failure
             is_first = False
             if self._timer is not None:
