@@ -325,6 +325,8 @@ class SqlStore(Store, ABC):
         version: The version of the schema, once the store is open.
         package: The package name that `open` records and compares, or "" for none.
         timeout: The seconds after which a small statement fails.
+        schema_wait: The seconds after which a `change_schema_if` that is not transactional
+            continues in the background. The member's commits wait for as long.
         on_created: A function that is called when `open` has created the store.
         check_migration: A function that reads a store with an old schema before `open` migrates it.
             It raises an exception to prevent the migration.
@@ -369,6 +371,7 @@ class SqlStore(Store, ABC):
         self.version = 0
         self.package = ""
         self.timeout = TIMEOUT
+        self.schema_wait = 0.1
         self.on_created: Callable[[], None] = lambda: None
         self.check_migration: Callable[[], Awaitable[None]] = trio.lowlevel.checkpoint_if_cancelled
         self.on_migration: Callable[[], None] = lambda: None
@@ -442,6 +445,10 @@ class SqlStore(Store, ABC):
         self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int
     ) -> tuple[list[Row], list[Row]]:
         """Return the casts and the timers for `fetch`, in the form that `_find` uses."""
+
+    def is_changing_schema(self) -> bool:
+        """Return whether the last `change_schema_if` may have an effect within a few seconds."""
+        return False
 
     def files(self, *, follows_links: bool = False) -> list[str]:
         """Return the paths of the files that may hold the data. A database server has none."""
@@ -628,6 +635,10 @@ class SqlStore(Store, ABC):
         await self._verify()
         return await self._query(sql, *parameters)
 
+    async def introspect(self, sql: str) -> list[Row]:
+        """Apply `select` to a query of the system catalogue, which waits for no other's DDL."""
+        return await self.select(sql)
+
     async def write(self, sql: str, *parameters: Any) -> list[Row]:
         """Run a durable INSERT, UPDATE or DELETE, and return the rows of its RETURNING clause.
 
@@ -657,6 +668,8 @@ class SqlStore(Store, ABC):
         """Run the write `condition`, and if it changes a row, DDL and writes in its transaction.
 
         No statement has parameters. Raises `StoreError`, also instead of waiting for a reader.
+        Unless `Dialect.IS_TRANSACTIONAL`, the write comes last, and the change can stop after any
+        statement or continue in the background. The caller must read its outcome.
         """
 
     # Members.

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import json
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from typing import Any, Final
 
 from meshrt.calendar.civil import from_microseconds
@@ -29,6 +29,8 @@ PREFIX: Final = "_mesh_store_view_"
 
 Conversions = Mapping[str, Callable[[Any], Any]]
 
+Introspect = Callable[[str], Awaitable[list[Row]]]
+"""`SqlStore.introspect`."""
 
 # The value of a required column in a row that was written without it. No relation shows it.
 _PLACEHOLDERS: Final = {"String": "''", "Bytes": "''", "DateTime": "'1970-01-01T00:00:00.000Z'"}
@@ -183,9 +185,13 @@ class Dialect(ABC):
         RELATION: The template of the id of the version that the relation `{name}` shows. The
             value is 0 for any other object of that name, and NULL if there is none.
         COLUMNS: The query of the names of the columns of the table `$1`, in their order.
+        WITH_STATE: The template of the query `{rows}` with the further column `of_state`. That is
+            the `{value}` of the state with the type `$1` and the key in the column `address`.
         EXCLUSION: The prefix of a condition of `change_schema_if` that makes such changes serial.
         PATIENCE: The statements after which the next ones wait for short queries to finish.
         DROPS_IN_PAGES: Whether dropping a large table would delay commits.
+        IS_TRANSACTIONAL: Whether `change_schema_if` is atomic. Otherwise versions share no table,
+            because queries would fail while one relation replaces another.
         WITHOUT_CATALOGUE: The prefix that a query of `RELATION` needs in an earlier schema.
     """
 
@@ -193,9 +199,15 @@ class Dialect(ABC):
     HAS_TABLE: str
     RELATION: str
     COLUMNS: str
+    # `LIMIT` forces one index lookup for each row.
+    WITH_STATE = """
+        SELECT *, (
+            SELECT {value} FROM _mesh_store_states WHERE type = $1 AND key = address LIMIT 1
+        ) AS of_state FROM ({rows}) AS found"""
     EXCLUSION = ""
     PATIENCE: Sequence[str] = ()
     DROPS_IN_PAGES: bool
+    IS_TRANSACTIONAL = True
     WITHOUT_CATALOGUE = ""
     _STORAGE = ""
     _AS_READ: Conversions
@@ -254,8 +266,14 @@ class Dialect(ABC):
         return []
 
     @abstractmethod
-    def publication(self, id: int, layout: ViewLayout, replaces: bool) -> list[str]:
-        """Return the statements that create the relation, or replace that of another version."""
+    async def publication(
+        self, introspect: Introspect, id: int, layout: ViewLayout, shown: int | None
+    ) -> list[str]:
+        """Return the statements that create the relation, or replace that of version `shown`."""
+
+    def unpublication(self, id: int, name: str) -> list[str]:
+        """Return the statements that drop the relation, which shows the version `id`."""
+        return [f"DROP VIEW {quote(name)}"]
 
     @abstractmethod
     def withdrawal(self, name: str) -> list[str]:

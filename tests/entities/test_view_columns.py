@@ -13,9 +13,10 @@ from tests.support.forking import meshc
 _PROGRAM = Path(__file__).with_name("views.mpl")
 _COLUMNS = "key", '"group"', '"limit"', "ratio", "price", "placed"
 _COMPUTED = "price * 1", 'lower("group")'
+_SERVERS = [pytest.param(kind, marks=pytest.mark.external) for kind in ("postgres", "cockroach")]
 
 
-@pytest.mark.parametrize("kind", ["sqlite", pytest.param("postgres", marks=pytest.mark.external)])
+@pytest.mark.parametrize("kind", ["sqlite", *_SERVERS])
 def test_columns_are_exact_and_sort_and_compare_like_their_values(
     kind: str, request: pytest.FixtureRequest, tmp_path: Path
 ) -> None:

@@ -138,6 +138,8 @@ class Keeper:
                 await fill.scan(self._rewrites)
         if any(fill.is_done for fill in self._fills.values()):
             await self._poll(await catalogue.read(store))
+            if store.is_changing_schema():
+                return 0.0
         # The member had no shards, so the pages have queued too few entities.
         self._fills = {id: fill for id, fill in self._fills.items() if fill.is_done}
         self._rewrites.waiting.clear()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Sequence
+from math import inf
 from typing import Any
 
 import trio
@@ -92,6 +93,8 @@ class Nodes:
 
     def connect(self) -> SqlStore:
         self._stores.append(self._connect())
+        # The deadline of the check limits this wait.
+        self._stores[-1].schema_wait = inf
         return self._stores[-1]
 
     async def join(self, id: int) -> Node:

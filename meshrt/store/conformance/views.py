@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import Any
 
 import trio
@@ -17,6 +18,7 @@ from meshrt.store.conformance.rows import (
 )
 from meshrt.store.interface import (
     Column,
+    StoreError,
     Version,
     ViewDefinition,
     encode_key,
@@ -82,6 +84,24 @@ async def check_view_is_changed_only_by_a_member_that_has_read_its_generation(no
     expect(await view_catalogue.read(first.store), [])
 
 
+async def check_relation_of_an_incomplete_view_fails_until_it_is_replaced(nodes: Nodes) -> None:
+    store = (await nodes.join(1)).store
+    await published_view(store, "Cart", CENTS)
+    (old,) = await view_catalogue.read(store)
+    expect(await store.select('SELECT * FROM "order"'), [])
+    await view_catalogue.withdraw(store, old)
+    for clause in "", "WHERE key = 'a'", "JOIN (SELECT 1) AS other ON cents IS NOT NULL":
+        with suppress(StoreError):
+            rows = await store.select(f'SELECT count(*) FROM "order" {clause}')
+            raise Violation("an error for an incomplete view without rows", rows)
+    await view_catalogue.create(store, "Cart", CENTS._replace(columns=(Column("n", "Int", False),)))
+    # Without transactional DDL, a replacement takes two attempts.
+    for _ in range(2):
+        (new,) = [view for view in await view_catalogue.read(store) if view.id != old.id]
+        await view_catalogue.publish(store, new)
+    expect(await store.select('SELECT n FROM "order"'), [])
+
+
 async def _stale_keys(store: SqlStore, view: view_catalogue.Entry) -> list[bytes]:
     states, cursor = await view_catalogue.find_stale(store, view, view_catalogue.Cursor(), 1)
     if cursor is None:
@@ -133,6 +153,8 @@ async def check_catalogue_has_the_hosts_the_use_and_the_problems_of_views(nodes:
 async def check_versions_of_a_view_share_a_table_with_changing_indexes(nodes: Nodes) -> None:
     node = await nodes.join(1)
     store = node.store
+    if not store.view_dialect().IS_TRANSACTIONAL:
+        return
     columns = Column("cents", "Int", False, "a1"), Column("note", "String", True, "b2")
     narrow = CENTS._replace(columns=columns[:1], indexes=(("cents",),))
     await view_catalogue.create(store, "Cart", narrow)

@@ -63,6 +63,7 @@ def statements(commit: Commit, ids: Sequence[int], purge: Purge) -> list[Stateme
         *with_rows(tables.WRITE_JOURNAL.format(rows="VALUES {rows}"), commit.journal),
         *with_rows(tables.WRITE_RUNS.format(rows="VALUES {rows}"), commit.runs),
         *with_rows(_STATES, states, member.id, member.age),
+        *_view_rows(commit),
         *with_rows(_REQUESTS, commit.requests),
         *insertion(commit.messages, ids),
         *_claim_changes(commit),
@@ -79,6 +80,14 @@ def insertion(messages: Sequence[Message], ids: Sequence[int]) -> list[Statement
 def with_buckets(rows: Sequence[Row]) -> list[Row]:
     """Prefix rows that start with the id of a message with the rest of its primary key."""
     return [(abs(row[0]) % len(BUCKETS), *row) for row in rows]
+
+
+def _view_rows(commit: Commit) -> list[Statement]:
+    if not commit.views:
+        return []
+    from meshrt.store.distributed.views import PLAIN
+
+    return [statement for view in commit.views for statement in PLAIN.writes(view)]
 
 
 def _message_changes(commit: Commit) -> list[Statement]:

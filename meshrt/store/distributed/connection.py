@@ -9,7 +9,7 @@ from typing import Any, Final
 import trio
 from psycopg import OperationalError, pq
 
-from meshrt.sql.postgres.failover import avoid
+from meshrt.sql.postgres.failover import SPREAD, avoid
 from meshrt.store.distributed.errors import DuplicateKey, UnmetCondition
 from meshrt.store.distributed.schema import adapted
 from meshrt.store.distributed.statements import PLACEHOLDER
@@ -48,8 +48,7 @@ class DistributedConnection(Connection):
     def __init__(self, url: str, name: str, options: dict[str, str] | None = None) -> None:
         super().__init__(url, name, False, 0, options)
         self.is_cockroach = False
-        # The nodes spread their connections over the servers.
-        self._rotation = random.SystemRandom().randrange(1 << 16)
+        self._rotation = SPREAD
 
     async def _configure(self, connection: pq.abc.PGconn) -> None:
         self.is_cockroach = connection.parameter_status(b"crdb_version") is not None
@@ -74,6 +73,13 @@ class DistributedConnection(Connection):
         except (OperationalError, UnicodeError) as error:
             raise self._abandon(error) from None
         return await self.run(f"{_BEGIN};\n{body}COMMIT", None)
+
+    async def introspect(self, sql: str) -> list[Row]:
+        """Run a query of the system catalogue on the open connection. Raises `StoreError`."""
+        if not self.is_cockroach:
+            return await self.run(sql, ())
+        # Otherwise it would wait for every open transaction with DDL, in any database.
+        return await self.run(f"BEGIN PRIORITY HIGH; {sql}; COMMIT", None)
 
     async def _execute(self, sql: str, parameters: Any, lock_timeout: int) -> pq.abc.PGresult:
         connection = self._connection

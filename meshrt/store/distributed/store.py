@@ -40,11 +40,16 @@ from meshrt.store.tables import ClaimChanges, Record, SqlStore
 
 if TYPE_CHECKING:
     from meshrt.store.distributed.connection import DistributedConnection
+    from meshrt.store.distributed.schema_changes import SchemaChanges
     from meshrt.store.view_tables import Dialect
+
+# The lazy imports of this module, for `meshrt.node.preload`.
+__mesh_preload__ = ("meshrt.store.distributed.views",)
 
 T = TypeVar("T")
 
 _DRIVER: Final = "meshrt.store.distributed.connection"
+_CHANGES: Final = "meshrt.store.distributed.schema_changes"
 
 # The seconds that the creation of the tables may take, and those that each value adds.
 _CREATION_TIMEOUT: Final = 120.0
@@ -121,6 +126,7 @@ class DistributedStore(SqlStore):
         super().__init__(f"the distributed store{location_of(url)}")
         self.url = url
         self._connection: DistributedConnection | None = None
+        self._changes: SchemaChanges | None = None
         # The types that have had a message. A poll looks up their timers, and searches for others.
         self._message_types: set[str] = set()
 
@@ -207,18 +213,41 @@ class DistributedStore(SqlStore):
     # Views.
 
     def view_dialect(self) -> Dialect:
-        raise StoreFailure(f"{self.name} does not support views")
+        from meshrt.store.distributed.views import COCKROACH, PLAIN
+
+        return COCKROACH if self.is_cockroach else PLAIN
+
+    async def introspect(self, sql: str) -> list[Row]:
+        await self._verify()
+        return await self._introspect(sql)
+
+    async def _introspect(self, sql: str) -> list[Row]:
+        return await self._run(sql, lambda connection: connection.introspect(sql), 0.0)
 
     async def change_schema_if(self, condition: str, statements: Sequence[str]) -> None:
-        raise StoreFailure(f"{self.name} does not support views")
+        from meshrt.store.distributed import views
+
+        if self._changes is None:
+            await load_driver(_CHANGES)
+            self._changes = sys.modules[_CHANGES].SchemaChanges(self.url, self.name)
+        changes = self._changes
+        # The outcome of an earlier change can make this one obsolete, so the caller must repeat it.
+        if not changes.is_pending():
+            sweep = views.sweep(id for (id,) in await self.introspect(views.ORPHANS))
+            await changes.begin(condition, statements, sweep)
+        await changes.wait(self.schema_wait)
+
+    def is_changing_schema(self) -> bool:
+        return self._changes is not None and self._changes.is_young()
 
     async def change_indexes(self, table: str, wanted: Collection[Index]) -> bool:
-        raise StoreFailure(f"{self.name} does not support views")
+        # Each version has a table of its own, which is created with its indexes.
+        return True
 
     # Opening.
 
     async def _has_tables(self) -> bool:
-        names = await self._query(_FIND_TABLES)
+        names = await self._introspect(_FIND_TABLES)
         if ("_mesh_store_stamps",) in names:
             raise StoreFailure(
                 f"{self.name} was created with a postgres:// URL. Use that scheme in MESH_STORE"
@@ -484,8 +513,9 @@ class DistributedStore(SqlStore):
 
     async def aclose(self) -> None:
         self._verified = False
-        if self._connection is not None:
-            self._connection.close()
+        for connection in self._connection, self._changes:
+            if connection is not None:
+                connection.close()
 
 
 def _other_types(types: Collection[str], parameters: Parameters) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 from functools import lru_cache
@@ -10,7 +11,15 @@ from typing import Any, Final
 from meshrt.store import view_tables
 from meshrt.store.interface import ViewChanges, ViewLayout
 from meshrt.store.schema import POSTGRES_NAMESPACE
-from meshrt.store.view_tables import PREFIX, Conversions, Dialect, quote, table_name, timestamp
+from meshrt.store.view_tables import (
+    PREFIX,
+    Conversions,
+    Dialect,
+    Introspect,
+    quote,
+    table_name,
+    timestamp,
+)
 
 _CHECK: Final = """
 CREATE FUNCTION {version}_check(complete bigint) RETURNS boolean
@@ -60,7 +69,9 @@ def _datetime(microseconds: int) -> datetime:
     return datetime(1970, 1, 1, tzinfo=UTC) + timedelta(microseconds=microseconds)
 
 
-class _Postgres(Dialect):
+class PostgresDialect(Dialect):
+    """The dialect of PostgreSQL, whose types distributed SQL has too."""
+
     TYPES = {  # noqa: RUF012
         "Int": "bigint",
         "Float": "double precision",
@@ -87,7 +98,7 @@ class _Postgres(Dialect):
         ORDER BY attnum"""
     EXCLUSION = "PERFORM pg_advisory_xact_lock('_mesh_store_views'::regclass::oid::int, 0);"
     # Commits can queue behind the statement, and they wait for 100 ms.
-    PATIENCE = ("SET LOCAL lock_timeout = 50",)
+    PATIENCE: Sequence[str] = ("SET LOCAL lock_timeout = 50",)
     DROPS_IN_PAGES = False
     # Free space lets an update that changes no indexed column be heap-only.
     _STORAGE = "WITH (fillfactor = 90)"
@@ -103,7 +114,9 @@ class _Postgres(Dialect):
             f"GRANT EXECUTE ON FUNCTION {table_name(id)}_check TO PUBLIC",
         ]
 
-    def publication(self, id: int, layout: ViewLayout, replaces: bool) -> list[str]:
+    async def publication(
+        self, introspect: Introspect, id: int, layout: ViewLayout, shown: int | None
+    ) -> list[str]:
         name = quote(layout.definition.name)
         text = self.literal(layout.definition.name)
         query = _QUERY.format(
@@ -112,7 +125,7 @@ class _Postgres(Dialect):
             version=table_name(id),
             id=id,
         )
-        if not replaces:
+        if shown is None:
             return [f"CREATE VIEW {name} AS {query}"]
         return [
             _REPLACE.format(
@@ -155,4 +168,4 @@ def _parts(layout: ViewLayout, first: int, guard: str) -> tuple[str, str, list[t
     )
 
 
-POSTGRES: Final = _Postgres()
+POSTGRES: Final = PostgresDialect()

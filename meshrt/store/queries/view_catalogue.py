@@ -21,7 +21,6 @@ from meshrt.store.view_tables import (
     indexes_of,
     layout_column,
     own_layout,
-    quote,
     table_name,
 )
 
@@ -56,28 +55,22 @@ SELECT key, key AS address, deleted = 0 AND view_id NOT IN ({marks}) AS is_stale
     SELECT type, key, deleted, view_id FROM _mesh_store_states WHERE (type, key) >= ($1, $2)
     ORDER BY type, key LIMIT {page}) AS following WHERE type = $1"""
 
-# `LIMIT` forces one index lookup for each row.
-_ROWS: Final = """
-SELECT key, address, coalesce((
-    SELECT deleted FROM _mesh_store_states WHERE type = $1 AND key = stored.address LIMIT 1
-), 1) = 1 AS is_stale FROM {table} AS stored {after} ORDER BY key LIMIT {page}"""
+_ROWS: Final = "SELECT key, address FROM {table} {after} ORDER BY key LIMIT {page}"
+_WITHOUT_STATE: Final = """
+SELECT key, address, coalesce(of_state, 1) = 1 AS is_stale FROM ({rows}) AS stored"""
 
 _STALE: Final = """
 SELECT key, address, is_stale, number FROM (
     SELECT *, row_number() OVER (ORDER BY key) AS number FROM ({rows}) AS page
 ) AS numbered WHERE is_stale OR number = {page} ORDER BY number"""
 
-# PostgreSQL has no `max` of bytes.
+# PostgreSQL has no `max` of bytes, so the last row has the totals.
 _COUNT: Final = f"""
-WITH page AS ({_STATES})
-SELECT count(*), count(*) FILTER (WHERE deleted = 0), count(*) FILTER (WHERE is_stale),
-    (SELECT key FROM page ORDER BY key DESC LIMIT 1) FROM page"""
+SELECT count(*) OVER (), count(CASE WHEN deleted = 0 THEN 1 END) OVER (),
+    count(CASE WHEN is_stale THEN 1 END) OVER (), key
+FROM ({_STATES}) AS page ORDER BY key DESC LIMIT 1"""
 
-_FAILURES: Final = """
-SELECT key, error FROM _mesh_store_view_failures AS failure WHERE view_id = $2 AND (
-    SELECT deleted = 0 AND view_id NOT IN ({marks}) FROM _mesh_store_states
-    WHERE type = $1 AND key = failure.key LIMIT 1)
-ORDER BY key LIMIT $3"""
+_FAILURES: Final = "SELECT key AS address, error FROM _mesh_store_view_failures WHERE view_id = $2"
 
 
 class Entry(NamedTuple):
@@ -180,14 +173,14 @@ async def read(store: SqlStore) -> list[Entry]:
     table = "entry.table_id" if store.version >= 5 else "entry.id"
     sql = _READ.format(
         now=store.NOW,
-        has_table=dialect.HAS_TABLE.format(table=f"'{PREFIX}' || {table}"),
+        has_table=dialect.HAS_TABLE.format(table=f"'{PREFIX}' || CAST({table} AS text)"),
         relation=dialect.RELATION.format(name="entry.name"),
         table=table,
         layout=layout_column(store.version),
     )
     rows = [
         (*row, decode_layout(text, store.corrupt), (), False)
-        for *row, text in await store.select(sql)
+        for *row, text in await store.introspect(sql)
     ]
     entries = store.records(Entry, rows)
     return [_with_marks(entry, entries) for entry in entries]
@@ -220,11 +213,12 @@ def exists(store: SqlStore) -> bool:
 
 async def is_foreign(store: SqlStore, name: str) -> bool:
     """Return whether an object that does not belong to the store has the name of a relation."""
-    sql = f"SELECT {store.view_dialect().RELATION.format(name='$1')}"
+    dialect = store.view_dialect()
+    sql = f"SELECT {dialect.RELATION.format(name=dialect.literal(name))}"
     if not exists(store):
         # A command can read a store that has no catalogue yet.
-        sql = store.view_dialect().WITHOUT_CATALOGUE + sql
-    return await store.select(sql, name) == [(FOREIGN,)]
+        sql = dialect.WITHOUT_CATALOGUE + sql
+    return await store.introspect(sql) == [(FOREIGN,)]
 
 
 async def create(
@@ -243,6 +237,7 @@ async def create(
     id = secrets.randbits(47) + 1
     layout = own_layout(id, definition)
     statements = dialect.creation(layout)
+    may_share = may_share and dialect.IS_TRANSACTIONAL
     if may_share and (shared := _shared_layout(definition, entries)) is not None:
         names = await store.select(dialect.COLUMNS, table_name(shared.table))
         prefixes = {name.partition("_")[0] for (name,) in names}
@@ -288,10 +283,13 @@ async def _adopt(store: SqlStore, view: Entry, definition: ViewDefinition) -> No
 
 
 def _is_current(store: SqlStore, view: Entry) -> str:
+    is_current = f"id = {view.id} AND generation = {view.generation}"
+    if not store.view_dialect().IS_TRANSACTIONAL:
+        return is_current
     # Another version can take over the relation without a change of this one's generation.
     relation = store.view_dialect().RELATION.format(name="_mesh_store_views.name")
     shown = "IS NULL" if view.relation is None else f"= {view.relation}"
-    return f"id = {view.id} AND generation = {view.generation} AND {relation} {shown}"
+    return f"{is_current} AND {relation} {shown}"
 
 
 def _swap(store: SqlStore, view: Entry, changes: str) -> str:
@@ -346,7 +344,9 @@ async def publish(store: SqlStore, view: Entry, is_patient: bool = False) -> Non
     statements = [f"DELETE FROM _mesh_store_view_failures WHERE view_id = {view.id}"]
     if view.relation != view.id:
         statements += dialect.PATIENCE if is_patient else ()
-        statements += dialect.publication(view.id, view.layout, view.relation is not None)
+        statements += await dialect.publication(
+            store.introspect, view.id, view.layout, view.relation
+        )
     swap = _swap(store, view, f"complete = 1, used = {store.NOW}, problem = ''")
     await store.change_schema_if(swap, statements)
 
@@ -380,7 +380,7 @@ async def drop(store: SqlStore, view: Entry) -> None:
         if len(await store.write(sql)) == PAGE:
             return
     statements = [
-        *([f"DROP VIEW {quote(view.name)}"] if view.relation == view.id else []),
+        *(dialect.unpublication(view.id, view.name) if view.relation == view.id else []),
         *([] if is_shared else dialect.destruction(view.table)),
         *dialect.filter_destruction(view.id),
         f"DELETE FROM _mesh_store_view_failures WHERE view_id = {view.id}",
@@ -407,6 +407,8 @@ async def find_stale(
             after = "WHERE key > $2"
             parameters = [view.type, cursor.key]
         rows = _ROWS.format(table=table_name(view.table), after=after, page=PAGE)
+        rows = store.view_dialect().WITH_STATE.format(rows=rows, value="deleted")
+        rows = _WITHOUT_STATE.format(rows=rows)
     page = await store.select_durably(member, _STALE.format(rows=rows, page=PAGE), *parameters)
     if not all(isinstance(row[1], bytes) for row in page):
         raise store.corrupt("a key has a value of the wrong type")
@@ -420,7 +422,7 @@ async def find_stale(
 async def count_page(store: SqlStore, view: Entry, count: Count) -> Count:
     """Add the next page of states to a count."""
     sql = _COUNT.format(page=PAGE, marks=_marks(view))
-    ((rows, total, stale, last),) = await store.select(sql, view.type, count.start)
+    ((rows, total, stale, last),) = await store.select(sql, view.type, count.start) or [(0,) * 4]
     return Count(count.total + total, count.stale + stale, last + b"\0" if rows == PAGE else None)
 
 
@@ -436,5 +438,7 @@ async def record_failures(store: SqlStore, view: Entry, failures: Sequence[Failu
 
 async def read_failures(store: SqlStore, view: Entry, limit: int) -> list[Failure]:
     """Return the first failures whose states are still stale."""
-    sql = _FAILURES.format(marks=_marks(view))
+    is_stale = f"deleted = 0 AND view_id NOT IN ({_marks(view)})"
+    rows = store.view_dialect().WITH_STATE.format(rows=_FAILURES, value=is_stale)
+    sql = f"SELECT address, error FROM ({rows}) AS failure WHERE of_state ORDER BY 1 LIMIT $3"
     return store.records(Failure, await store.select(sql, view.type, view.id, limit))

@@ -10,7 +10,15 @@ from meshrt.sql.sqlite.time_columns import HAS_MICROSECONDS, MICROSECOND_INDEX
 from meshrt.store import view_tables
 from meshrt.store.interface import Column, ViewChanges, ViewLayout
 from meshrt.store.statements import Row
-from meshrt.store.view_tables import PREFIX, Conversions, Dialect, quote, table_name, timestamp
+from meshrt.store.view_tables import (
+    PREFIX,
+    Conversions,
+    Dialect,
+    Introspect,
+    quote,
+    table_name,
+    timestamp,
+)
 
 
 def _number(text: str) -> int | float:
@@ -60,13 +68,15 @@ class _Sqlite(Dialect):
         # `view_indexes` creates the other two.
         return [f"DROP TABLE IF EXISTS {table_name(id)}{end}" for end in ("", "_copy", "_old")]
 
-    def publication(self, id: int, layout: ViewLayout, replaces: bool) -> list[str]:
+    async def publication(
+        self, introspect: Introspect, id: int, layout: ViewLayout, shown: int | None
+    ) -> list[str]:
         definition = layout.definition
         # `RELATION` finds the version by the alias.
         source = f"{table_name(layout.table)} AS {table_name(id)}"
         query = f"SELECT {view_tables.selection(layout)} FROM {source}"
         creation = f"CREATE VIEW {quote(definition.name)} AS {query}"
-        return [*self.withdrawal(definition.name), creation] if replaces else [creation]
+        return [*self.withdrawal(definition.name), creation] if shown else [creation]
 
     def withdrawal(self, name: str) -> list[str]:
         return [f"DROP VIEW IF EXISTS {quote(name)}"]

@@ -38,7 +38,11 @@ ENDLESS = "WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT c
 EXPIRED = "the query or its transaction did not finish within {} ms (MESH_QUERY_TIMEOUT_MS)"
 
 EXTERNAL = [pytest.param(kind, marks=pytest.mark.external) for kind in ("postgres", "pooler")]
+COCKROACH = pytest.param("cockroach", marks=pytest.mark.external)
 each_store = pytest.mark.parametrize("store", ["memory", "sqlite", *EXTERNAL], indirect=True)
+every_engine = pytest.mark.parametrize(
+    "store", ["memory", "sqlite", *EXTERNAL, COCKROACH], indirect=True
+)
 
 
 @pytest.fixture
@@ -57,8 +61,8 @@ def store(
             monkeypatch.setenv("MESH_STORE", url)
             yield kind
         return
-    if kind == "postgres":
-        monkeypatch.setenv("MESH_STORE", request.getfixturevalue("postgres"))
+    if kind in ("postgres", "cockroach"):
+        monkeypatch.setenv("MESH_STORE", request.getfixturevalue(kind))
     yield kind
 
 
@@ -121,7 +125,7 @@ POSTGRES_WRITES = [
 ]
 
 
-@each_store
+@every_engine
 def test_writes_are_refused(store: str) -> None:
     add = define_counter()
     is_postgres = store in ("postgres", "pooler")
@@ -181,6 +185,30 @@ def test_kind_of_a_statement(sql: str, dialect: Any, kind: Kind) -> None:
     assert kind_of(sql, dialect) is kind
 
 
+@pytest.mark.external
+@pytest.mark.parametrize("store", ["postgres"], indirect=True)
+def test_query_is_repeated_after_a_conflict(store: str, postgres: str) -> None:
+    # A read-only transaction can change nothing but its session's advisory locks.
+    with pytest.importorskip("psycopg").connect(postgres) as database:
+        database.execute("""
+            CREATE FUNCTION attempt(n bigint) RETURNS text LANGUAGE plpgsql AS $$BEGIN
+                IF pg_advisory_unlock(n) THEN RETURN 'repeated'; END IF;
+                PERFORM pg_advisory_lock(n);
+                RAISE serialization_failure;
+            END$$""")
+
+    def report(me: Process, connection: Any) -> Steps:
+        assert (yield from value(me, "SELECT attempt(2)", connection)) == "repeated"
+        return (yield from connection.query(me, "SELECT attempt(3)", []))
+
+    def main(me: Process) -> Steps:
+        assert (yield from value(me, "SELECT attempt(1)")) == "repeated"
+        return (yield from DATABASE.transact(me, Suspending(report)))
+
+    # A transaction that has read a snapshot cannot start again.
+    assert result_of(main)._0.startswith("40001")
+
+
 @pytest.mark.slow
 @each_store
 def test_calls_commit_during_an_endless_query(store: str) -> None:
@@ -203,7 +231,7 @@ def test_calls_commit_during_an_endless_query(store: str) -> None:
     assert result_of(main) == "20"
 
 
-@each_store
+@every_engine
 def test_queries_and_transactions_have_a_deadline(
     store: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -224,7 +252,9 @@ def test_queries_and_transactions_have_a_deadline(
     def main(me: Process) -> Steps:
         while (yield from value(me, "SELECT 1")) != "1":
             pass
-        assert (yield from value(me, ENDLESS)) == EXPIRED.format(limit)
+        # CockroachDB 19.2 has no recursion.
+        endless = "SELECT pg_sleep(600)" if store == "cockroach" else ENDLESS
+        assert (yield from value(me, endless)) == EXPIRED.format(limit)
         return (yield from DATABASE.transact(me, Suspending(idle)))
 
     assert result_of(main) == Err(EXPIRED.format(limit))
@@ -374,7 +404,7 @@ def define_counter_with_view(digest: str, panics: bool = False) -> Any:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("store", ["sqlite", *EXTERNAL], indirect=True)
+@pytest.mark.parametrize("store", ["sqlite", *EXTERNAL, COCKROACH], indirect=True)
 def test_query_waits_for_a_new_or_changed_view(store: str, monkeypatch: pytest.MonkeyPatch) -> None:
     add = define_counter()
 
@@ -446,7 +476,7 @@ def test_query_after_a_reload_does_not_see_the_rows_of_the_previous_view(store: 
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("store", ["sqlite", EXTERNAL[0]], indirect=True)
+@pytest.mark.parametrize("store", ["sqlite", EXTERNAL[0], COCKROACH], indirect=True)
 def test_query_of_a_view_that_stays_incomplete_reports_the_progress(
     store: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:

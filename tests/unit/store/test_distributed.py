@@ -126,7 +126,9 @@ def test_shared_queries_name_existing_indexes_and_flags() -> None:
 
 
 def test_postgres_url_of_cockroachdb_names_the_scheme(cockroach: str) -> None:
-    with pytest.raises(StoreFailure, match=r"is CockroachDB.* start MESH_STORE with cockroachdb://"):
+    with pytest.raises(
+        StoreFailure, match=r"is CockroachDB.* start MESH_STORE with cockroachdb://"
+    ):
         trio.run(PostgresStore(str(postgres_url(cockroach))).open)
 
 
