@@ -262,7 +262,7 @@ def test_engine_without_schemas_is_checked_in_a_database(
 @pytest.mark.parametrize("level", ["READ COMMITTED", "REPEATABLE READ"])
 @pytest.mark.parametrize(
     "name",
-    ["concurrent_joins_with_one_name_have_one_winner"],
+    ["concurrent_joins_with_one_name_have_one_winner", "deletion_never_follows_a_concurrent_claim"],
 )
 def test_weak_isolation_fails_a_check(
     check: Run, postgres: str, monkeypatch: pytest.MonkeyPatch, level: str, name: str

@@ -19,7 +19,8 @@ from meshrt.store import queries
 from meshrt.store.conformance import messages
 from meshrt.store.conformance.nodes import Nodes
 from meshrt.store.conformance.rows import CASTS, SHARDS, TIMERS, message
-from meshrt.store.conformance.suite import CHECKS, Check
+from meshrt.store.conformance.scratch import Scratch
+from meshrt.store.conformance.suite import CHECKS, Check, scratch_for
 from meshrt.store.interface import (
     Version,
 )
@@ -27,6 +28,7 @@ from meshrt.store.opening import memory_store
 from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.sqlite.store import SqliteProcessStore, SqliteStore
 from meshrt.store.tables import SqlStore
+from tests.support.cockroach import distributed
 from tests.support.postgres import databases
 from tests.support.postgres.pooler import pgbouncer
 
@@ -48,6 +50,33 @@ def pooler(database: tuple[Any, str]) -> Iterator[str]:
         yield url
 
 
+@pytest.fixture(scope="module")
+def scratches() -> dict[str, Scratch]:
+    """Return the scratch spaces of distributed SQL by engine. Their tables are slow to create."""
+    return {}
+
+
+def distributed_store(request: pytest.FixtureRequest) -> Callable[[], SqlStore]:
+    """Return the function that connects to an empty store, as `meshc store check` does."""
+    spaces = request.getfixturevalue("scratches")
+    creates_tables = request.node.originalname == f"test_{next(iter(CHECKS))}"
+    if request.param in spaces and not creates_tables:
+        trio.run(spaces[request.param].empty)
+        return spaces[request.param].connect
+    server = "cockroach_server" if request.param == "cockroach" else "database"
+    scratch = scratch_for(distributed(request.getfixturevalue(server)[1]))
+
+    async def create() -> None:
+        await scratch.create()
+        if not creates_tables:
+            async with aclosing(scratch.connect()) as store:
+                await store.open()
+
+    trio.run(create)
+    spaces[request.param] = scratch
+    return scratch.connect
+
+
 @pytest.fixture(
     params=[
         "memory",
@@ -55,6 +84,9 @@ def pooler(database: tuple[Any, str]) -> Iterator[str]:
         pytest.param("child", marks=pytest.mark.slow),
         pytest.param("postgres", marks=pytest.mark.external),
         pytest.param("pgbouncer", marks=pytest.mark.external),
+        # The store for distributed SQL, on PostgreSQL and on CockroachDB.
+        pytest.param("plain", marks=pytest.mark.external),
+        pytest.param("cockroach", marks=pytest.mark.external),
     ]
 )
 def connect(request: pytest.FixtureRequest, tmp_path: Path) -> Callable[[], SqlStore]:
@@ -62,6 +94,8 @@ def connect(request: pytest.FixtureRequest, tmp_path: Path) -> Callable[[], SqlS
     if request.param == "memory":
         store = memory_store()
         return lambda: store
+    if request.param in ("plain", "cockroach"):
+        return distributed_store(request)
     if request.param == "postgres":
         connection, url = request.getfixturevalue("database")
         schema = f"store_{next(_schemas)}"
