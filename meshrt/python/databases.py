@@ -22,6 +22,9 @@ T = TypeVar("T")
 
 Steps = Generator[Any, Any, T]
 
+SERVER_DIALECTS: Final = ("postgresql", "cockroachdb")
+"""The values of `Database.dialect` with the SQL of PostgreSQL."""
+
 _PLACEHOLDER: Final = re.compile(r"\$([0-9]+)")
 
 _IS_OPEN: Final = (

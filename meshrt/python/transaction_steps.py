@@ -15,7 +15,7 @@ from meshrt.process.behaviours.step_key import KeyRefused, StepKey
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.callers import Caller, acting_for
-from meshrt.python.databases import Steps, database_of, resolve
+from meshrt.python.databases import SERVER_DIALECTS, Steps, database_of, resolve
 from meshrt.python.errors import Mismatch
 from meshrt.python.inbound_calls import in_process, in_process_async, stopped_attempt
 from meshrt.sql.step_results import run_once
@@ -71,7 +71,7 @@ def transact(
     """Implement `Step.transaction` and `Step.atransaction`."""
     alternative = "`transaction`" if is_async else "`atransaction`"
     database = database_of(connection, is_async=is_async, alternative=alternative)
-    if database.dialect not in ("postgresql", "sqlite"):
+    if database.dialect not in (*SERVER_DIALECTS, "sqlite"):
         raise Mismatch(f"expected a connection to PostgreSQL or SQLite, not to {database.dialect}")
 
     def body() -> Steps[str]:

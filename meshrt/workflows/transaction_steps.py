@@ -34,6 +34,12 @@ T = TypeVar("T")
 # a serialization failure, a lack of resources, a lock timeout, and a shutdown or a timeout.
 _TRANSIENT_STATES: Final = ("08", "40", "53", "55P03", "57")
 
+_UNSUPPORTED: Final = "0A000"
+_NO_SAVEPOINTS: Final = (
+    "`Workflow.transaction` needs savepoints, which the database lacks. Upgrade it to "
+    "CockroachDB 20.1 or later"
+)
+
 
 class _Failed(Exception):
     """A statement of the protocol has returned `Err`."""
@@ -117,7 +123,10 @@ def transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Steps[
         barred = pool.barred if isinstance(pool, pools.Pool) else set()
         barred.add(me)
         try:
-            yield from database.query("SAVEPOINT step")
+            outcome = yield from database.connection.query(me, "SAVEPOINT step", [])
+            if outcome.__class__ is Err and outcome._0.startswith(_UNSUPPORTED):
+                raise KeyRefused(_NO_SAVEPOINTS)
+            _unwrap(outcome)
             outcome = yield from call(me, function, connection)
             if outcome.__class__ is Err:
                 if session.conflict:

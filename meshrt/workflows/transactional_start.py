@@ -21,12 +21,21 @@ from meshrt.node.wire.statuses import MATCH_BUILDS, UNAVAILABLE
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.cluster_calls import in_cluster, in_cluster_async
-from meshrt.python.databases import Database, Steps, database_of, finish, finish_async, resolve
+from meshrt.python.databases import (
+    SERVER_DIALECTS,
+    Database,
+    Steps,
+    database_of,
+    finish,
+    finish_async,
+    resolve,
+)
 from meshrt.python.errors import IncompatibleBuild, InvalidTransaction
 from meshrt.schema.call_schema import CallSchema, Conflict, conflict
 from meshrt.schema.model import InvalidSchema
 from meshrt.schema.registry import call_schema_text
 from meshrt.store import caller_transaction
+from meshrt.store.caller_transaction import Location
 from meshrt.store.interface import Message, StoreError, StoreFailure
 from meshrt.workflows import client, gateway
 from meshrt.workflows.rules.record import TYPE_PREFIX
@@ -82,7 +91,7 @@ async def start_in_async(connection: object, convert: Callable[[Any], R], *call:
 
 
 def _start(database: Database, in_mesh: _Call, call: Sequence[object]) -> Steps[Any]:
-    if database.dialect != "postgresql":
+    if database.dialect not in SERVER_DIALECTS:
         raise InvalidTransaction(
             f"`transaction=` needs PostgreSQL, but the connection is to {database.dialect}. "
             "Start the run after the commit instead"
@@ -90,12 +99,13 @@ def _start(database: Database, in_mesh: _Call, call: Sequence[object]) -> Steps[
     run, fields = yield from resolve(in_mesh(tuple, Suspending(_prepare), *call))
     message = Message(*fields)._replace(trace=current_context(None))
     try:
-        is_confirmed = yield from _check_store(database, in_mesh)
+        store, is_confirmed = yield from _check_store(database, in_mesh)
         if is_client():
-            yield from _check_build(database, message.type.removeprefix(TYPE_PREFIX), is_confirmed)
+            workflow = message.type.removeprefix(TYPE_PREFIX)
+            yield from _check_build(database, store, workflow, is_confirmed)
     except StoreFailure as failure:
         raise InvalidTransaction(f"cannot start the run in this transaction: {failure}") from None
-    yield from caller_transaction.insert(database.query, message)
+    yield from caller_transaction.insert(database.query, store, message)
     return run
 
 
@@ -106,17 +116,17 @@ def _prepare(me: Process, start: Suspending, *arguments: Any) -> Steps[Any]:
     return run, (*messages[0],)
 
 
-def _check_store(database: Database, in_mesh: _Call) -> Steps[bool]:
+def _check_store(database: Database, in_mesh: _Call) -> Steps[tuple[Location, bool]]:
     """Raise `StoreFailure` unless the connection may have the cluster's store.
 
-    Return False if the cluster has never said which store that is.
+    Return its store, and whether the cluster has ever said which store it uses.
     """
     global _answer
     known, expiry = _answer
     found = None
     if known != "" and monotonic() < expiry:
         found = yield from caller_transaction.locate(database.query)
-    if found is None or known not in (None, found):
+    if found is None or known not in (None, found.identity):
         # In a host, this also creates the store, so it precedes the first `locate`.
         answer = yield from resolve(in_mesh(lambda text: text, Suspending(_ask_for_store)))
         known = known if answer is None else answer
@@ -127,12 +137,12 @@ def _check_store(database: Database, in_mesh: _Call) -> Steps[bool]:
             "application's PostgreSQL database"
         )
     found = found or (yield from caller_transaction.locate(database.query))
-    if known not in (None, found):
+    if known not in (None, found.identity):
         raise StoreFailure(
             "the connection's database has another store than the one that runs the workflows. "
             "Connect to the database in the nodes' MESH_STORE"
         )
-    return known is not None
+    return found, known is not None
 
 
 def _ask_for_store(me: Process) -> Steps[str | None]:
@@ -154,9 +164,11 @@ def _ask_for_store(me: Process) -> Steps[str | None]:
         return None
 
 
-def _check_build(database: Database, workflow: str, is_confirmed: bool) -> Steps[None]:
+def _check_build(
+    database: Database, store: Location, workflow: str, is_confirmed: bool
+) -> Steps[None]:
     """Apply the check of a gateway to the builds in the store. Raises `IncompatibleBuild`."""
-    builds = yield from caller_transaction.current_builds(database.query)
+    builds = yield from caller_transaction.current_builds(database.query, store)
     if not builds:
         raise StoreFailure("no build with workflows has used the store yet. Start a node first")
     if not is_confirmed and (package := builds[0].package) not in ("", package_name()):

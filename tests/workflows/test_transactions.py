@@ -10,7 +10,9 @@ from pathlib import Path
 
 import pytest
 
+from meshrt.store.opening import postgres_url
 from tests.python import pytest_runs
+from tests.support.cockroach import distributed
 from tests.workflows.transactions import PROJECT, TABLES, Postings, out_of_order
 
 pytestmark = pytest.mark.external
@@ -54,6 +56,14 @@ def test_host_needs_its_store_in_the_same_database(tmp_path: Path, postgres: str
     environment = os.environ | {"DATABASE_URL": postgres}
     check(environment | {"MESH_STORE": postgres}, "hosted")
     check(environment | {"MESH_STORE": f"sqlite:{tmp_path}/store.db"}, "on_sqlite")
+
+
+@pytest.mark.parametrize("engine", ["cockroach", "postgres"])
+def test_starts_and_steps_on_distributed_sql(request: pytest.FixtureRequest, engine: str) -> None:
+    url = postgres_url(request.getfixturevalue(engine)) or ""
+    with pytest.importorskip("psycopg").connect(url) as database:
+        database.execute(TABLES)
+    check(os.environ | {"DATABASE_URL": url, "MESH_STORE": distributed(url)}, "distributed")
 
 
 @pytest.mark.parametrize("database", ["sqlite", "postgres"])

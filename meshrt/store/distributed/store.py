@@ -101,6 +101,11 @@ def _messages(index: str = "") -> str:
     return f"FROM _mesh_store_messages{index and via(index)} WHERE"
 
 
+def id_after(last: int) -> int:
+    """Return a message id above `last`. It is random, because other writers may do the same."""
+    return last + 1 + secrets.randbelow(1 << 16)
+
+
 def _total(kind: str) -> str:
     members = f"SELECT coalesce(sum({kind}_seq), 0)::bigint FROM _mesh_store_members"
     return f"({kind}_version + ({members}))"
@@ -372,7 +377,7 @@ class DistributedStore(SqlStore):
         )
         for sql, parameters in with_rows(query, queues, last):
             last = (await self.select(sql, *parameters))[0][0] or last
-        first = last + 1 + secrets.randbelow(1 << 16)
+        first = id_after(last)
         return range(first, first + len(messages))
 
     async def missing_messages(self, messages: Sequence[tuple[int, int]]) -> Sequence[int]:

@@ -3,6 +3,7 @@
 import asyncio
 import sqlite3
 import sys
+import time
 from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 
@@ -142,6 +143,29 @@ def hosted():
     assert admin.execute(
         "SELECT count(*), (SELECT last_value FROM n) FROM postings"
     ).fetchone() == (2, 2)
+
+
+def distributed():
+    """An open transaction delays no other run, and conflicts with no heartbeat."""
+    is_cockroach = admin.info.parameter_status("crdb_version")
+    fulfil.start("first", "psycopg").result(60_000)
+    if is_cockroach:
+        refused("PRIORITY LOW")
+        blocked = fulfil.start("without savepoints", "mesh")
+        while blocked.status().state != "Blocked":
+            time.sleep(0.05)
+        assert "needs savepoints" in str(blocked.status()), blocked.status()
+    mode = "PRIORITY LOW" if is_cockroach else "ISOLATION LEVEL SERIALIZABLE"
+    for id in "rolled back", "committed":
+        with suppress(KeyError), admin.transaction():
+            admin.execute(f"SET TRANSACTION {mode}")
+            run = fulfil.start(id, "psycopg", transaction=admin)
+            fulfil.start(f"during {id}", "psycopg").result(60_000)
+            if id == "rolled back":
+                raise KeyError
+    assert run.result(60_000) == "committed"
+    ids = [id for (id,) in admin.execute("SELECT id FROM postings ORDER BY id")]
+    assert ids == ["committed", "during committed", "during rolled back", "first"], ids
 
 
 def on_sqlite():
