@@ -12,6 +12,7 @@ queries      the statements of workflows, views, schema checks and repairs
 bulk         long transactions, and the format of an export
 sqlite       everything that is specific to SQLite
 postgres     everything that is specific to PostgreSQL
+distributed  everything that is specific to distributed SQL
 opening      selection of the store by `MESH_STORE`
 pace         the sizes of an operator's statements, and the pauses between them
 pools        read-only pools for a program's own queries
