@@ -337,18 +337,27 @@ def _is_busy() -> bool:
     return driver is not None and driver.is_busy
 
 
-def _reaches_store() -> bool:
-    """Return whether this member is admitted and has committed within its lease, or is not needed.
+def _is_ready() -> bool:
+    """Return whether this member is admitted and not cut off from its cluster, or is not needed.
 
-    The writer's last error would miss a store that hangs, and would report each brief conflict.
+    An outage of the whole store leaves it ready. No other node could do better, and a load balancer
+    without ready nodes would also refuse the requests that need no store.
     """
     driver = _driver.value
     if driver is None:
         return not _will_host() or TEST_MODE.is_active
     if driver.is_stopped:
         return not driver.writer.refusal
-    silence = time.monotonic() - driver.writer.confirmed_at
-    return driver.admission.is_complete() and silence < driver.host.settings.lease
+    if not driver.admission.is_complete():
+        return False
+    now = time.monotonic()
+    # The writer's last error would miss a store that hangs, and would report each brief conflict.
+    committed_at = driver.writer.confirmed_at
+    if now - committed_at < driver.settings.disconnected_lease:
+        return True
+    driver.host.inquire(now)
+    driver.synchronize()
+    return driver.host.standing.probe(committed_at, now)
 
 
 def is_isolated() -> bool:
@@ -403,7 +412,7 @@ class _Runtime:
 
 ENTITIES.runtime = _Runtime()
 REFRESHERS.append(_count_rows)
-health.BUILT_IN["entity_store"] = _reaches_store
+health.BUILT_IN["entity_store"] = _is_ready
 health.BUILT_IN["entity_peers"] = lambda: not is_isolated()
 PROVIDERS.measure_entities = _measure_memory
 scheduler.add_wait_check(_is_busy)

@@ -143,14 +143,16 @@ end
 """
 
 
-def test_node_is_unready_while_it_cannot_commit_to_its_store(start: Start, tmp_path: Path) -> None:
+def test_node_stays_ready_while_its_store_is_unavailable(start: Start, tmp_path: Path) -> None:
     store = tmp_path / "store.db"
     admin = port_of(start(ENTITY, MESH_STORE=f"sqlite:{store}", MESH_LEASE_MS="500"))
     wait_for_readiness(admin, "ready")
     with closing(sqlite3.connect(store, timeout=TIMEOUT)) as other:
         other.execute("BEGIN IMMEDIATE")
-        wait_for_readiness(admin, "failing", "entity_store")
-    wait_for_readiness(admin, "ready")
+        deadline = time.monotonic() + TIMEOUT
+        while "\nmesh_store_last_commit_age_seconds 0." in ask(admin, "/metrics")[1]:
+            assert time.monotonic() < deadline
+        assert ask(admin, "/readyz")[0] == 200
 
 
 def test_metrics_of_python_libraries_are_exported_once(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,4 +1,4 @@
-"""The standing of a member that cannot commit: whether its jobs may continue.
+"""The standing of a member that cannot commit: whether it keeps its jobs and stays ready.
 
 A peer takes over a job no earlier than 4/5 of a lease after it has seen the eviction of the job's
 member. A silent member therefore asks its peers whether they still see its row. If all of them do,
@@ -30,6 +30,8 @@ class Standing:
         # The time of the first inquiry since the start of the last commit, and their number.
         self._first_at = -inf
         self._since_commit = 0
+        # The time of the oldest readiness probe whose inquiry most peers have not answered.
+        self._probed_at = -inf
 
     def on_answer(self, node: str, answer: Answer) -> None:
         """Record the answer of a connected node."""
@@ -61,17 +63,33 @@ class Standing:
         expiry = committed_at + lease * 4 / 5
         if self.is_evicted(committed_at):
             return expiry
-        times = [
-            self._answers[peer.node].asked_at if peer.node in self._answers else -inf
-            for peer in self._membership.others()
-            if peer.id not in self._stopped
-        ]
-        answered_at = min(times, default=inf)
+        answered_at = min(self._answer_times(), default=inf)
         if self._inquiries[0] <= max(answered_at, committed_at):
             # After a stall each deadline has passed, so the store and the peers get time to reply.
             return inf
         # An eviction can follow an answer at once, but a commit only after 1/5 of a lease.
         return max(expiry, answered_at + lease * 3 / 5)
+
+    def probe(self, committed_at: float, now: float) -> bool:
+        """Record the inquiry of a readiness probe, and return whether the member stays ready.
+
+        It does not if the other members probably work without it: one of them has seen its
+        eviction, or more than half of them have left an inquiry unanswered for a lease.
+        """
+        times = sorted(self._answer_times())
+        answered_at = times[len(times) // 2] if times else inf
+        if max(answered_at, committed_at) >= self._probed_at:
+            self._probed_at = now
+        is_heard = now - self._probed_at < self._membership.settings.lease
+        return is_heard and not self.is_evicted(committed_at)
+
+    def _answer_times(self) -> list[float]:
+        """Return the time of the last inquiry that each running peer has answered."""
+        return [
+            self._answers[peer.node].asked_at if peer.node in self._answers else -inf
+            for peer in self._membership.others()
+            if peer.id not in self._stopped
+        ]
 
     def has_stalled(self, committed_at: float, now: float) -> bool:
         """Return whether the node did not run for most of the time since its last commit."""

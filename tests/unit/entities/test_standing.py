@@ -1,4 +1,4 @@
-"""The inquiries with which a member that cannot commit keeps its jobs."""
+"""The inquiries with which a member that cannot commit keeps its jobs, and stays ready."""
 
 from __future__ import annotations
 
@@ -43,6 +43,29 @@ class Outage:
                 return False
             self.deliver(senders)
         return True
+
+    def probes(self, count: int, senders: str = "abc", interval: float = 2) -> list[bool]:
+        host = self.hosts["a"]
+        results = []
+        for _ in range(count):
+            self.now += interval
+            host.inquire(self.now)
+            results.append(host.standing.probe(0, self.now))
+            self.deliver(senders)
+        return results
+
+
+def test_member_stays_ready_while_half_of_its_peers_answer() -> None:
+    outage = Outage()
+    assert all(outage.probes(3, interval=60) + outage.probes(10, "ab"))
+    assert outage.probes(4, "a") == [True, True, True, False]
+    assert outage.probes(2) == [False, True]
+
+
+def test_member_is_unready_once_a_peer_reports_its_eviction() -> None:
+    outage = Outage()
+    outage.view("c", MEMBERS[1:])
+    assert outage.probes(2) == [True, False]
 
 
 def test_jobs_continue_only_while_all_peers_answer() -> None:

@@ -254,6 +254,22 @@ def test_isolated_member_is_not_ready(counter: EntityType) -> None:
     assert result_of(body) == (True, False)
 
 
+def test_admitted_member_stays_ready_in_an_outage_unless_it_is_evicted(counter: EntityType) -> None:
+    def body(me: Process) -> Steps:
+        is_ready = health.BUILT_IN["entity_store"]
+        driver = runtime.current_driver()
+        results = [is_ready()]
+        yield from add(me, 1)
+        driver.writer.confirmed_at -= 3600
+        results.append(is_ready())
+        eviction = protocol.Answer(driver.membership.me.id, driver.clock.now(), is_member=False)
+        driver.host.standing.on_answer("peer", eviction)
+        return [*results, is_ready()]
+
+    add = counter.call("add", increment)
+    assert result_of(body) == [False, True, False]
+
+
 def test_configured_node_does_not_join_before_it_has_started(
     counter: EntityType, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:

@@ -108,7 +108,7 @@ kind: PodDisruptionBudget
 metadata: {name: "PROJECT_NAME"}
 spec:
   maxUnavailable: 1
-  # An outage of the store makes all pods unready, which must not block the draining of a machine.
+  # An unready pod, such as that of a refused build, must not block the draining of a machine.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {app: "PROJECT_NAME"}
