@@ -71,6 +71,10 @@ class ViewWaits:
         type can read the store of a running one.
         """
         types = dict(runtime.TYPES)
+        if (running := runtime.running_driver()) and running.admission.is_complete():
+            # In an outage, reading the catalogue would double the timeout of the query.
+            self.prepared_types = types
+            return None
         hosted = _hosted_versions()
         due = monotonic() + self._timeout
         versions = yield from read_views(me, self._catalogue)

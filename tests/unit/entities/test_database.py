@@ -103,6 +103,19 @@ def test_query_sees_each_returned_call_and_a_transaction_reads_one_snapshot(stor
     assert result_of(main) == Ok(("8", "8", "9"))
 
 
+@pytest.mark.parametrize("store", ["memory"], indirect=True)
+def test_first_query_of_a_member_does_not_wait_for_the_catalogue(
+    store: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def main(me: Process) -> Steps:
+        yield from add(me, 1)
+        return (yield from value(me, COUNT))
+
+    add = define_counter()
+    monkeypatch.delattr(view_waits, "read_views")
+    assert result_of(main) == "1"
+
+
 WRITES = [
     "DELETE FROM _mesh_store_states",
     "WITH old AS (SELECT 1) DELETE FROM _mesh_store_states",
