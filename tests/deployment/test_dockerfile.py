@@ -158,7 +158,7 @@ def fetch(port: int, path: str, method: str = "GET") -> str:
 
 def test_build_without_a_checkout_of_mesh_names_the_option(project: Path, tmp_path: Path) -> None:
     with pytest.raises(StepFailed, match="\nPass --build-context mesh=DIR"):
-        Builder(tmp_path, debian={}, contexts={}).build(project)
+        Builder(tmp_path, debian={"build-essential": [], "git": []}, contexts={}).build(project)
 
 
 def test_image_serves_a_project_with_dependencies(

@@ -6,13 +6,13 @@
 FROM scratch AS mesh
 
 FROM python:3.13-slim AS build
+# Git fetches Mesh packages, and the compiler builds Python packages that have no wheel.
+RUN apt-get update && apt-get install -y --no-install-recommends build-essential git
+RUN python -m venv /opt/mesh
 COPY --from=mesh . /usr/src/mesh
 RUN if [ ! -d /usr/src/mesh/meshrt ]; then \
       echo 'Pass --build-context mesh=DIR, where DIR is a checkout of Mesh.' >&2; exit 1; \
     fi
-# Git fetches Mesh packages, and the compiler builds Python packages that have no wheel.
-RUN apt-get update && apt-get install -y --no-install-recommends build-essential git
-RUN python -m venv /opt/mesh
 ENV PATH=/opt/mesh/bin:$PATH
 # Mesh is not on PyPI. Install it by its path, because anyone could publish a package of its name.
 RUN pip install -c /usr/src/mesh/scripts/constraints.txt '/usr/src/mesh[postgres,observe]'
