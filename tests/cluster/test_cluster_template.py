@@ -14,6 +14,7 @@ import yaml
 from meshrt.system.settings import CLUSTER_DRAIN_MS
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
 from tests.cluster.retried_requests import request
+from tests.kubernetes import builds
 from tests.support.free_ports import reserved_ports
 from tests.support.project_files import write_files
 from tests.unit.cli.commands import run_commands
@@ -27,8 +28,8 @@ def new_project(directory: Path, name: str) -> Path:
     return directory / name
 
 
-def manifests(project: Path) -> list[Any]:
-    return list(yaml.safe_load_all((project / "deploy" / "kubernetes.yml").read_text()))
+def manifests(project: Path, name: str = "kubernetes.yml") -> list[Any]:
+    return list(yaml.safe_load_all((project / "deploy" / name).read_text()))
 
 
 def container_of(deployment: Any) -> Any:
@@ -43,14 +44,17 @@ def test_manifests_refer_to_each_other(name: str, tmp_path: Path) -> None:
     assert {".gitignore", ".dockerignore"} < {path.name for path in project.iterdir()}
     deployment, headless, service, for_clients, budget = manifests(project)
     assert (
-        deployment["spec"]["template"]["metadata"]["labels"]
-        == deployment["spec"]["selector"]["matchLabels"]
-        == headless["spec"]["selector"]
+        deployment["spec"]["selector"]["matchLabels"]
         == service["spec"]["selector"]
         == for_clients["spec"]["selector"]
         == budget["spec"]["selector"]["matchLabels"]
         == {"app": name}
     )
+    (workers,) = manifests(project, "workers.yml")
+    assert workers["spec"]["selector"]["matchLabels"] == {"worker": name}
+    for pods in deployment["spec"], workers["spec"]:
+        labels = pods["selector"]["matchLabels"] | headless["spec"]["selector"]
+        assert pods["template"]["metadata"]["labels"] == labels
     container = container_of(deployment)
     values = {entry["name"]: entry.get("value") for entry in container["env"]}
     ports = {port["name"]: port["containerPort"] for port in container["ports"]}
@@ -72,6 +76,22 @@ def test_manifests_refer_to_each_other(name: str, tmp_path: Path) -> None:
     delay = int(container["lifecycle"]["preStop"]["exec"]["command"][1])
     grace = deployment["spec"]["template"]["spec"]["terminationGracePeriodSeconds"]
     assert grace > delay + CLUSTER_DRAIN_MS.seconds() + 10
+
+
+def test_workers_differ_from_the_other_pods_only_in_their_role(tmp_path: Path) -> None:
+    project = new_project(tmp_path, "app")
+    servers, workers = (manifests(project, name)[0] for name in ("kubernetes.yml", "workers.yml"))
+    # No Service sends requests to a worker, so it needs no delay before SIGTERM.
+    del container_of(servers)["lifecycle"]
+    del container_of(workers)["env"][:3]
+    for deployment in servers, workers:
+        del deployment["spec"]["template"]["spec"]["topologySpreadConstraints"]
+    assert servers["spec"]["template"]["spec"] == workers["spec"]["template"]["spec"]
+
+
+def test_check_on_kubernetes_can_edit_the_project(tmp_path: Path) -> None:
+    """Only the release stage runs that check."""
+    assert run_commands(builds.write_project(tmp_path, builds.CHANGED), "check .") == ""
 
 
 def test_image_gets_no_secret_files(tmp_path: Path) -> None:

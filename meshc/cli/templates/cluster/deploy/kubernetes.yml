@@ -11,7 +11,7 @@ spec:
     matchLabels: {app: "PROJECT_NAME"}
   template:
     metadata:
-      labels: {app: "PROJECT_NAME"}
+      labels: {app: "PROJECT_NAME", mesh-cluster: "PROJECT_NAME"}
     spec:
       # 5 seconds for the preStop hook, and 50 for a shutdown that waits for a long workflow step.
       terminationGracePeriodSeconds: 55
@@ -83,7 +83,7 @@ metadata: {name: PROJECT_NAME-nodes}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {app: "PROJECT_NAME"}
+  selector: {mesh-cluster: "PROJECT_NAME"}
   ports: [{name: cluster, port: 4370}]
 ---
 # The address for HTTP requests.
