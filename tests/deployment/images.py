@@ -139,11 +139,11 @@ class Builder:
                 case "RUN", _:
                     self._run(image, value)
                 case "COPY", [".", target]:
-                    _copy_context(project, image.path(target))
+                    copy_context(project, image.path(target))
                 case "COPY", [option, source, target] if option.startswith("--from="):
                     name = option.removeprefix("--from=")
                     if name in self.contexts:
-                        _copy_context(self.contexts[name] / source, image.path(target))
+                        copy_context(self.contexts[name] / source, image.path(target))
                     else:
                         origin = stages[name].path(source)
                         shutil.copytree(origin, image.path(target), True, dirs_exist_ok=True)
@@ -193,7 +193,7 @@ class Builder:
         return image
 
 
-def _copy_context(context: Path, target: Path) -> None:
+def copy_context(context: Path, target: Path) -> None:
     """Copy the files of a build context that its `.dockerignore` does not exclude."""
     ignore = context / ".dockerignore"
     lines = ignore.read_text().splitlines() if ignore.exists() else []

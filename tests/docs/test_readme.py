@@ -267,7 +267,10 @@ EXECUTED = {
     "elixir": {"docs/guide/from-elixir.md"},
     "go": {"docs/guide/from-go.md"},
     "gleam": {"docs/guide/from-gleam.md"},
-    "yaml": {"docs/how-to/cluster.md", "docs/how-to/failover.md", "docs/guide/16-operating.md"},
+    "yaml": {
+        *("docs/how-to/cluster.md", "docs/how-to/failover.md", "docs/how-to/kubernetes.md"),
+        "docs/guide/16-operating.md",
+    },
     "ini": {"docs/guide/14-deploying.md"},
     "toml": {
         *("docs/reference/command-line.md", "docs/how-to/editors.md"),
