@@ -49,7 +49,7 @@ _LOCKED: Final = "it waits for a query or an open transaction that has read the 
 
 
 class Keeper:
-    """The views of `host`, and those that its build opposes. It adds an operation to `writer`."""
+    """The views of `host`, and those that its build opposes. It adds operations to `writer`."""
 
     def __init__(self, host: Host, writer: Writer, store: SqlStore, clock: Clock) -> None:
         self._host = host
@@ -70,6 +70,8 @@ class Keeper:
         self._backoffs: dict[int, tuple[float, float]] = {}
         self._admitted_at = self._poll_at = self._rests_until = 0.0
         host.on_fenced.append(self._forget_fills)
+        # On a slow store a poll is always due, so the other work must take turns with it.
+        writer.add_operation("fill", self._poll_due, self._poll_again)
         writer.add_operation("fill", self._due, self._work)
 
     def _forget_fills(self) -> None:
@@ -223,18 +225,29 @@ class Keeper:
     def _opposes(self, entry: Entry) -> bool:
         return any(writing.opposes(entry) for writing in self._writings)
 
-    # The operation of the writer.
+    # The operations of the writer.
+
+    def _is_active(self) -> bool:
+        return self._admission.is_complete() and not self._host.membership.me.leaving
+
+    def _poll_due(self) -> float:
+        return self._poll_at if self._is_active() else inf
+
+    async def _poll_again(self) -> None:
+        now = self._clock.now()
+        self._poll_at = now + self._host.settings.heartbeat
+        self._failure_log.flush(now)
+        if not await self._poll(await catalogue.read(self._store)):
+            self._admission.repeat()
 
     def _due(self) -> float:
-        if not self._admission.is_complete() or self._host.membership.me.leaving:
-            return inf
-        due = self._poll_at
+        due = inf
         for change in self._indexes.values():
             due = min(due, change.due)
         if self._fills and self._can_fill():
             for fill in self._fills.values():
                 due = min(due, fill.count_at, max(fill.scan_at, self._rests_until))
-        return due
+        return due if due == inf or self._is_active() else inf
 
     def _can_fill(self) -> bool:
         # The inbox waits for the top-level `let`s, which a view can read, and for the first shards.
@@ -243,12 +256,6 @@ class Keeper:
     async def _work(self) -> None:
         now = self._clock.now()
         rewrites = self._rewrites
-        if now >= self._poll_at:
-            self._poll_at = now + self._host.settings.heartbeat
-            self._failure_log.flush(now)
-            if not await self._poll(await catalogue.read(self._store)):
-                self._admission.repeat()
-            return
         if change := next((c for c in self._indexes.values() if now >= c.due), None):
             await change.step()
             return

@@ -141,6 +141,18 @@ def test_fill_resumes_after_a_crash(memory: ViewCluster) -> None:
     assert not node.views.delays_exit
 
 
+def test_fill_continues_on_a_store_so_slow_that_a_poll_is_always_due(memory: ViewCluster) -> None:
+    node = memory.admitted("a", order())
+    memory.put(node, **MANY)
+    node = replace(memory, node, order(2))
+
+    def delay(*_operation: object) -> None:
+        memory.now += memory.settings.heartbeat
+
+    node.store.fault = delay
+    memory.until(lambda: memory.rows() is not None, 120)
+
+
 def test_failing_entities_are_named_until_they_are_repaired(cluster: ViewCluster) -> None:
     node = cluster.admitted("a", order())
     cluster.put(node, **MANY)
