@@ -33,8 +33,8 @@ _GRACE: Final = 2.0
 
 _MAX_MILLISECONDS: Final = 2**31 - 1
 
-# The first version with `idle_in_transaction_session_timeout`. CockroachDB 19.2 announces 9.5.
-_HAS_IDLE_LIMIT: Final = 90600
+# CockroachDB 19.2 announces this version. It has neither `SET LOCAL` nor a limit for idle time.
+_OLD_COCKROACH: Final = 90500
 
 _CANCELLED: Final = b"57014"
 
@@ -60,9 +60,10 @@ class ReadOnlyPostgresSession(PostgresSession):
         self._quorum_check = quorum_check
         self.read_timeout = timeout + _GRACE
         # The server enforces both limits, because this OS process may be paused or killed.
-        self._prologue = [_BEGIN, _setting("statement_timeout", timeout)]
-        self._idle_limit = _setting("idle_in_transaction_session_timeout", timeout + _GRACE)
-        if connection.server_version < _HAS_IDLE_LIMIT:
+        self._prologue = [_BEGIN, _setting("LOCAL statement_timeout", timeout)]
+        self._idle_limit = _setting("LOCAL idle_in_transaction_session_timeout", timeout + _GRACE)
+        if connection.server_version <= _OLD_COCKROACH:
+            self._prologue = [_BEGIN, _setting("statement_timeout", timeout)]
             self._idle_limit = _STAY_READ_ONLY
         # The position of the program's statement in the pipeline.
         self._position = 0
@@ -140,5 +141,4 @@ class ReadOnlyPostgresSession(PostgresSession):
 
 
 def _setting(name: str, seconds: float) -> bytes:
-    # The rollback undoes it. CockroachDB 19.2 has no `SET LOCAL`.
     return f"SET {name} = {min(ceil(seconds * 1000), _MAX_MILLISECONDS)}".encode()
