@@ -82,6 +82,8 @@ class DistributedTransaction(ServerTransaction):
 
     def begin_reading(self) -> None:
         if self._open():
+            # `_SNAPSHOT_TIME` fails at a weaker level, which may be the default of the user.
+            self._run_script("SET default_transaction_isolation = 'serializable'")
             self._begin_snapshot = f"BEGIN AS OF SYSTEM TIME '{self.query(_SNAPSHOT_TIME)[0][0]}'"
         self._run_script(self._begin_snapshot or _SNAPSHOT)
 
