@@ -27,6 +27,15 @@ HISTORY: Final = 600
 Each poll reads past the deleted messages, and all versions of a row must fit in one range.
 """
 
+PLAIN_DDL: Final = """
+SELECT set_config(name, 'off', true) FROM pg_settings WHERE name IN ('autocommit_before_ddl',
+    'create_table_with_schema_locked', 'yb_use_hash_splitting_by_default')"""
+"""The statement that precedes DDL in its transaction. An engine skips the settings that it lacks.
+
+CockroachDB would commit each table before its indexes (25.1), and lock it against them (26.1).
+YugabyteDB would hash the first column of each key, so that no index could be read in its order.
+"""
+
 _FLAGS: Final = {
     "due <= 0": "is_cast",
     "attempts > 0": "has_failed",

@@ -17,6 +17,7 @@ from trio.lowlevel import wait_readable
 
 from meshrt.store.distributed.connection import DistributedConnection
 from meshrt.store.distributed.errors import UnmetCondition
+from meshrt.store.distributed.schema import PLAIN_DDL
 from meshrt.store.distributed.statements import required
 from meshrt.store.interface import StoreUnavailable
 from meshrt.store.postgres.connection import sqlstate
@@ -63,7 +64,7 @@ class SchemaChanges(DistributedConnection):
         if self._connection is None:
             self._rotation += 1
             raise StoreUnavailable(f"{self._name} is unavailable: connection timed out")
-        begin = "BEGIN ISOLATION LEVEL SERIALIZABLE;"
+        begin = f"BEGIN ISOLATION LEVEL SERIALIZABLE; {PLAIN_DDL};"
         if not self.is_cockroach:
             # New queries of a relation wait for a statement that waits for its lock.
             begin += "SET LOCAL lock_timeout = 50;"

@@ -264,7 +264,7 @@ class DistributedStore(SqlStore):
 
         Not every engine has transactional DDL, so any program can finish the work of another.
         """
-        statements = [(sql, ()) for sql in schema.creation(self.is_cockroach)]
+        statements = [(sql, ()) for sql in (schema.PLAIN_DDL, *schema.creation(self.is_cockroach))]
         try:
             await self.transact(*statements, allowance=_CREATION_TIMEOUT)
         except DuplicateKey:
@@ -272,7 +272,7 @@ class DistributedStore(SqlStore):
             await self.transact(*statements, allowance=_CREATION_TIMEOUT)
         if self.is_cockroach:
             zones = [(schema.short_history(table), ()) for table in schema.TABLE_NAMES]
-            await self.transact(*zones, allowance=_CREATION_TIMEOUT)
+            await self.transact((schema.PLAIN_DDL, ()), *zones, allowance=_CREATION_TIMEOUT)
 
     async def _create_tables(self) -> bool:
         await self.create_empty_tables()

@@ -25,7 +25,7 @@ from meshrt.store.conformance.rows import (
     run_row,
     state,
 )
-from meshrt.store.distributed import commits, schema
+from meshrt.store.distributed import commits, schema, schema_changes
 from meshrt.store.distributed import store as distributed_store
 from meshrt.store.distributed.expiry import Purge
 from meshrt.store.distributed.store import DistributedStore
@@ -163,6 +163,31 @@ def test_store_that_has_lost_its_header_is_not_created_again(postgres: str) -> N
         await node.store.write("DELETE FROM _mesh_store WHERE {guard}")
         with pytest.raises(StoreFailure, match="is corrupt"):
             await nodes.connect().open()
+
+    on(postgres, test)
+
+
+def test_ddl_runs_without_the_defaults_of_the_engine(
+    postgres: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # A setting of PostgreSQL stands in for that of YugabyteDB.
+    plain = schema.PLAIN_DDL.replace("yb_use_hash_splitting_by_default", "array_nulls")
+    monkeypatch.setattr(schema, "PLAIN_DDL", plain)
+    monkeypatch.setattr(schema_changes, "PLAIN_DDL", plain)
+    with connect(postgres) as database:
+        database.execute("""
+            CREATE FUNCTION refuse() RETURNS event_trigger LANGUAGE plpgsql AS $$BEGIN
+                IF current_setting('array_nulls') = 'on' THEN RAISE 'hashed'; END IF;
+            END$$;
+            CREATE EVENT TRIGGER refuse ON ddl_command_start WHEN TAG IN
+                ('CREATE TABLE', 'CREATE INDEX') EXECUTE FUNCTION refuse()""")
+
+    async def test(nodes: Nodes) -> None:
+        store = (await nodes.join(1)).store
+        store.schema_wait = 60
+        write = "UPDATE _mesh_store SET package = ''"
+        await store.change_schema_if(write, ["CREATE TABLE added (id int)"])
+        assert await store.select("SELECT current_setting('array_nulls')") == [("on",)]
 
     on(postgres, test)
 
