@@ -19,6 +19,8 @@ from meshrt.store.statements import Row, Statement
 
 # These SQLSTATEs prove that the transaction was rolled back. 40003, an ambiguous result, does not.
 _CONFLICTS: Final = ("40001", "40P01")
+# YugabyteDB has 40001 also for an expired transaction, which its own tests treat as ambiguous.
+_EXPIRED: Final = b"expired"
 _DIVISION_BY_ZERO: Final = "22012"
 _UNIQUE_VIOLATION: Final = "23505"
 
@@ -28,6 +30,9 @@ SERVER_ERRORS: Final = ("58", "XX")
 # The first and the greatest limit of the random delay before a repetition, in seconds.
 _FIRST_DELAY: Final = 0.002
 _MAX_DELAY: Final = 0.25
+
+# CockroachDB's default limit for a message. Version 19.2 drops the connection without a reason.
+_MAX_MESSAGE: Final = 16 << 20
 
 # In YugabyteDB, a serializable read takes locks unless its transaction is read-only.
 _BEGIN: Final = "BEGIN ISOLATION LEVEL SERIALIZABLE"
@@ -72,7 +77,15 @@ class DistributedConnection(Connection):
             body = "".join(f"{bind(*statement)};\n" for statement in statements)
         except (OperationalError, UnicodeError) as error:
             raise self._abandon(error) from None
-        return await self.run(f"{_BEGIN};\n{body}COMMIT", None)
+        try:
+            return await self.run(f"{_BEGIN};\n{body}COMMIT", None)
+        except StoreUnavailable as error:
+            if not self.is_cockroach or (size := len(body.encode())) <= _MAX_MESSAGE:
+                raise
+            raise StoreUnavailable(
+                f"{error}. The transaction has {size} bytes of SQL, and CockroachDB accepts 16 MiB "
+                "by default. Write less at once, or raise sql.conn.max_read_buffer_message_size"
+            ) from None
 
     async def introspect(self, sql: str) -> list[Row]:
         """Run a query of the system catalogue on the open connection. Raises `StoreError`."""
@@ -101,6 +114,8 @@ class DistributedConnection(Connection):
                 connection.send_query(b"ROLLBACK")
                 await self._result(connection)
             if result.status != pq.ExecStatus.FATAL_ERROR or sqlstate(result) not in _CONFLICTS:
+                return result
+            if parameters is None and _EXPIRED in result.error_message:
                 return result
             await trio.sleep(random.SystemRandom().uniform(0, max_delay))
             max_delay = min(2 * max_delay, _MAX_DELAY)

@@ -221,6 +221,16 @@ def test_values_cannot_change_a_statement(url: str) -> None:
     on(url, test)
 
 
+def test_commit_that_is_too_large_for_cockroachdb_names_the_limit(cockroach: str) -> None:
+    async def test(nodes: Nodes) -> None:
+        node = await nodes.join(1)
+        with pytest.raises(StoreUnavailable, match=r"16 MiB.*max_read_buffer_message_size"):
+            await node.commit(messages=[message(bytes(1 << 20))] * 8)
+        assert await node.store.resolve(1, 1) == 2
+
+    on(cockroach, test)
+
+
 # Message ids.
 
 
@@ -260,16 +270,16 @@ def test_commit_draws_new_ids_after_a_collision(url: str, monkeypatch: pytest.Mo
 _FAIL_FIRST = """
 CREATE SEQUENCE attempts;
 CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
-    IF nextval('attempts') <= {count} THEN RAISE 'injected' USING ERRCODE = '{code}'; END IF;
+    IF nextval('attempts') <= {count} THEN RAISE '{text}' USING ERRCODE = '{code}'; END IF;
     RETURN NULL;
 END$$;
 CREATE CONSTRAINT TRIGGER fail AFTER INSERT ON _mesh_store_states {when}
 FOR EACH ROW EXECUTE FUNCTION fail()"""
 
 
-def fail_commits(url: str, code: str, count: int, when: str = "") -> None:
+def fail_commits(url: str, code: str, count: int, when: str = "", text: str = "injected") -> None:
     with connect(url) as database:
-        database.execute(_FAIL_FIRST.format(code=code, count=count, when=when))
+        database.execute(_FAIL_FIRST.format(code=code, count=count, when=when, text=text))
 
 
 @pytest.mark.parametrize(("code", "when"), [("40001", "INITIALLY DEFERRED"), ("40P01", "")])
@@ -300,12 +310,15 @@ def test_endless_conflicts_miss_the_deadline(postgres: str) -> None:
     on(postgres, test)
 
 
-@pytest.mark.parametrize("code", ["40003", "XX000", "58C01"])
-def test_ambiguous_result_is_resolved_and_not_repeated(postgres: str, code: str) -> None:
+@pytest.mark.parametrize(
+    ("code", "text"),
+    [("40003", "injected"), ("XX000", "injected"), ("58C01", "injected"), ("40001", "expired")],
+)
+def test_ambiguous_result_is_resolved_and_not_repeated(postgres: str, code: str, text: str) -> None:
     async def test(nodes: Nodes) -> None:
         node = await nodes.join(1)
-        fail_commits(postgres, code, 1, "INITIALLY DEFERRED")
-        with pytest.raises(StoreUnavailable, match="injected"):
+        fail_commits(postgres, code, 1, "INITIALLY DEFERRED", text)
+        with pytest.raises(StoreUnavailable, match=text):
             await node.commit(states=[state(b"k")])
         assert await node.store.resolve(1, 1) == 2 and await node.states(b"k") == []
 
