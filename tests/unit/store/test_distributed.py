@@ -170,7 +170,7 @@ def test_store_that_has_lost_its_header_is_not_created_again(postgres: str) -> N
 def test_ddl_runs_without_the_defaults_of_the_engine(
     postgres: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    # A setting of PostgreSQL stands in for that of YugabyteDB.
+    # A setting of PostgreSQL represents that of YugabyteDB.
     plain = schema.PLAIN_DDL.replace("yb_use_hash_splitting_by_default", "array_nulls")
     monkeypatch.setattr(schema, "PLAIN_DDL", plain)
     monkeypatch.setattr(schema_changes, "PLAIN_DDL", plain)
