@@ -128,19 +128,28 @@ def selection(layout: ViewLayout) -> str:
 
 
 def upsert_of(layout: ViewLayout, rows: str) -> str:
-    """Return the statement that inserts or replaces the result of the query `rows`.
+    """Return `insertion_of`, which also replaces existing rows."""
+    changes = ", ".join(f"{column} = excluded.{column}" for column in _written_columns(layout))
+    return f"{insertion_of(layout, rows)} ON CONFLICT (key) DO UPDATE SET {changes}"
+
+
+def insertion_of(layout: ViewLayout, rows: str) -> str:
+    """Return the statement that inserts the result of the query `rows`.
 
     The query has `{unused}` after its last column, for the original columns that the version lacks.
     """
-    unused = [column for column in layout.original if column not in layout.definition.columns]
-    names = [*column_names(layout), *[column_name(layout, column) for column in unused]]
-    columns = ["address", *map(quote, names)]
-    rows = rows.replace("{unused}", "".join(f", {_placeholder(column)}" for column in unused))
-    changes = ", ".join(f"{column} = excluded.{column}" for column in columns)
-    return (
-        f"INSERT INTO {table_name(layout.table)} (key, {', '.join(columns)}) {rows} "
-        f"ON CONFLICT (key) DO UPDATE SET {changes}"
-    )
+    rows = rows.replace("{unused}", "".join(f", {_placeholder(each)}" for each in _unused(layout)))
+    columns = ", ".join(_written_columns(layout))
+    return f"INSERT INTO {table_name(layout.table)} (key, {columns}) {rows}"
+
+
+def _unused(layout: ViewLayout) -> list[Column]:
+    return [column for column in layout.original if column not in layout.definition.columns]
+
+
+def _written_columns(layout: ViewLayout) -> list[str]:
+    columns = [*layout.definition.columns, *_unused(layout)]
+    return ["address", *[quote(column_name(layout, column)) for column in columns]]
 
 
 def _placeholder(column: Column) -> str:

@@ -6,6 +6,9 @@ would wait for the whole transaction. Both check the commit number.
 
 No statement writes a row that the members share. A member instead stamps each claim that it changes
 with its id and its commit number, and records that number in its own row.
+
+Only a statement with one constant row has `ON CONFLICT`. For any other, CockroachDB scans a table
+that its statistics show as small, and the commit then waits for those of all other members.
 """
 
 from __future__ import annotations
@@ -16,13 +19,13 @@ from typing import Final
 from meshrt.store import tables
 from meshrt.store.distributed.expiry import Purge
 from meshrt.store.distributed.schema import BUCKETS
-from meshrt.store.distributed.statements import NOW, required, with_rows
+from meshrt.store.distributed.statements import NOW, required, with_keyed_rows, with_rows
 from meshrt.store.interface import LEASE_PREFIX, NEVER, Commit, Message
 from meshrt.store.statements import Row, Statement, via
 
 _LOCK: Final = """
-INSERT INTO _mesh_store_fences SELECT id, $2 FROM _mesh_store_members WHERE id = $1 AND seq = $2 - 1
-ON CONFLICT (id) DO UPDATE SET seq = excluded.seq RETURNING 1"""
+INSERT INTO _mesh_store_fences VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET seq = excluded.seq"""
+_IS_NEXT: Final = "SELECT 1 FROM _mesh_store_members WHERE id = $1 AND seq = $2 - 1"
 
 _DELETE_MESSAGES: Final = "DELETE FROM _mesh_store_messages WHERE"
 _DELETE_TIMERS: Final = f"DELETE FROM _mesh_store_messages{via('timers')} WHERE"
@@ -30,17 +33,41 @@ _CHANGE_MESSAGES: Final = """
 UPDATE _mesh_store_messages SET {changes} FROM (VALUES {{rows}}) AS changed
 WHERE bucket = column1 AND id = column2 AND (bucket, id) IN ({keys})"""
 
-_STATES: Final = tables.WRITE_STATES.format(
-    rows=f"""
+_DELETE_ROWS: Final = "DELETE FROM _mesh_store_{} WHERE (type, key) IN ({{keys}})"
+_RUNS: Final = (
+    _DELETE_ROWS.format("runs"),
+    f"INSERT INTO _mesh_store_runs ({tables.RUN_COLUMNS}) VALUES {{rows}}",
+)
+_STATES: Final = (
+    _DELETE_ROWS.format("states"),
+    f"""INSERT INTO _mesh_store_states ({tables.STATE_COLUMNS}, life, age, deleted, view_id)
     SELECT type, key, shard, state_type, state::bytea, replies, checksum,
         (SELECT life FROM _mesh_store_members WHERE id = $1), $2, (state IS NULL)::int, view_id
-    FROM (VALUES {{rows}}) AS written ({tables.STATE_COLUMNS}, view_id) WHERE true"""
+    FROM (VALUES {{rows}}) AS written ({tables.STATE_COLUMNS}, view_id)""",
 )
-_REQUESTS: Final = tables.WRITE_REQUESTS.format(
-    rows=f"""
+_WRITTEN_REQUESTS: Final = f"""(
     SELECT type, key, id, digest, reply, checksum,
         {tables.EXPIRY.format(expiry="expiry", now=NOW)}, holder
-    FROM (VALUES {{rows}}) AS written ({tables.REQUEST_COLUMNS}) WHERE true"""
+    FROM (VALUES {{rows}}) AS given ({tables.REQUEST_COLUMNS})
+) AS written ({tables.REQUEST_COLUMNS})"""
+_IS_WRITTEN_REQUEST: Final = """(stored.type, stored.key, stored.id) IN ({keys})
+    AND stored.type = written.type AND stored.key = written.key AND stored.id = written.id"""
+_ADD_REQUESTS: Final = f"""
+INSERT INTO _mesh_store_requests ({tables.REQUEST_COLUMNS}) SELECT * FROM {_WRITTEN_REQUESTS}
+WHERE NOT EXISTS (SELECT 1 FROM _mesh_store_requests AS stored WHERE {_IS_WRITTEN_REQUEST})"""
+_CHANGE_REQUESTS: Final = f"""
+UPDATE _mesh_store_requests AS stored SET digest = written.digest, reply = written.reply,
+    expiry = written.expiry, checksum = written.checksum,
+    holder = coalesce(nullif(written.holder, ''), stored.holder)
+FROM {_WRITTEN_REQUESTS} WHERE {_IS_WRITTEN_REQUEST}"""
+# The conversion to text keeps the planner from using the index of owners.
+_CLAIMS: Final = (
+    """UPDATE _mesh_store_claims SET owner = $1, epoch = column2, released = 0
+    FROM (VALUES {rows}) AS claimed WHERE name IN ({keys}) AND name = column1
+    AND owner::text IS NULL AND epoch + 1 = column2""",
+    """INSERT INTO _mesh_store_claims (name, owner, epoch, released)
+    SELECT column1, $1, column2, 0 FROM (VALUES {rows}) AS claimed WHERE NOT EXISTS (
+        SELECT 1 FROM _mesh_store_claims WHERE name IN ({keys}) AND name = column1)""",
 )
 _TRIM: Final = """
 DELETE FROM _mesh_store_journal WHERE type = $1 AND key = $2 AND stream = $3 AND position < $4"""
@@ -57,14 +84,17 @@ def statements(commit: Commit, ids: Sequence[int], purge: Purge) -> list[Stateme
     states = [(*row, marks.get(row.type, 0)) for row in commit.states]
     # Deletions come first, because they must not affect the rows that this commit writes.
     return [
-        required((_LOCK, (member.id, member.seq))),
+        (_LOCK, (member.id, member.seq)),
+        required((_IS_NEXT, (member.id, member.seq))),
         *_message_changes(commit),
         *_deletions(commit, purge),
         *with_rows(tables.WRITE_JOURNAL.format(rows="VALUES {rows}"), commit.journal),
-        *with_rows(tables.WRITE_RUNS.format(rows="VALUES {rows}"), commit.runs),
-        *with_rows(_STATES, states, member.id, member.age),
+        *with_keyed_rows(_RUNS, commit.runs, 2),
+        *with_keyed_rows(_STATES, states, 2, member.id, member.age),
         *_view_rows(commit),
-        *with_rows(_REQUESTS, commit.requests),
+        # A message has a limited size, so it contains each reply only once.
+        *with_keyed_rows([_ADD_REQUESTS], [r._replace(reply=b"") for r in commit.requests], 3),
+        *with_keyed_rows([_CHANGE_REQUESTS], commit.requests, 3),
         *insertion(commit.messages, ids),
         *_claim_changes(commit),
         required((tables.FENCE.format(guard="true"), tables.member_parameters(member))),
@@ -134,14 +164,11 @@ def _claim_changes(commit: Commit) -> list[Statement]:
     names = sorted((*commit.claim, *commit.release))
     if not names:
         return []
-    claimed = [(name, member.id, epoch, 0) for name, epoch in sorted(commit.claim.items())]
     release = tables.RELEASE.format(guard="name IN ({rows})")
     kinds = {"leases" if name.startswith(LEASE_PREFIX) else "claims" for name in names}
     counters = ", ".join(f"{kind}_seq = $2" for kind in sorted(kinds))
     return [
-        *with_rows(
-            tables.CLAIM.format(rows="(name, owner, epoch, released) VALUES {rows}"), claimed
-        ),
+        *with_keyed_rows(_CLAIMS, sorted(commit.claim.items()), 1, member.id),
         *with_rows(_STAMP, [(name,) for name in names], member.id, member.seq),
         *with_rows(release, [(name,) for name in commit.release], member.id),
         (f"UPDATE _mesh_store_members SET {counters} WHERE id = $1", (member.id, member.seq)),

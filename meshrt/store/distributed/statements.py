@@ -30,6 +30,18 @@ def with_rows(sql: str, rows: Iterable[Row], *values: object) -> list[Statement]
     return [(sql.replace("{rows}", listed), parameters)] if listed else []
 
 
+def with_keyed_rows(
+    sqls: Iterable[str], rows: Iterable[Row], key_length: int, *values: object
+) -> list[Statement]:
+    """Apply `with_rows` to statements, which have the first columns of the rows as `{keys}`."""
+    parameters = Parameters(values)
+    marks = [[parameters.add(value) for value in row] for row in rows]
+    listed = ", ".join(f"({', '.join(row)})" for row in marks)
+    keys = ", ".join(f"({', '.join(row[:key_length])})" for row in marks)
+    filled = (sql.replace("{rows}", listed).replace("{keys}", keys) for sql in sqls)
+    return [(sql, parameters) for sql in filled] if marks else []
+
+
 def for_each(sql: str, executions: Iterable[Row]) -> tuple[str, Parameters]:
     """Return a query that has the rows of `sql` for each of at least one row of parameters."""
     parameters = Parameters()

@@ -143,9 +143,10 @@ class DistributedDialect(PostgresDialect):
         """Return the statements of a commit that write the view's rows."""
         rows, deleted = view_tables.split_changes(view, self._CONVERSIONS)
         deletion = f"DELETE FROM {table_name(view.layout.table)} WHERE key IN ({{rows}})"
+        # See `commits` for the reason why no row is updated.
         return [
-            *with_rows(view_tables.upsert_of(view.layout, "VALUES {rows}"), rows),
-            *with_rows(deletion, [(key,) for key in deleted]),
+            *with_rows(deletion, [*[row[:1] for row in rows], *[(key,) for key in deleted]]),
+            *with_rows(view_tables.insertion_of(view.layout, "VALUES {rows}"), rows),
         ]
 
 

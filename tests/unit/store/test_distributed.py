@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import sqlite3
 import time
@@ -29,7 +30,15 @@ from meshrt.store.distributed import commits, schema, schema_changes
 from meshrt.store.distributed import store as distributed_store
 from meshrt.store.distributed.expiry import Purge
 from meshrt.store.distributed.store import DistributedStore
-from meshrt.store.interface import Commit, Member, StoreFailure, StoreUnavailable, Version
+from meshrt.store.interface import (
+    Commit,
+    Member,
+    RequestRow,
+    RunRow,
+    StoreFailure,
+    StoreUnavailable,
+    Version,
+)
 from meshrt.store.opening import postgres_url, server_store
 from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.queries import queue_pages, run_index
@@ -110,8 +119,8 @@ def test_commit_locks_the_fence_first_and_writes_no_shared_row() -> None:
     )
     pattern = r"(?:INSERT INTO|UPDATE|DELETE FROM) _mesh_store(\w*)"
     written = [re.findall(pattern, sql) for sql, _ in commits.statements(commit, [1], Purge())]
-    assert [name for (name,) in written] == [
-        *("_fences", "_states", "_messages", "_claims", "_claims", "_claims"),
+    assert [name for names in written for name in names] == [
+        *("_fences", "_states", "_states", "_messages", *["_claims"] * 4),
         *("_members", "_members"),
     ]
 
@@ -375,6 +384,30 @@ def _literals(values: Any) -> Callable[[re.Match[str]], str]:
 
 
 # Plans.
+
+
+def test_commit_scans_no_table_that_the_statistics_show_as_small(cockroach: str) -> None:
+    on(cockroach, lambda nodes: nodes.connect().open())
+    keys = b"a", b"b"
+    commit = Commit(
+        Member(7, "n", (), seq=1),
+        states=[state(key) for key in keys],
+        runs=[RunRow("Cart", key, SHARD, "ready", 0, 0, "") for key in keys],
+        requests=[RequestRow("Cart", key, b"id", b"", b"") for key in keys],
+        claim={SHARD: 1, "lease:a": 1},
+    )
+    columns = dict.fromkeys(("states", "runs", "requests"), "type")
+    columns |= {"fences": "id", "members": "id", "claims": "name"}
+    with connect(cockroach) as database:
+        for table, column in columns.items():
+            small = {"columns": [column], "created_at": "2020-01-01", "row_count": 3}
+            text = json.dumps([small | {"distinct_count": 3}])
+            database.execute(f"ALTER TABLE _mesh_store_{table} INJECT STATISTICS '{text}'")
+        for sql, values in commits.statements(commit, [], Purge()):
+            bound = re.sub(r"\$\d+", _literals(values), schema.adapted(sql, is_cockroach=True))
+            plan = database.execute(f"EXPLAIN {bound}").fetchall()
+            assert ("", "spans", "ALL") not in plan, bound
+            assert all(not text.endswith("_by_owner") for _, _, text in plan if "epoch" in sql), sql
 
 
 def test_frequent_statements_use_their_indexes_when_the_statistics_are_empty(
