@@ -19,7 +19,10 @@ from pathlib import Path
 from tests.support import forking
 from tests.support.free_ports import reserved_ports
 
-TIMEOUT = 40.0
+SLOWDOWN = float(os.environ.get("TEST_SLOWDOWN", 1))
+"""The factor for timeouts and polling intervals, if other servers take most of the machine."""
+
+TIMEOUT = 40.0 * SLOWDOWN
 """Timeout in seconds when waiting for a line. A passing test never reaches it."""
 
 MEMBER = Path(__file__).parent / "programs" / "member.mpl"

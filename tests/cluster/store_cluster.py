@@ -17,13 +17,14 @@ from dataclasses import dataclass
 from functools import cache
 from itertools import count
 from pathlib import Path
-from typing import ClassVar, Self, TypeVar
+from typing import Any, ClassVar, Self, TypeVar
 from urllib.parse import urlsplit
 
 from meshrt.entities.rules.placement import homes_of
 from meshrt.store.interface import encode_key
 from meshrt.store.shards import shard_of, shards_of
-from tests.cluster.mesh_programs import TIMEOUT, Program, describe_all, killing_programs
+from tests.cluster.mesh_programs import SLOWDOWN, TIMEOUT, Program, describe_all, killing_programs
+from tests.cockroach.servers import Servers
 from tests.support.free_ports import reserved_ports
 from tests.support.postgres import databases
 from tests.support.postgres.replication import ReplicatedPair
@@ -32,7 +33,7 @@ from tests.support.proxy import Proxy
 
 T = TypeVar("T")
 
-Store = Server | ReplicatedPair | str | None
+Store = Server | ReplicatedPair | Servers | str | None
 
 
 @dataclass(frozen=True, eq=False)
@@ -57,7 +58,7 @@ def wait_until(
     deadline = time.monotonic() + timeout
     while not (result := condition()):
         assert time.monotonic() < deadline, f"timed out until {description}\n{describe_all()}"
-        time.sleep(pause)
+        time.sleep(pause * SLOWDOWN)
     return result
 
 
@@ -134,6 +135,7 @@ class StoreCluster(ABC):
         url: The value of `MESH_STORE`.
         server: The PostgreSQL server, if the cluster may crash it.
         pair: The PostgreSQL primary and its replica, if the store is replicated.
+        cockroach: The CockroachDB servers, if they have the store.
         lease: The value of `MESH_LEASE_MS`, in seconds.
         build: The version of the program that new nodes run.
         peer_proxies: The proxy in front of each node, by client name.
@@ -152,6 +154,7 @@ class StoreCluster(ABC):
     ) -> None:
         self.server = store if isinstance(store, Server) else None
         self.pair = store if isinstance(store, ReplicatedPair) else None
+        self.cockroach = store if isinstance(store, Servers) else None
         store = store or f"sqlite:{folder}/store.db"
         self.url = store if isinstance(store, str) else store.url
         self.folder = folder
@@ -174,8 +177,8 @@ class StoreCluster(ABC):
 
         Args:
             folder: An empty directory for the cluster's files.
-            store: A PostgreSQL server or a replicated pair that the cluster may crash, the URL of
-                an empty PostgreSQL database, or None for SQLite.
+            store: The database servers, which the cluster may crash, the URL of an empty
+                PostgreSQL database, or None for SQLite.
             lease: The seconds without a commit after which a node is evicted.
             environment: Further environment variables of the nodes.
         """
@@ -186,6 +189,10 @@ class StoreCluster(ABC):
             except Exception as error:
                 error.add_note(cluster.keep_files())
                 raise
+
+    @property
+    def is_sqlite(self) -> bool:
+        return self.url.startswith("sqlite:")
 
     @property
     def is_postgres(self) -> bool:
@@ -268,8 +275,10 @@ class StoreCluster(ABC):
             node.process.wait()
 
     def crash_store(self) -> None:
-        """Crash PostgreSQL for longer than a lease, or kill the SQLite process of each node."""
-        if self.server is None:
+        """Crash the database for longer than a lease, or kill the SQLite process of each node."""
+        if self.cockroach is not None:
+            self.cockroach.crash(1.2 * self.lease)
+        elif self.server is None:
             for node in self.nodes:
                 os.kill(int(node.ask("report", "child")), signal.SIGKILL)
         else:
@@ -297,14 +306,19 @@ class StoreCluster(ABC):
 
     def rows(self, query: str) -> list[tuple[str | None, ...]]:
         """Run a query directly on the store. Return its rows, with each value as a string."""
-        if not self.is_postgres:
+        if self.is_sqlite:
             path = self.url.removeprefix("sqlite:")
             with closing(sqlite3.connect(path, timeout=TIMEOUT)) as database:
                 rows = database.execute(query).fetchall()
             return [tuple(None if value is None else str(value) for value in row) for row in rows]
-        connection = databases.connect(self.url)
+        connection = databases.connect(self.cockroach.direct_url if self.cockroach else self.url)
         try:
-            result = connection.exec_(query.encode())
+
+            def attempt() -> Any:
+                result = connection.exec_(query.encode())
+                return b"restart transaction" not in result.error_message and result
+
+            result = wait_until(attempt, "CockroachDB runs the query without a conflict")
             assert not result.error_message, result.error_message.decode()
             columns = range(result.nfields)
             rows = [[result.get_value(n, at) for at in columns] for n in range(result.ntuples)]

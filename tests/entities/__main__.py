@@ -56,6 +56,9 @@ _ROLLING = {"rolling": (3, 0), "rolling-launchers": (2, 2)}
 # SQLite locks no single rows and has no replica.
 _NEED_POSTGRES = ("locked-row", "failover")
 
+# These use a proxy, a constraint or the session settings of PostgreSQL.
+_NOT_ON_COCKROACH = ("silent-store", "rejected-commit", "views")
+
 
 def _fault(name: str, cluster: Cluster, _scale: float) -> str:
     return _check(cluster, *_FAULTS[name])
@@ -177,8 +180,9 @@ def _run_in_one_cluster(store: str, names: list[str], scale: float) -> None:
 
 def main(arguments: list[str]) -> int:
     """Run the scenarios. Return the exit status: 0 if no guarantee was violated."""
+    names = [*_SCENARIOS, "views", *_ROLLING]
     return run_command(
-        "entities", [*_SCENARIOS, "views", *_ROLLING], _NEED_POSTGRES, _run, arguments
+        "entities", names, _NEED_POSTGRES, _run, arguments, not_on_cockroach=_NOT_ON_COCKROACH
     )
 
 

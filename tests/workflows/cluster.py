@@ -7,12 +7,12 @@ from collections.abc import Sequence
 from contextlib import ExitStack, closing
 from pathlib import Path
 
-from tests.cluster.mesh_programs import describe_all
+from tests.cluster.mesh_programs import SLOWDOWN, describe_all
 from tests.cluster.store_cluster import Application, Node, Store, StoreCluster, wait_until
 from tests.workflows import evidence
 from tests.workflows.provider import Provider
 
-PATIENCE = 180.0
+PATIENCE = 180.0 * SLOWDOWN
 """The seconds after which a wait for runs fails. It outlasts the backoffs of a saga."""
 
 _DEFINITION = "# The newer builds add this step.\n"

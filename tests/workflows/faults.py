@@ -58,7 +58,7 @@ def _assert_finished(results: dict[str, str], action: str) -> None:
 # Sagas. A fault begins while the provider holds requests, and lets it answer them.
 
 
-def _answer_some(shop: Shop) -> None:
+def answer_some(shop: Shop) -> None:
     """Let the provider answer, and return when steps and commits are at all stages."""
     shop.provider.release()
     time.sleep(shop.provider.latency / 2)
@@ -75,7 +75,7 @@ def _join(shop: Shop) -> None:
 
 def _kill(shop: Shop) -> None:
     victim = _busiest(shop, "order", shop.nodes)
-    _answer_some(shop)
+    answer_some(shop)
     victim.kill()
     shop.grow(3)
 
@@ -83,7 +83,7 @@ def _kill(shop: Shop) -> None:
 def _pause(shop: Shop) -> None:
     victim = _busiest(shop, "order", shop.nodes)
     member = victim.ask("report", "member")
-    _answer_some(shop)
+    answer_some(shop)
     victim.process.send_signal(signal.SIGSTOP)
     try:
         query = f"SELECT 1 FROM _mesh_store_runs WHERE member = {member} LIMIT 1"
@@ -95,28 +95,30 @@ def _pause(shop: Shop) -> None:
 
 
 def _crash_store(shop: Shop) -> None:
-    _answer_some(shop)
+    answer_some(shop)
     shop.crash_store()
 
 
 def _upgrade(shop: Shop) -> None:
-    _answer_some(shop)
+    answer_some(shop)
     shop.replace(shop.nodes[0], "patched")
 
 
-# Each `_upgrade` replaces the oldest node. The last wave starts when all nodes have the new step.
-_FAULTS: tuple[Callable[[Shop], None], ...] = (
-    *(_join, _kill, _pause, _crash_store),
-    *(_upgrade, _upgrade, _upgrade, _answer_some),
-)
-
-
-def sagas(shop: Shop, orders: int, *, max_failures: int = 4, latency: float = 0.5) -> str:
+def sagas(
+    shop: Shop,
+    orders: int,
+    *,
+    max_failures: int = 4,
+    latency: float = 0.5,
+    database_faults: Sequence[Callable[[Shop], None]] = (_crash_store,),
+) -> str:
     """Run sagas through all faults, while 30 % of the provider's requests fail.
 
     Before each fault, one wave of orders starts and the previous wave gets its verdicts. The
     provider fails a key at most `max_failures` times, so that no step uses up its retries.
     """
+    # Each `_upgrade` replaces the oldest node. The last wave starts when all have the new step.
+    faults = (_join, _kill, _pause, *database_faults, _upgrade, _upgrade, _upgrade, answer_some)
     provider, ids = shop.provider, _ids("order", orders)
     fates = {order: _FATES[number % len(_FATES)] for number, order in enumerate(ids)}
     provider.failure_rate, provider.max_failures, provider.latency = 0.3, max_failures, latency
@@ -135,8 +137,8 @@ def sagas(shop: Shop, orders: int, *, max_failures: int = 4, latency: float = 0.
             shop.gather(f"decide {verdict}", [order for order in wave if fates[order] in alike])
 
     previous: list[str] = []
-    for number, fault in enumerate(_FAULTS):
-        wave = ids[number * orders // len(_FAULTS) : (number + 1) * orders // len(_FAULTS)]
+    for number, fault in enumerate(faults):
+        wave = ids[number * orders // len(faults) : (number + 1) * orders // len(faults)]
         decide(previous)
         provider.hold()
         shop.gather("checkout", wave, shop.nodes[-1])
@@ -157,7 +159,7 @@ def sagas(shop: Shop, orders: int, *, max_failures: int = 4, latency: float = 0.
     assert not violations, "\n".join(violations[:20])
     insured = {request.subject for request in requests if request.action == "insure"}
     assert {order for order in previous if fates[order] != "cancel"} <= insured
-    assert not insured & set(ids[: orders // len(_FAULTS)])
+    assert not insured & set(ids[: orders // len(faults)])
     shipped = sum(result == SHIPPED for result in results.values())
     return (
         f"{orders:,} orders charged under one key, {shipped} shipped and {orders - shipped} "

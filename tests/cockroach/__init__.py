@@ -1,0 +1,1 @@
+"""Acceptance tests of the store on three CockroachDB servers: `./scripts/check cockroach`."""
