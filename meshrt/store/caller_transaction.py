@@ -170,5 +170,6 @@ def insert(query: Query, store: Location, message: Message) -> Generator[Any, An
         expressions = {"sent": str(now // 1_000_000), "id": str(id_after(max(now, last or 0)))}
     parameters = Parameters()
     expressions |= {column: parameters.add(value) for column, value in fields.items()}
-    columns, values = ", ".join(expressions), ", ".join(expressions.values())
+    columns = ", ".join(expressions)
+    values = ", ".join(expressions.values())
     yield from query(f"INSERT INTO _mesh_store_messages ({columns}) VALUES ({values})", *parameters)
