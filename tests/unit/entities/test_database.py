@@ -28,6 +28,7 @@ from meshrt.sql.read_only import sqlite as read_only_sqlite
 from meshrt.sql.read_only.statements import Kind, kind_of
 from meshrt.values import Err, Ok
 from meshrt.values.panic import Panic
+from tests.support.cockroach import distributed
 from tests.support.postgres.pooler import pgbouncer
 from tests.support.postgres.replication import replicated_pair
 from tests.unit.entities.driving import Steps, increment, result_of
@@ -220,6 +221,17 @@ def test_query_is_repeated_after_a_conflict(store: str, postgres: str) -> None:
 
     # A transaction that has read a snapshot cannot start again.
     assert result_of(main)._0.startswith("40001")
+
+
+@pytest.mark.external
+def test_distributed_server_that_cannot_read_a_table_gets_no_query(
+    store: str, postgres: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_STORE", distributed(postgres))
+    monkeypatch.setenv("MESH_QUERY_TIMEOUT_MS", "500")
+    with pytest.importorskip("psycopg").connect(postgres) as database:
+        database.execute("CREATE TABLE _mesh_store (); COMMIT; BEGIN; LOCK TABLE _mesh_store")
+        assert result_of(lambda me: value(me, "SELECT 1")) != "1"
 
 
 @pytest.mark.slow
