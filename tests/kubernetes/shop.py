@@ -15,14 +15,15 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from itertools import count
 from typing import Any, NamedTuple
 
+from meshrt.entities.definition import CALL_TIMEOUT
 from tests.kubernetes import builds
 from tests.kubernetes.cluster import FILES, HOST, POD_NETWORK, apply, get, kubectl, wait_until
 from tests.support.postgres.server import Server
 
 DATABASE_PORT = 5432
 
-# This exceeds the timeout of an entity call.
-_REQUEST_TIMEOUT = 25
+# In an outage, a request gets its 503 after one timeout of a call or of a query.
+_REQUEST_TIMEOUT = CALL_TIMEOUT / 1000 + 10
 
 # The seconds that each shipment takes, so that steps are running whenever a pod stops.
 _SHIPPING_TIME = 2
