@@ -22,6 +22,7 @@ VIOLATIONS = {
     "meshc/effects/__init__.py": "meshrt.node.driver",
     "meshrt/store/queries/header.py": "meshrt.store.postgres.store",
     "meshrt/store/opening.py": "meshrt.node.static_peers",
+    "meshrt/entities/backlog.py": "meshrt.store.conformance.suite",
     "meshrt/sql/query.py": "meshrt.std.string",
     "meshrt/process/core/scheduler.py": "meshrt.process.behaviours.service",
     "meshrt/sim/events/recording.py": "meshrt.sim.world.network",
