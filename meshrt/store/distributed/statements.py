@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
 from meshrt.store.statements import Parameters, Row, Statement
@@ -13,6 +13,9 @@ NOW: Final = """(extract(epoch FROM date_trunc('second', now()))::bigint * 1000
 """The store's clock. In CockroachDB 19.2, `epoch` has no fraction and `microseconds` no seconds."""
 
 PLACEHOLDER: Final = re.compile(r"\$([0-9]+)")
+
+# The protocol allows 65,535 parameters in a query.
+_ROWS_PER_QUERY: Final = 4096
 
 
 def tuples(parameters: Parameters, rows: Iterable[Row]) -> str:
@@ -28,6 +31,12 @@ def with_rows(sql: str, rows: Iterable[Row], *values: object) -> list[Statement]
     parameters = Parameters(values)
     listed = tuples(parameters, rows)
     return [(sql.replace("{rows}", listed), parameters)] if listed else []
+
+
+def in_parts(sql: str, rows: Sequence[Row], *values: object) -> Iterator[Statement]:
+    """Apply `with_rows` to a query, and divide any number of rows among several of them."""
+    for start in range(0, len(rows), _ROWS_PER_QUERY):
+        yield from with_rows(sql, rows[start : start + _ROWS_PER_QUERY], *values)
 
 
 def with_keyed_rows(

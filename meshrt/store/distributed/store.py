@@ -17,7 +17,7 @@ from meshrt.store import tables
 from meshrt.store.distributed import commits, expiry, schema
 from meshrt.store.distributed.errors import DuplicateKey, UnmetCondition
 from meshrt.store.distributed.schema import BUCKETS, IN_ANY_BUCKET
-from meshrt.store.distributed.statements import NOW, for_each, required, tuples, with_rows
+from meshrt.store.distributed.statements import NOW, for_each, in_parts, required, tuples
 from meshrt.store.interface import (
     Address,
     Commit,
@@ -375,15 +375,15 @@ class DistributedStore(SqlStore):
         query = (
             f"SELECT max(id) {_messages('due_by_key')} (type, key, due) IN ({{rows}}) AND id > $1"
         )
-        for sql, parameters in with_rows(query, queues, last):
-            last = (await self.select(sql, *parameters))[0][0] or last
+        for sql, parameters in in_parts(query, queues, last):
+            last = max(last, (await self.select(sql, *parameters))[0][0] or 0)
         first = id_after(last)
         return range(first, first + len(messages))
 
     async def missing_messages(self, messages: Sequence[tuple[int, int]]) -> Sequence[int]:
         query = f"SELECT id {_messages()} (bucket, id, checksum) IN ({{rows}})"
         stored: set[Row] = set()
-        for sql, parameters in with_rows(query, commits.with_buckets(messages)):
+        for sql, parameters in in_parts(query, commits.with_buckets(messages)):
             stored.update(await self.select(sql, *parameters))
         return [id for id, _ in messages if (id,) not in stored]
 

@@ -240,6 +240,23 @@ def test_commit_that_is_too_large_for_cockroachdb_names_the_limit(cockroach: str
     on(cockroach, test)
 
 
+def test_commit_may_have_more_receivers_than_a_query_has_parameters(postgres: str) -> None:
+    messages = [message(b"", key=b"%05d" % number) for number in range(22_000)]
+
+    async def test(nodes: Nodes) -> None:
+        node = await nodes.join(1)
+        node.store.timeout = 60
+        # The greatest id is in the first query, and a smaller one is in the last.
+        future = 2 * time.time_ns()
+        ends = [messages[0], messages[-1]]
+        await node.store.transact(*commits.insertion(ends, [future + 10**9, future]))
+        assert (await node.store._new_ids(messages)).start > future + 10**9
+        wanted = [(future - number, 7) for number in range(len(messages))]
+        assert await node.store.missing_messages(wanted) == [id for id, _ in wanted[1:]]
+
+    on(postgres, test)
+
+
 # Message ids.
 
 
