@@ -85,7 +85,8 @@ _EVICT: Final = (
     required((f"SELECT 1 {tables.EVICTED}", ()))[0],
     "UPDATE _mesh_store_claims SET owner = NULL WHERE owner = $1",
     "DELETE FROM _mesh_store_view_hosts WHERE member = $1",
-    tables.CHANGE_CLAIMS.format(
+    # CockroachDB's setting `sql_safe_updates` rejects an update without a condition.
+    f"{tables.CHANGE_CLAIMS} WHERE true".format(
         shards=f"1 + (SELECT claims_seq {tables.EVICTED})",
         leases=f"1 + (SELECT leases_seq {tables.EVICTED})",
     ),

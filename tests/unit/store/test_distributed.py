@@ -211,6 +211,17 @@ def test_cockroachdb_keeps_a_short_history(cockroach: str) -> None:
     assert f"gc.ttlseconds = {schema.HISTORY}," in zone[-1]
 
 
+def test_member_is_evicted_with_safe_updates(cockroach: str) -> None:
+    async def test(nodes: Nodes) -> None:
+        node = await nodes.join(1)
+        await node.store._connection.run("SET sql_safe_updates = true", None)
+        await node.apply(claim={SHARD: 1}, states=[state(b"k")], purge=0)
+        await node.store.evict(1, 1)
+        assert not await node.store.is_current(1, 1)
+
+    on(cockroach, test)
+
+
 # Values.
 
 
