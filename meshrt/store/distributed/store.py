@@ -168,17 +168,24 @@ class DistributedStore(SqlStore):
     async def _write(self, sql: str, *parameters: Any) -> list[Row]:
         return await self._transact([(sql.replace("{guard}", "true"), parameters)], 0.0)
 
-    async def _transact(self, statements: Sequence[Statement], allowance: float) -> list[Row]:
+    async def _transact(
+        self, statements: Sequence[Statement], allowance: float, name: str = ""
+    ) -> list[Row]:
         allowance += sum(len(values) for _, values in statements) * _SECONDS_PER_VALUE
-        return await self._run(statements[0][0], lambda c: c.transact(statements), allowance)
+        return await self._run(
+            name or statements[0][0], lambda c: c.transact(statements), allowance
+        )
 
-    async def transact(self, *statements: Statement, allowance: float = 0.0) -> bool:
+    async def transact(
+        self, *statements: Statement, allowance: float = 0.0, name: str = ""
+    ) -> bool:
         """Run statements in one transaction, and return false if a `required` one has aborted it.
 
-        It may take `allowance` seconds longer than a small one. Raises `StoreError`.
+        It may take `allowance` seconds longer than a small one. The transactions with one `name`,
+        or else with one first statement, share the growth of their deadline. Raises `StoreError`.
         """
         try:
-            await self._transact(statements, allowance)
+            await self._transact(statements, allowance, name)
         except UnmetCondition:
             return False
         return True
@@ -337,6 +344,9 @@ class DistributedStore(SqlStore):
             commit.messages,
             lambda ids: commits.statements(commit, ids, purge),
             tables.allowance(commit),
+            # The time of a deletion depends on the length of its journal. A quick commit between
+            # its attempts must not reset its deadline.
+            f"commit {hash((*commit.cleared, *commit.trims))}",
         )
         # A search for earlier casts would conflict with their senders, so the receipt has no ids.
         return None if ids is None else Receipt([])
@@ -353,12 +363,14 @@ class DistributedStore(SqlStore):
         messages: Sequence[Message],
         statements: Callable[[range], list[Statement]],
         allowance: float = 0.0,
+        name: str = "",
     ) -> range | None:
         """Run the transaction that inserts `messages`. Return their ids, or None if it aborts."""
 
         async def attempt() -> range | None:
             ids = await self._new_ids(messages)
-            return ids if await self.transact(*statements(ids), allowance=allowance) else None
+            is_applied = await self.transact(*statements(ids), allowance=allowance, name=name)
+            return ids if is_applied else None
 
         for _ in range(_ID_ATTEMPTS - 1 if messages else 0):
             with suppress(DuplicateKey):

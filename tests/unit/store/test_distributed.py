@@ -9,11 +9,13 @@ import time
 from collections.abc import Awaitable, Callable
 from contextlib import aclosing, closing
 from functools import partial
+from types import SimpleNamespace
 from typing import Any
 from urllib.parse import urlsplit
 
 import pytest
 import trio
+import trio.testing
 
 from meshrt.store import schema as shared_schema
 from meshrt.store.conformance.nodes import Node, Nodes
@@ -336,6 +338,29 @@ def test_conflicts_are_repeated_with_growing_delays(
     assert limits == [0.002 * 2**n for n in range(7)] + [0.25] * 2
 
 
+def test_quick_commits_do_not_reset_the_deadline_of_a_slow_deletion(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    async def transact(statements: list[Statement]) -> None:
+        if any(b"long" in values for _, values in statements):
+            await trio.sleep(20)
+
+    async def test() -> None:
+        node = Node(DistributedStore("postgres://"), Member(1, "n", ()))
+        node.store._connection = SimpleNamespace(
+            connect=trio.lowlevel.checkpoint, transact=transact
+        )
+        monkeypatch.setattr(node.store, "_verify", trio.lowlevel.checkpoint)
+        for seconds in (4, 8, 16):
+            with pytest.raises(StoreUnavailable, match=f"within {seconds} s"):
+                await node.commit(cleared=[("Cart", b"long")])
+            await node.apply()
+            await node.apply(cleared=[("Cart", b"short")])
+        await node.apply(cleared=[("Cart", b"long")])
+
+    trio.run(test, clock=trio.testing.MockClock(autojump_threshold=0))
+
+
 def test_endless_conflicts_miss_the_deadline(postgres: str) -> None:
     async def test(nodes: Nodes) -> None:
         node = await nodes.join(1)
@@ -466,7 +491,7 @@ def test_frequent_statements_use_their_indexes_when_the_statistics_are_empty(
             node.store, "_query", lambda s, *v: statements.append((s, v)) or query(s, *v)
         )
         monkeypatch.setattr(
-            node.store, "_transact", lambda s, a: statements.extend(s) or transact(s, a)
+            node.store, "_transact", lambda s, *a: statements.extend(s) or transact(s, *a)
         )
         await work(node)
 
