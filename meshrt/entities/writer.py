@@ -25,7 +25,6 @@ from meshrt.entities.rules.protocol import REFUSED, REPLY_LIFETIME
 from meshrt.observe.runtime_metrics import ENTITY_FENCED, STORE_ERRORS
 from meshrt.store.interface import Commit, Member, Receipt, Store, StoreError, StoreFailure, Version
 from meshrt.store.shards import shards_of
-from meshrt.store.tables import PURGE_LIMIT
 
 # The shortest interval between two views, in seconds.
 _VIEW_INTERVAL: Final = 0.02
@@ -481,7 +480,7 @@ class Writer:
     def _purge(self, now: float) -> int | None:
         host = self._host
         # A purge deletes a limited number of rows, so a busy member must purge more often.
-        if now - self._purged_at < _PURGE_INTERVAL and self._unpurged < PURGE_LIMIT // 2:
+        if now - self._purged_at < _PURGE_INTERVAL and self._unpurged < self._store.PURGE_ROWS // 2:
             return None
         self._purged_at = now
         self._unpurged = 0

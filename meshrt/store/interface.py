@@ -518,6 +518,9 @@ class Store(Protocol):
     reconnects if necessary. An operation can be cancelled.
     """
 
+    PURGE_ROWS: int
+    """The maximum number of rows that one purge deletes from a table."""
+
     async def open(self) -> str:
         """Create or migrate the tables if necessary, and return the store's random identifier.
 

@@ -67,7 +67,7 @@ _MAX_PATIENCE: Final = 8
 _MIGRATION_SILENCE: Final = 1.0
 
 PURGE_LIMIT: Final = 10_000
-"""The maximum number of rows that one purge deletes from a table, which keeps a commit short."""
+"""The default for `Store.PURGE_ROWS`, which keeps a commit short."""
 
 JOURNAL_ROWS: Final = 10_000
 """The maximum number of rows in one read of journals."""
@@ -363,6 +363,7 @@ class SqlStore(Store, ABC):
     SHARDS_PER_PAGE = 256
     """The maximum number of shards in one statement of `shard_pages`."""
 
+    PURGE_ROWS = PURGE_LIMIT
     _MAX_JOURNAL_RANGES = JOURNAL_ROWS
 
     def __init__(self, name: str) -> None:

@@ -17,12 +17,15 @@ from meshrt.store.interface import BODY_ID_PREFIX, STEP_UID, Commit
 from meshrt.store.statements import Parameters, Row, via
 from meshrt.store.tables import SqlStore
 
+PURGE_ROWS: Final = 1000
+"""See `Store.PURGE_ROWS`. A purge delays the member's heartbeat by about a millisecond per row."""
+
 _EXPIRED: Final = f"""
 SELECT type, key, id, holder FROM _mesh_store_requests{via("expiry")}
-WHERE {IN_ANY_BUCKET} AND expiry < $1 LIMIT {tables.PURGE_LIMIT}"""
+WHERE {IN_ANY_BUCKET} AND expiry < $1 LIMIT {PURGE_ROWS}"""
 _TOMBSTONES: Final = f"""
 SELECT type, key FROM _mesh_store_states{via("tombstones")}
-WHERE {tables.OLD_TOMBSTONES.format(age="$2")} LIMIT {tables.PURGE_LIMIT}"""
+WHERE {tables.OLD_TOMBSTONES.format(age="$2")} LIMIT {PURGE_ROWS}"""
 _LAST_POSITIONS: Final = """
 SELECT stream, max(position) FROM _mesh_store_journal WHERE stream IN ({}) GROUP BY stream"""
 

@@ -124,6 +124,7 @@ class DistributedStore(SqlStore):
     HAS_RECURSION = False
     # The reads of all members can wait for a commit, and each row of one takes about a millisecond.
     COMMIT_ENTITIES = 128
+    PURGE_ROWS = expiry.PURGE_ROWS
     # Each shard and each range is a subquery that the database must plan.
     SHARDS_PER_PAGE = 32
     _MAX_JOURNAL_RANGES = 128

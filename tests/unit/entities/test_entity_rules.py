@@ -218,7 +218,7 @@ def test_purges_keep_up_with_the_new_rows(
 ) -> None:
     monkeypatch.setattr(sqlite, "_PURGE", sqlite._PURGE.replace(str(PURGE_LIMIT), "8"))
     monkeypatch.setattr(sqlite, "_EXPIRED", sqlite._EXPIRED.replace(str(PURGE_LIMIT), "8"))
-    monkeypatch.setattr(writer, "PURGE_LIMIT", 8)
+    monkeypatch.setattr(cluster.store, "PURGE_ROWS", 8)
     monkeypatch.setattr(writer, "REPLY_LIFETIME", 0.01 - cluster.settings.lease)
     for number in range(30):
         cluster.skew += 25 * 3600 * 1000

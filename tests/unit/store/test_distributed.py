@@ -270,6 +270,21 @@ def test_commit_may_have_more_receivers_than_a_query_has_parameters(postgres: st
     on(postgres, test)
 
 
+def test_purge_of_many_rows_is_divided_among_commits(postgres: str) -> None:
+    async def test(nodes: Nodes) -> None:
+        node = await nodes.join(1)
+        node.store.timeout = 60
+        await node.store.write(
+            """INSERT INTO _mesh_store_requests SELECT 'Cart', '', int8send(n), '', '', 1, n
+            FROM generate_series(1, 1500) AS n WHERE {guard}"""
+        )
+        await node.apply(purge=0)
+        assert await node.store.select("SELECT count(*) FROM _mesh_store_requests") == [(500,)]
+        assert node.store.PURGE_ROWS == 1000
+
+    on(postgres, test)
+
+
 # Message ids.
 
 
