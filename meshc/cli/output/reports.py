@@ -22,6 +22,9 @@ Report = dict[str, Any]
 # The start of the year 10000, in milliseconds.
 _END_OF_CALENDAR: Final = 253_402_300_800_000
 
+# Many JSON tools convert each number to a double (RFC 7493, section 2.2).
+_MAX_NUMBER: Final = 2**53 - 1
+
 
 class Block(str):
     """A field of several lines, which a terminal shows indented below its name."""
@@ -49,7 +52,8 @@ def address(message: Pending) -> Report:
 def message_row(message: Pending, *, with_address: bool = False) -> Report:
     """Return the columns of a message."""
     return {
-        "id": message.id,
+        # A rounded id could name another message of the same commit.
+        "id": message.id if message.id <= _MAX_NUMBER else str(message.id),
         **(address(message) if with_address else {}),
         "message": _message_text(message),
         "timer": None if message.timer is None else message.timer.decode(errors="backslashreplace"),

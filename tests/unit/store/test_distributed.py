@@ -17,6 +17,7 @@ import pytest
 import trio
 import trio.testing
 
+from meshc.cli.output.reports import message_row
 from meshrt.store import schema as shared_schema
 from meshrt.store.conformance.nodes import Node, Nodes
 from meshrt.store.conformance.rows import (
@@ -44,6 +45,7 @@ from meshrt.store.interface import (
 from meshrt.store.opening import postgres_url, server_store
 from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.queries import queue_pages, run_index
+from meshrt.store.queries.message_table import Pending
 from meshrt.store.statements import Statement
 from tests.support.proxy import Proxy
 
@@ -316,6 +318,12 @@ def test_commit_draws_new_ids_after_a_collision(url: str, monkeypatch: pytest.Mo
         assert len(await first.due(b"a", b"b")) == 2 and not offsets
 
     on(url, test)
+
+
+def test_id_survives_a_json_reader_with_doubles() -> None:
+    id = 1_798_801_406_569_584_281
+    row = message_row(Pending(id, "Cart", b"k", 0, None, "add", b"", 1, "", "retrying"))
+    assert int(json.loads(json.dumps(row), parse_int=float)["id"]) == id
 
 
 # Conflicts and ambiguous results.
