@@ -55,6 +55,11 @@ class DistributedConnection(Connection):
         self.is_cockroach = False
         self._rotation = SPREAD
 
+    @property
+    def server(self) -> str:
+        """A name for the server of the open connection."""
+        return str(self._address)
+
     async def _configure(self, connection: pq.abc.PGconn) -> None:
         self.is_cockroach = connection.parameter_status(b"crdb_version") is not None
 

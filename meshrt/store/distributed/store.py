@@ -153,9 +153,11 @@ class DistributedStore(SqlStore):
         verified = self._verified
         self._verified = False
         await self._connection.connect()
+        # The rest of a statement depends on the number of its rows. Its deadline grows for each
+        # server separately, or a node would wait longest on its return to one that is cut off.
+        subject = f"{self._connection.server} {sql[:40]}"
         try:
-            # The rest of a statement depends on the number of its rows.
-            result = await self._within_deadline(sql[:40], send(self._connection), allowance)
+            result = await self._within_deadline(subject, send(self._connection), allowance)
         except UnmetCondition:
             self._verified = verified
             raise

@@ -430,6 +430,24 @@ def test_commit_without_an_answer_is_resolved_through_the_next_server(postgres: 
         on(address._replace(netloc=netloc, query="sslmode=disable").geturl(), test)
 
 
+def test_deadline_grows_for_each_server_separately(postgres: str) -> None:
+    address = urlsplit(postgres)
+    proxies = [Proxy(int(address.port or 5432)) for _ in range(2)]
+    hosts = ",".join(f"127.0.0.1:{proxy.port}" for proxy in proxies)
+
+    async def test(nodes: Nodes) -> None:
+        store = nodes.connect()
+        store.timeout = 0.05
+        for _ in range(4):
+            with pytest.raises(StoreUnavailable, match="no answer"):
+                await store._query("SELECT pg_sleep(5)")
+        assert [*store._timeout_factors.values()] == [4, 4]
+
+    with closing(proxies[0]), closing(proxies[1]):
+        netloc = f"{address.netloc.rpartition('@')[0]}@{hosts}"
+        on(address._replace(netloc=netloc, query="sslmode=disable").geturl(), test)
+
+
 def test_open_commit_delays_its_eviction_but_no_view(cockroach: str) -> None:
     async def test(nodes: Nodes) -> None:
         node, other = await nodes.join_two()
