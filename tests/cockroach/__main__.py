@@ -18,6 +18,7 @@ from tests.cockroach import depot, outages, servers
 from tests.entities import faults
 from tests.entities.cluster import Cluster
 from tests.store.stores import Store
+from tests.support import forking
 from tests.support.postgres.server import temporary_server
 from tests.workflows import faults as workflow_faults
 from tests.workflows.cluster import Shop
@@ -77,6 +78,8 @@ def _snapshots(scale: float) -> str:
             assert (report["findings"], report["views"]) == ([], {"balance": "compared"}), report
 
     with running(Cluster, _STORE, temporary_server) as cluster:
+        cluster.grow(3)
+        cluster.settle()
         report = faults.check(cluster, read, strict=False)
     return (
         f"{rounds} exports and verifications during {report.calls:,} calls, of which the longest "
@@ -101,7 +104,8 @@ def _move(_scale: float) -> str:
 
 def _conformance(_scale: float) -> str:
     with servers.shared().database() as database:
-        result = Store(database.url).meshc("store", "check", database.url)
+        command = [*forking.MESHC, "store", "check", database.url]
+        result = forking.run(command, capture_output=True, text=True, timeout=1800)
     assert not result.returncode, result.stdout + result.stderr
     return result.stdout.splitlines()[-1]
 
