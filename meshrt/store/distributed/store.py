@@ -405,6 +405,22 @@ class DistributedStore(SqlStore):
 
     # Reads.
 
+    async def _limited(
+        self, table: str, key: str, columns: str, sizes: Statement, order: str, partition: str = ""
+    ) -> list[Row]:
+        """Return `columns` and the size of the first rows in `order`, up to `READ_BYTES`.
+
+        `sizes` is a query for the primary `key`, a number `n` and the `size` of each candidate.
+        The sum must see no data, because the database would buffer that of all candidates.
+        """
+        await self._verify()
+        rows, parameters = sizes
+        window = f"{partition} ORDER BY {order}"
+        first = LIMITED.format(columns=f"{key}, n", rows=rows, window=window, order="n")
+        join = "INNER LOOKUP JOIN" if self.is_cockroach else "JOIN"
+        sql = f"SELECT {columns}, size FROM ({first}) AS chosen {join} {table} USING ({key})"
+        return await self.select(f"{sql} ORDER BY {order}", *parameters)
+
     async def _look_up(
         self, table: str, key: str, columns: str, size: str, keys: Sequence[Row]
     ) -> list[Row]:
@@ -416,11 +432,10 @@ class DistributedStore(SqlStore):
         numbered = ", ".join(f"({each}, {n})" for n, each in enumerate(listed))
         # The list of keys keeps a planner with outdated statistics from scanning the table.
         rows = f"""
-            SELECT *, {size} AS size FROM (
-                SELECT * FROM {table} WHERE ({key}) IN (({"), (".join(listed)}))
+            SELECT * FROM (
+                SELECT {key}, {size} AS size FROM {table} WHERE ({key}) IN (({"), (".join(listed)}))
             ) AS found JOIN (VALUES {numbered}) AS wanted ({key}, n) USING ({key})"""
-        sql = LIMITED.format(columns=columns, rows=rows, window="ORDER BY n", order="n")
-        return await self.select(sql, *parameters)
+        return await self._limited(table, key, columns, (rows, parameters), "n")
 
     async def _find(
         self, entities: Sequence[Address], requests: Sequence[tuple[str, bytes, bytes]]
@@ -440,25 +455,24 @@ class DistributedStore(SqlStore):
         return states, [(*row[:-2], row[-1]) for row in rows if row[:3] not in gone]
 
     async def _find_journals(self, ranges: Sequence[JournalRange]) -> list[Row]:
+        key = "type, key, stream, position"
         query = f"""
-            SELECT {tables.JOURNAL_COLUMNS}, $6 AS n, length(data) AS size FROM _mesh_store_journal
+            SELECT {key}, $6 AS n, length(data) AS size FROM _mesh_store_journal
             WHERE type = $1 AND key = $2 AND stream = $3 AND position >= $4
             ORDER BY position LIMIT $5"""
-        rows, parameters = for_each(query, [(*each, n) for n, each in enumerate(ranges)])
+        sizes = for_each(query, [(*each, n) for n, each in enumerate(ranges)])
         columns = f"{tables.JOURNAL_COLUMNS}, n"
-        order = "n, position"
-        sql = LIMITED.format(columns=columns, rows=rows, window=f"ORDER BY {order}", order=order)
-        return await self.select(sql, *parameters)
+        return await self._limited("_mesh_store_journal", key, columns, sizes, "n, position")
 
     async def _find_messages(
         self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int
     ) -> tuple[list[Row], list[Row]]:
         columns = f"{tables.MESSAGE_COLUMNS}, id"
         select = f"""
-            SELECT {columns}, $3 AS n, length(arguments) AS size
+            SELECT bucket, id, due, $3 AS n, length(arguments) AS size
             {_messages("due_by_key")} type = $1 AND key = $2 AND due BETWEEN $4 AND $5
             ORDER BY due, id LIMIT $6"""
-        rows, parameters = for_each(
+        sizes = for_each(
             select,
             [
                 (type, key, n, *dues, limit)
@@ -466,10 +480,14 @@ class DistributedStore(SqlStore):
                 for dues in ((0, 0), (1, now))
             ],
         )
-        order = "n, due, id"
-        window = f"PARTITION BY due > 0 ORDER BY {order}"
-        sql = LIMITED.format(columns=columns, rows=rows, window=window, order=order)
-        found = await self.select(sql, *parameters)
+        found = await self._limited(
+            "_mesh_store_messages",
+            "bucket, id",
+            columns,
+            sizes,
+            "n, due, id",
+            "PARTITION BY due > 0",
+        )
         return [row for row in found if row[3] <= 0], [row for row in found if row[3] > 0]
 
     async def due_queues(self, now: int) -> Sequence[Queue]:

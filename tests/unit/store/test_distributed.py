@@ -19,6 +19,7 @@ import trio.testing
 
 from meshc.cli.output.reports import message_row
 from meshrt.store import schema as shared_schema
+from meshrt.store import tables
 from meshrt.store.conformance.nodes import Node, Nodes
 from meshrt.store.conformance.rows import (
     CASTS,
@@ -287,6 +288,23 @@ def test_purge_of_many_rows_is_divided_among_commits(postgres: str) -> None:
     on(postgres, test)
 
 
+def test_read_of_large_rows_buffers_only_its_result(cockroach: str) -> None:
+    async def test(nodes: Nodes) -> None:
+        node = await nodes.join(1)
+        node.store.timeout = 60
+        # These casts exceed the server's 100 MiB of temporary storage.
+        for start in range(0, 120, 30):
+            await node.store.write(
+                f"""INSERT INTO _mesh_store_messages ({tables.MESSAGE_COLUMNS}, id)
+                SELECT 'Cart', 'k', '{SHARD}', 0, NULL, '', '', repeat('x', 1000000)::bytea,
+                    0, 0, 0, 0, '', n FROM generate_series($1, $1 + 29) AS numbers (n)""",
+                start,
+            )
+        assert [each.id for each in await node.due()] == [0, 1, 2]
+
+    on(cockroach, test)
+
+
 # Message ids.
 
 
@@ -371,7 +389,7 @@ def test_quick_commits_do_not_reset_the_deadline_of_a_slow_deletion(
     async def test() -> None:
         node = Node(DistributedStore("postgres://"), Member(1, "n", ()))
         node.store._connection = SimpleNamespace(
-            connect=trio.lowlevel.checkpoint, transact=transact
+            connect=trio.lowlevel.checkpoint, transact=transact, server=""
         )
         monkeypatch.setattr(node.store, "_verify", trio.lowlevel.checkpoint)
         for seconds in (4, 8, 16):
