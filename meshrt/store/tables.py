@@ -227,8 +227,8 @@ FROM (
     SELECT {claims} AS claims, {leases} AS leases, controls_version, {now} AS now
     FROM _mesh_store LIMIT 1
 ) AS store LEFT JOIN _mesh_store_members ON true ORDER BY id"""
-_CLAIMS: Final = "SELECT name, owner, epoch, released FROM _mesh_store_claims WHERE "
-_IS_CHANGED: Final = "name IN (SELECT name FROM _mesh_store_stamps WHERE version > $1)"
+CLAIMS: Final = "SELECT name, owner, epoch, released FROM _mesh_store_claims"
+_CHANGED: Final = f"{CLAIMS} WHERE name IN (SELECT name FROM _mesh_store_stamps WHERE version > $1)"
 
 
 class Header(NamedTuple):
@@ -716,18 +716,18 @@ class SqlStore(Store, ABC):
 
     async def _changed_claims(self, version: Version, is_complete: bool) -> ClaimChanges:
         """Read the claims of shards that have changed since `version`, or all of them."""
-        claims = await self._claims(_IS_CHANGED, 0 if is_complete else version.claims)
+        claims = await self._claims(_CHANGED, 0 if is_complete else version.claims)
         return ClaimChanges(claims, is_complete, ())
 
-    async def _claims(self, condition: str, *parameters: object) -> list[Claim]:
-        rows = self.records(_ClaimRow, await self.select(_CLAIMS + condition, *parameters))
+    async def _claims(self, query: str, *parameters: object) -> list[Claim]:
+        rows = self.records(_ClaimRow, await self.select(query, *parameters))
         return sorted(Claim(*row[:3], bool(row.released)) for row in rows)
 
     async def _leases(self, names: Sequence[str]) -> list[Claim]:
         claims = {name: Claim(name, None, 0, False) for name in names}
         if names:
             condition = self.IS_LISTED.format(value="name", list="$1")
-            for claim in await self._claims(condition, json.dumps(names)):
+            for claim in await self._claims(f"{CLAIMS} WHERE {condition}", json.dumps(names)):
                 claims[claim.name] = claim
         return list(claims.values())
 

@@ -93,6 +93,7 @@ _EVICT: Final = (
     f"DELETE {tables.EVICTED}",
 )
 
+_SHARDS: Final = f"{tables.CLAIMS}{via('claims_by_stamp')} WHERE NOT is_lease"
 _COUNTERS: Final = """
 SELECT 0, claims_version FROM _mesh_store
 UNION ALL SELECT id, claims_seq FROM _mesh_store_members"""
@@ -330,14 +331,12 @@ class DistributedStore(SqlStore):
         known = dict(version.counters)
         # An eviction or an import advances the first counter, and stamps no claim.
         if is_complete or counters[0] not in version.counters:
-            return ClaimChanges(await self._claims("NOT is_lease"), True, counters)
+            return ClaimChanges(await self._claims(_SHARDS), True, counters)
         stamps = [(id, known.get(id, 0)) for id, seq in counters if seq != known.get(id, 0)]
         if not stamps:
             return ClaimChanges([], False, counters)
-        changed = """SELECT name FROM _mesh_store_claims
-            WHERE NOT is_lease AND changed_by = $1 AND stamp > $2"""
-        union, parameters = for_each(changed, stamps)
-        return ClaimChanges(await self._claims(f"name IN ({union})", *parameters), False, counters)
+        union, parameters = for_each(f"{_SHARDS} AND changed_by = $1 AND stamp > $2", stamps)
+        return ClaimChanges(await self._claims(union, *parameters), False, counters)
 
     # Commits.
 

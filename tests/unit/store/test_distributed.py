@@ -527,13 +527,16 @@ def test_frequent_statements_use_their_indexes_when_the_statistics_are_empty(
 ) -> None:
     statements: list[Statement] = []
 
-    async def work(node: Node) -> None:
+    async def work(node: Node, other: Node) -> None:
         store = node.store
+        version = (await store.view(Version())).version
+        await other.apply(claim={"other": 1})
         await node.apply(
             claim={SHARD: 1},
             messages=[message(b""), message(b"", 5, b"name")],
             cancelled=[("Cart", b"k", b"name")],
         )
+        assert len((await store.view(version)).claims) == 2
         await node.due(b"k", b"other")
         for queue in (CASTS, TIMERS):
             await node.scan(queue, [SHARD])
@@ -544,7 +547,7 @@ def test_frequent_statements_use_their_indexes_when_the_statistics_are_empty(
         await queue_pages.at_limiter(store, "step", (0, 0, 0, b""), 9)
 
     async def test(nodes: Nodes) -> None:
-        node = await nodes.join(1)
+        node, other = await nodes.join_two()
         query, transact = node.store._query, node.store._transact
         monkeypatch.setattr(
             node.store, "_query", lambda s, *v: statements.append((s, v)) or query(s, *v)
@@ -552,7 +555,7 @@ def test_frequent_statements_use_their_indexes_when_the_statistics_are_empty(
         monkeypatch.setattr(
             node.store, "_transact", lambda s, *a: statements.extend(s) or transact(s, *a)
         )
-        await work(node)
+        await work(node, other)
 
     on(cockroach, test)
     empty = (
@@ -565,6 +568,7 @@ def test_frequent_statements_use_their_indexes_when_the_statistics_are_empty(
         for sql, values in statements:
             bound = re.sub(r"\$\d+", _literals(values), schema.adapted(sql, is_cockroach=True))
             plan = str(database.execute(f"EXPLAIN {bound}").fetchall())
+            assert "apply-join" not in plan, sql
             scanned |= set(
                 re.findall(
                     r"_mesh_store_(?:messages|runs)@(?:_mesh_store_)?(\w+)'\), \('', 'spans'", plan
