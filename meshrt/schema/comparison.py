@@ -31,21 +31,27 @@ _AFTER_ROLLOUT = "use it only after all nodes run the new build"
 
 
 def differences(
-    old: Schema, new: Schema, is_plausible: Callable[[Rename], bool] = lambda rename: True
+    old: Schema,
+    new: Schema,
+    is_plausible: Callable[[Rename], bool] = lambda rename: True,
+    *,
+    refills_views: bool = False,
 ) -> list[Difference]:
     """Return the differences that affect an upgrade from `old` to `new`, sorted by position.
 
     If `is_plausible` refutes an apparent rename, the result has a removal and an addition instead.
+    `refills_views` says that the store fills a new table for every change of a view.
     """
     report = Report(old, new, is_plausible)
-    _Comparison(report).run()
+    _Comparison(report, refills_views).run()
     compare_declarations(report)
     return report.finish()
 
 
 class _Comparison:
-    def __init__(self, report: Report) -> None:
+    def __init__(self, report: Report, refills_views: bool) -> None:
         self._report = report
+        self._refills_views = refills_views
         self._old, self._new, self._renames = report.old, report.new, report.renames
         self._workflow_successors = self._renames.successors(
             "workflow", self._old.workflows, self._new.workflows, self._renames.is_similar_workflow
@@ -196,7 +202,7 @@ class _Comparison:
                 return
             ours, theirs = before.columns.items(), after.columns.items()
             is_nested = before.name == after.name and (ours < theirs or theirs < ours)
-            if ours and theirs and (ours == theirs or is_nested):
+            if ours and theirs and (ours == theirs or is_nested) and not self._refills_views:
                 self._view_with_same_rows(f"view {before.name} of {subject}", new, before, after)
                 return
         if before is not None and (after is None or after.name != before.name):

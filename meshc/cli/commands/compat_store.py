@@ -30,7 +30,7 @@ from meshrt.schema.record import Record
 from meshrt.schema.versions import ADMITTED
 from meshrt.store.interface import StoreError
 from meshrt.store.opening import existing_store
-from meshrt.store.queries import run_lists
+from meshrt.store.queries import run_lists, view_catalogue
 from meshrt.store.queries.header import recorded_package
 from meshrt.store.tables import SqlStore
 from meshrt.system.settings import STORE
@@ -152,10 +152,11 @@ def _classify(store: SqlStore, check: Check, build: Schema) -> Task[list[Differe
     records = check.history.records()
     current = [index for index, record in enumerate(records) if record.is_live]
     current = current or [*range(len(records))[-1:]]
+    refills_views = not view_catalogue.shares_tables(store)
     others = [
         (index, _with_runs(difference, records[index], build) if index in current else difference)
         for index in sorted(range(len(records)), key=lambda index: index not in current)
-        for difference in differences_from(records, index, build)
+        for difference in differences_from(records, index, build, refills_views=refills_views)
         if difference.text not in changes
     ]
     unhosted = yield from unhosted_types(store, check.history, build)

@@ -211,6 +211,11 @@ def exists(store: SqlStore) -> bool:
     return store.version >= 4
 
 
+def shares_tables(store: SqlStore) -> bool:
+    """Return whether the versions of a view that have the same rows can share a table."""
+    return store.view_dialect().IS_TRANSACTIONAL
+
+
 async def is_foreign(store: SqlStore, name: str) -> bool:
     """Return whether an object that does not belong to the store has the name of a relation."""
     dialect = store.view_dialect()
@@ -237,7 +242,7 @@ async def create(
     id = secrets.randbits(47) + 1
     layout = own_layout(id, definition)
     statements = dialect.creation(layout)
-    may_share = may_share and dialect.IS_TRANSACTIONAL
+    may_share = may_share and shares_tables(store)
     if may_share and (shared := _shared_layout(definition, entries)) is not None:
         names = await store.select(dialect.COLUMNS, table_name(shared.table))
         prefixes = {name.partition("_")[0] for (name,) in names}

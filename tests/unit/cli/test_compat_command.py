@@ -419,3 +419,19 @@ def test_command_compares_the_bodies(tmp_path: Path, capsys: pytest.CaptureFixtu
         path.write_text(f"@workflow fn nap() = Workflow.sleep({ms})\n")
     assert main(["compat", *map(str, paths)]) == 1
     assert "new.mpl:1:22: breaking: duration of Workflow.sleep" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(("store", "status"), [("postgres://db/a", 0), ("cockroachdb://db/a", 3)])
+def test_new_index_is_staged_on_distributed_sql(
+    store: str, status: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    source = """struct Balance do cents :: Int end deriving(Row)
+@entity service Account do
+  fn init(_owner :: String) = 0
+  fn view(n) = Balance { cents: n }
+end
+"""
+    indexed = edited(source, "fn view", "@index(cents) fn view")
+    write_files(tmp_path, {"old/main.mpl": source, "new/main.mpl": indexed})
+    monkeypatch.setenv("MESH_STORE", store)
+    assert main(["compat", str(tmp_path / "old"), str(tmp_path / "new")]) == status
