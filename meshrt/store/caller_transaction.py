@@ -107,7 +107,7 @@ def locate(query: Query) -> Generator[Any, Any, Location]:
     elif not has_fences:
         granted.pop()
     if namespace is None:
-        hint = f", or grant `{role}` a privilege on the database" if is_cockroach else ""
+        hint = f", or grant `{role}` privileges on it and on its tables" if is_cockroach else ""
         raise StoreFailure(
             f"{place} has no Mesh store. Set MESH_STORE of the nodes to it, and start one of "
             f"them{hint}"

@@ -520,7 +520,9 @@ class SqlStore(Store, ABC):
     async def open(self) -> str:
         if not await self._has_tables():
             if not self.may_create:
-                raise StoreFailure(f"{self.name} has no entity tables. Check MESH_STORE")
+                # A server may hide the tables on which its user has no privilege.
+                user = "" if self.files() else ", and the privileges of its user"
+                raise StoreFailure(f"{self.name} has no entity tables. Check MESH_STORE{user}")
             try:
                 if await self._create_tables():
                     self.on_created()

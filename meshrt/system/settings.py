@@ -272,7 +272,8 @@ class StoreUrl(Setting):
         if scheme != "sqlite" or not path:
             raise InvalidSetting(
                 f"{self} is {'invalid' if url.strip() else 'empty'}. Set it to sqlite:PATH or "
-                f"postgres://USER@HOST/DATABASE, or unset it to use {self.default_path}"
+                f"postgres://USER@HOST/DATABASE (cockroachdb:// for distributed SQL), or unset it "
+                f"to use {self.default_path}"
             )
         if path.startswith("//") or path == ":memory:":
             raise InvalidSetting(

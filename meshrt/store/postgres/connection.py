@@ -320,8 +320,8 @@ class Connection:
     def _error(self, result: pq.abc.PGresult) -> StoreError:
         state = sqlstate(result)
         message = result.error_field(pq.DiagnosticField.MESSAGE_PRIMARY) or b"connection lost"
-        if state == _HAS_DEPENDENTS:
-            dependents = result.error_field(pq.DiagnosticField.MESSAGE_DETAIL) or b""
+        dependents = result.error_field(pq.DiagnosticField.MESSAGE_DETAIL)
+        if state == _HAS_DEPENDENTS and dependents:
             message += b" (%s)" % dependents.replace(b"\n", b", ")
         return statement_error(self._name, state, message.decode("utf-8", "replace"))
 
