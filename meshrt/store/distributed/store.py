@@ -12,6 +12,7 @@ import time
 from collections.abc import Awaitable, Callable, Collection, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Final, TypeVar
+from zlib import crc32
 
 from meshrt.store import tables
 from meshrt.store.distributed import commits, expiry, schema
@@ -348,7 +349,7 @@ class DistributedStore(SqlStore):
             tables.allowance(commit),
             # The time of a deletion depends on the length of its journal. A quick commit between
             # its attempts must not reset its deadline.
-            f"commit {hash((*commit.cleared, *commit.trims))}",
+            f"commit {crc32(repr([*commit.cleared, *commit.trims]).encode())}",
         )
         # A search for earlier casts would conflict with their senders, so the receipt has no ids.
         return None if ids is None else Receipt([])
