@@ -8,6 +8,7 @@ import pytest
 
 from meshc.cli.output.terminal import Meter
 from meshrt.store.bulk.contents import TABLES
+from meshrt.store.conformance.rows import message
 from meshrt.store.interface import (
     NEVER,
     JournalRow,
@@ -20,7 +21,6 @@ from meshrt.store.interface import (
 from meshrt.store.queries import controls
 from meshrt.store.tables import SqlStore
 from tests.store.stores import Store, joined
-from tests.unit.store.rows import message
 
 Command = Callable[..., tuple[int, str]]
 

@@ -13,11 +13,11 @@ from typing import Any
 
 import trio
 
+from meshrt.store.conformance.nodes import Node
 from meshrt.store.interface import Member
 from meshrt.store.opening import command_store, postgres_url
 from meshrt.store.tables import SqlStore
 from tests.support import forking
-from tests.unit.store.rows import Node
 
 
 class Store:

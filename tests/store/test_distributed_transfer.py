@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from meshrt.store.bulk.contents import CLAIMS, JOURNAL
+from meshrt.store.conformance.rows import message
 from meshrt.store.interface import StoreFailure, StoreUnavailable, encode_key
 from meshrt.store.tables import SqlStore
 from meshrt.store.transfer import snapshot_of
@@ -16,7 +17,6 @@ from tests.store.exports import Command, on_progress, rows_of
 from tests.store.stores import Store, joined, using
 from tests.support.cockroach import distributed
 from tests.support.postgres import databases
-from tests.unit.store.rows import message
 
 pytestmark = pytest.mark.external
 

@@ -18,6 +18,7 @@ import trio
 from meshc.cli import main
 from meshrt.store.bulk import export_format
 from meshrt.store.bulk.contents import DERIVED, TABLES
+from meshrt.store.conformance.rows import message
 from meshrt.store.interface import (
     Claim,
     StoreUnavailable,
@@ -33,7 +34,6 @@ from tests.support import forking
 from tests.support.full_disk import file_size_limit
 from tests.support.postgres.gate import Gate
 from tests.support.postgres.pooler import pgbouncer
-from tests.unit.store.rows import message
 
 
 def resealed(lines: list[bytes]) -> bytes:

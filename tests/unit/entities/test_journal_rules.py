@@ -12,12 +12,12 @@ from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.row_changes import MAX_INDEXED_TEXT, check_indexed_text
 from meshrt.entities.rules.turn import Handler, Turn
 from meshrt.store.checksums import is_intact
+from meshrt.store.conformance.rows import entry
 from meshrt.store.interface import ID_LIFETIME, NEVER, Commit, Member, encode_key
 from meshrt.store.tables import allowance
 from meshrt.values.panic import Panic
 from tests.unit.entities.entity_box import BOX, OTHER, ask, shard
 from tests.unit.entities.entity_cluster import Cluster, Node, complete
-from tests.unit.store.rows import entry
 
 KEY = encode_key(BOX[1])
 CRASH = ("crash",)

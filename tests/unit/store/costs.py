@@ -5,15 +5,13 @@ from __future__ import annotations
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
+from meshrt.store.conformance.nodes import Node
 from meshrt.store.interface import (
     Member,
 )
 from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import CLEARED_TABLES, SqlStore
-from tests.unit.store.rows import (
-    Node,
-)
 
 MEMBER = Member(1, "a", ("Cart",))
 

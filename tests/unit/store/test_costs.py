@@ -10,6 +10,18 @@ from typing import Any
 import pytest
 import trio
 
+from meshrt.store.conformance.nodes import Node
+from meshrt.store.conformance.rows import (
+    OTHER_SHARD,
+    SHARD,
+    entry,
+    message,
+    published_view,
+    references,
+    request,
+    run_row,
+    state,
+)
 from meshrt.store.interface import (
     NEVER,
     Column,
@@ -37,18 +49,6 @@ from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import CLEARED_TABLES, SqlStore
 from tests.support.postgres.pooler import pgbouncer
 from tests.unit.store.costs import MEMBER, assert_constant, counting, without_autovacuum
-from tests.unit.store.rows import (
-    OTHER_SHARD,
-    SHARD,
-    Node,
-    entry,
-    message,
-    published_view,
-    references,
-    request,
-    run_row,
-    state,
-)
 
 # The key, shard, due time and timer name of message number `n`. `{n}` is `n` as bytes.
 BACKLOGS = {

@@ -24,6 +24,7 @@ from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.entities.rules.replies import Replies
 from meshrt.entities.rules.settings import Settings
 from meshrt.store.checksums import is_intact, with_checksum
+from meshrt.store.conformance.rows import CENTS, published_view
 from meshrt.store.interface import (
     DELETE,
     NEVER,
@@ -45,7 +46,6 @@ from meshrt.store.queries import view_catalogue, view_hosts
 from meshrt.store.shards import shard_of, shards_of
 from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import SqlStore
-from tests.unit.store.rows import CENTS, published_view
 
 CART = "Main.Cart"
 

@@ -26,6 +26,8 @@ from meshrt.entities.admission import BuildRefused
 from meshrt.entities.schemas.start_up import permit_migration
 from meshrt.store import schema, tables
 from meshrt.store.checksums import is_intact
+from meshrt.store.conformance.nodes import Node, together
+from meshrt.store.conformance.rows import CENTS
 from meshrt.store.interface import (
     Member,
     Queue,
@@ -48,7 +50,6 @@ from tests.support.postgres.pooler import pgbouncer
 from tests.support.postgres.replication import wait_for
 from tests.unit.schema.programs import contract
 from tests.unit.store.old_store import OldStore
-from tests.unit.store.rows import CENTS, Node, together
 
 FIXTURES = Path(__file__).parent
 LEDGER = "Main.Ledger"

@@ -11,6 +11,8 @@ import pytest
 import trio
 
 from meshrt.store import tables
+from meshrt.store.conformance.nodes import Node
+from meshrt.store.conformance.rows import message, references, request, state
 from meshrt.store.interface import (
     Claim,
     Commit,
@@ -28,7 +30,6 @@ from tests.support.postgres.databases import run
 from tests.support.postgres.gate import Gate
 from tests.support.postgres.pooler import pgbouncer
 from tests.support.postgres.replication import wait_for
-from tests.unit.store.rows import Node, message, references, request, state
 
 pytestmark = pytest.mark.external
 

@@ -11,13 +11,14 @@ from urllib.parse import urlsplit
 import pytest
 import trio
 
+from meshrt.store.conformance.nodes import Node
+from meshrt.store.conformance.rows import SHARD, state
 from meshrt.store.interface import Member, StoreUnavailable, Version
 from meshrt.store.postgres.store import PostgresStore
 from tests.support.conda_forge import Missing
 from tests.support.postgres import databases
 from tests.support.postgres.pooler import pgbouncer
 from tests.support.postgres.replication import ReplicatedPair, replicated_pair, wait_for
-from tests.unit.store.rows import SHARD, Node, state
 
 pytestmark = pytest.mark.external
 

@@ -8,6 +8,8 @@ from collections.abc import Iterator
 import pytest
 import trio
 
+from meshrt.store.conformance.nodes import Node
+from meshrt.store.conformance.rows import run_row
 from meshrt.store.interface import JournalRow, tag_stream
 from meshrt.store.opening import memory_store
 from meshrt.store.postgres.store import PostgresStore
@@ -16,7 +18,6 @@ from meshrt.store.queries.run_lists import RunFilter
 from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import SqlStore
 from tests.unit.store.costs import assert_constant, counting, without_autovacuum
-from tests.unit.store.rows import Node, run_row
 
 ANN, BOB, EU = ("tenant", "ann"), ("tenant", "bob"), ("region", "e'u %=")
 Run = tuple[bytes, str, bool, list[tuple[str, str]]]
