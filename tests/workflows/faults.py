@@ -338,7 +338,8 @@ def _queue_through_kill(shop: Shop, step: str, runs: int, limit: int) -> tuple[l
     shop.grow(3)
     shop.settle()
     victim = shop.successors("@step", f"Main.{step}")[0]
-    provider.latency = 0.1
+    # The limit fills only if a request takes longer than the commits that pass a permit on.
+    provider.latency = 1.0 if shop.cockroach else 0.1
     started = shop.others(victim)[0].send("start-in-order", step, *ids, timeout=PATIENCE)
     wait_until(lambda: len(provider.requests(step)) >= runs // 4, "a quarter has run", PATIENCE)
     _busiest(shop, step, [victim])
