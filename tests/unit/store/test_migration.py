@@ -432,6 +432,7 @@ def test_view_of_the_previous_release_is_not_taken_for_a_foreign_object(old: Old
     dialect, layout = store.view_dialect(), own_layout(7, CENTS)
     statements = [*dialect.creation(layout), *dialect.filter_creation(7, CENTS.name)]
     insertion = "INSERT INTO _mesh_store_views VALUES (7, 'Cart', 'order', '', '', 1, 1, 0, '')"
-    trio.run(store.change_schema_if, insertion, statements + dialect.publication(7, layout, False))
+    statements += trio.run(dialect.publication, store.introspect, 7, layout, None)
+    trio.run(store.change_schema_if, insertion, statements)
     assert [(v.table, v.is_served) for v in trio.run(view_catalogue.read, store)] == [(7, True)]
     assert not trio.run(view_catalogue.is_foreign, store, CENTS.name)
