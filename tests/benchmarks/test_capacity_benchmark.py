@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+pytest.importorskip("psycopg")
+
 from scripts.benchmarks.capacity import __main__ as capacity
 from scripts.benchmarks.capacity.__main__ import Cost, Result
 

@@ -1,7 +1,7 @@
 """Namespaces without a route to the outside, for the checks that start third-party servers.
 
 Such a server may report diagnostics or change the machine's settings. A check therefore installs
-what it needs, calls `isolate`, and only then starts a server. All processes in the namespaces exit
+its programs, calls `isolate`, and only then starts a server. All processes in the namespaces exit
 with the check, even if it is killed.
 """
 

@@ -9,6 +9,8 @@ from typing import Any
 import pytest
 import trio
 
+pytest.importorskip("psycopg")
+
 from meshrt.store.distributed import schema_changes
 from meshrt.store.distributed.schema_changes import SchemaChanges
 from meshrt.store.distributed.store import DistributedStore

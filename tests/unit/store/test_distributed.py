@@ -30,7 +30,7 @@ from meshrt.store.conformance.rows import (
     run_row,
     state,
 )
-from meshrt.store.distributed import commits, schema, schema_changes
+from meshrt.store.distributed import commits, schema
 from meshrt.store.distributed import store as distributed_store
 from meshrt.store.distributed.expiry import Purge
 from meshrt.store.distributed.store import DistributedStore
@@ -187,7 +187,7 @@ def test_ddl_runs_without_the_defaults_of_the_engine(
     # A setting of PostgreSQL represents that of YugabyteDB.
     plain = schema.PLAIN_DDL.replace("yb_use_hash_splitting_by_default", "array_nulls")
     monkeypatch.setattr(schema, "PLAIN_DDL", plain)
-    monkeypatch.setattr(schema_changes, "PLAIN_DDL", plain)
+    monkeypatch.setattr("meshrt.store.distributed.schema_changes.PLAIN_DDL", plain)
     with connect(postgres) as database:
         database.execute("""
             CREATE FUNCTION refuse() RETURNS event_trigger LANGUAGE plpgsql AS $$BEGIN
