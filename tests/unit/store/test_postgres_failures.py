@@ -201,7 +201,7 @@ def test_unsupported_option_is_a_configuration_error(
 ) -> None:
     from meshrt.store.postgres import connection as postgres_connection
 
-    async def reject(*_arguments: object) -> None:
+    async def reject(*_arguments: object, **_options: object) -> None:
         raise postgres_connection.ConnectionFailed(reason)
 
     monkeypatch.setattr(postgres_connection, "connect", reject)
