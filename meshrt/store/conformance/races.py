@@ -17,7 +17,9 @@ from meshrt.store.queries import entity_removal, message_table, schema_table
 
 async def check_concurrent_joins_with_one_name_have_one_winner(nodes: Nodes) -> None:
     stores = [nodes.connect() for _ in range(4)]
-    await together(*(store.open for store in stores))
+    # Another check has the race of the creation, which a weak isolation could lose first.
+    for store in stores:
+        await store.open()
     # Each join finds no namesake and then inserts its own row, which is a write skew.
     types = tuple(map(str, range(50_000)))
     for first in range(1, 20, 4):
