@@ -14,6 +14,7 @@ from collections.abc import Generator
 from typing import Any, Final, NamedTuple, Protocol
 
 from meshrt.store.checksums import with_checksum
+from meshrt.store.distributed.schema import bucket_of
 from meshrt.store.distributed.store import DistributedStore, id_after
 from meshrt.store.interface import Message, StoreFailure
 from meshrt.store.postgres.store import PostgresStore
@@ -62,7 +63,8 @@ _BUILDS: Final = """
 SELECT package, digest FROM _mesh_store, _mesh_store_schemas
 WHERE used = (SELECT max(used) FROM _mesh_store_schemas) {running} ORDER BY digest"""
 _IS_RUNNING: Final = "OR digest IN (SELECT schema_digest FROM _mesh_store_members)"
-_LAST_ID: Final = "SELECT max(id) FROM _mesh_store_messages WHERE type = $1 AND key = $2"
+_LAST_ID: Final = """
+SELECT max(id) FROM _mesh_store_messages WHERE bucket = $1 AND type = $2 AND key = $3"""
 _SCHEMA: Final = "SELECT digest, schema, checksum FROM _mesh_store_schemas WHERE digest = $1"
 
 
@@ -165,7 +167,7 @@ def insert(query: Query, store: Location, message: Message) -> Generator[Any, An
     del fields["id"], fields["sent"]
     expressions = {"sent": PostgresStore.NOW}
     if store.is_distributed:
-        ((last,),) = yield from query(_LAST_ID, message.type, message.key)
+        ((last,),) = yield from query(_LAST_ID, bucket_of(message.key), *message.address)
         now = time.time_ns()
         expressions = {"sent": str(now // 1_000_000), "id": str(id_after(max(now, last or 0)))}
     parameters = Parameters()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import time
 from abc import ABC, abstractmethod
-from collections.abc import Awaitable, Callable, Collection, Sequence
+from collections.abc import Awaitable, Callable, Collection, Iterable, Sequence
 from functools import cache, lru_cache
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar, get_origin, get_type_hints
 
@@ -162,8 +162,7 @@ WHERE claim.owner IS NULL AND claim.epoch + 1 = excluded.epoch"""
 # written at the start of that life. A map without entries takes one byte.
 OLD_TOMBSTONES: Final = f"""
 deleted = 1
-AND (length(replies) < 2 OR CASE WHEN life = {LIFE} THEN age < {{age}} ELSE {{age}} > 0 END)
-AND (SELECT owner FROM _mesh_store_claims WHERE name = shard) = $1"""
+AND (length(replies) < 2 OR CASE WHEN life = {LIFE} THEN age < {{age}} ELSE {{age}} > 0 END)"""
 
 # The statistics of a queue are always outdated, and one entity may have nearly all messages. With
 # `key = …`, PostgreSQL could filter an index without the key, and read past that whole backlog.
@@ -342,8 +341,14 @@ class SqlStore(Store, ABC):
     CONTAINS: str
     """The template of the condition that the bytes `{data}` contain the bytes `{part}`."""
 
-    IS_LISTED: str
-    """The template of the condition that the text `{value}` is in the JSON array `{list}`."""
+    _HAS_LISTED_NAME: str
+    """For `_claim_lookups`, the condition that `name` is in the JSON array `$1`."""
+
+    IS_OWNER = "(SELECT owner FROM _mesh_store_claims WHERE name = shard) = $1"
+    """The condition that the member `$1` owns the `shard` of a row."""
+
+    ENTITY = "type, key"
+    """The columns that join the rows of one entity through the primary keys of their tables."""
 
     SKIP_LOCKED = ""
     """The clause that makes a subquery lock its rows, and leave out those that are locked."""
@@ -474,12 +479,23 @@ class SqlStore(Store, ABC):
         prepare the statement again for each value, which takes seven times as long.
         """
 
-    def first_rows(self, select: str, order: str, limit: int) -> str:
-        """Return a query for the first rows of `select`, in an index that is ordered by time or id.
+    # On distributed SQL, most indexes start with a *bucket*, which is a hash of the entity's key.
+    # A query can use such an index only with one of the next three methods.
 
-        `select` reads runs or messages, ends with its conditions, and has the columns of `order`.
+    def first_rows(self, select: str, order: str, limit: int | str) -> str:
+        """Return a query for the first rows of `select`, in an index by key, time or message id.
+
+        `select` ends with its conditions, and has the columns of `order`.
         """
         return f"{select} ORDER BY {order} LIMIT {limit}"
+
+    def in_buckets(self, *keys: bytes) -> str:
+        """Return a condition that holds for the rows of `keys`, or without keys, for all rows."""
+        return "true"
+
+    def in_bucket_of(self, key: str) -> str:
+        """Apply `in_buckets` to the value of the SQL expression `key`."""
+        return "true"
 
     async def distinct_types(self, table: str, condition: str) -> list[str]:
         """Return the types of a table's rows that meet `condition`. It reads one row of each."""
@@ -489,9 +505,7 @@ class SqlStore(Store, ABC):
 
     async def in_shards_of(self, member: int, type: str, parameters: Parameters) -> str:
         """Return the condition that a row of `type` is in one of the member's shards."""
-        return (
-            f"(SELECT owner FROM _mesh_store_claims WHERE name = shard) = {parameters.add(member)}"
-        )
+        return self.IS_OWNER.replace("$1", parameters.add(member))
 
     async def select_durably(self, member: int, sql: str, *parameters: Any) -> list[Row]:
         """Run a SELECT without WITH, and wait until everything that it has seen is durable.
@@ -727,11 +741,13 @@ class SqlStore(Store, ABC):
 
     async def _leases(self, names: Sequence[str]) -> list[Claim]:
         claims = {name: Claim(name, None, 0, False) for name in names}
-        if names:
-            condition = self.IS_LISTED.format(value="name", list="$1")
-            for claim in await self._claims(f"{CLAIMS} WHERE {condition}", json.dumps(names)):
-                claims[claim.name] = claim
+        for sql, parameters in self._claim_lookups(names) if names else ():
+            claims.update((claim.name, claim) for claim in await self._claims(sql, *parameters))
         return list(claims.values())
+
+    def _claim_lookups(self, names: Sequence[str]) -> Iterable[Statement]:
+        """Return the queries for the claims with any number of `names`."""
+        return [(f"{CLAIMS} WHERE {self._HAS_LISTED_NAME}", [json.dumps(names)])]
 
     async def read_controls(self) -> dict[str, int]:
         """Return the rows of `queries.controls`, in the order of their names."""
@@ -799,8 +815,8 @@ class SqlStore(Store, ABC):
     ) -> Sequence[bytes]:
         sql = f"""
             SELECT key FROM _mesh_store_states
-            WHERE type = $1 AND key {">=" if after is None else ">"} $2 AND state IS NOT NULL
-            ORDER BY key LIMIT $3"""
+            WHERE type = $1 AND key {">=" if after is None else ">"} $2 AND state IS NOT NULL"""
+        sql = self.first_rows(sql, "key", "$3")
         rows = await self.select_durably(member, sql, type, after or b"", limit)
         return [row.key for row in self.records(_Key, rows)]
 

@@ -60,11 +60,16 @@ def row_key(key: bytes, key_type: str | None) -> str | int | None:
     return 0 if value is None else None
 
 
-def removal(id: int, key_type: str | None, keys: Sequence[bytes]) -> list[Statement]:
-    """Return the statements for `write_if` that delete the rows of some entities."""
+def removal(
+    id: int, key_type: str | None, keys: Sequence[bytes], in_buckets: str
+) -> list[Statement]:
+    """Return the statements for `write_if` that delete the rows of some entities.
+
+    `in_buckets` is the result of `SqlStore.in_buckets` for `keys`.
+    """
     values = [value for key in keys if (value := row_key(key, key_type)) is not None]
     marks = ", ".join(f"${number}" for number in range(1, len(values) + 1))
-    sql = f"DELETE FROM {table_name(id)} WHERE {{guard}} AND key IN ({marks})"
+    sql = f"DELETE FROM {table_name(id)} WHERE {{guard}} AND {in_buckets} AND key IN ({marks})"
     return [(sql, values)] if values else []
 
 
@@ -196,6 +201,7 @@ class Dialect(ABC):
         COLUMNS: The query of the names of the columns of the table `$1`, in their order.
         WITH_STATE: The template of the query `{rows}` with the further column `of_state`. That is
             the `{value}` of the state with the type `$1` and the key in the column `address`.
+            `{in_bucket}` is the result of `SqlStore.in_bucket_of` for that column.
         EXCLUSION: The prefix of a condition of `change_schema_if` that makes such changes serial.
         PATIENCE: The statements after which the next ones wait for short queries to finish.
         DROPS_IN_PAGES: Whether dropping a large table would delay commits.
@@ -211,7 +217,8 @@ class Dialect(ABC):
     # `LIMIT` forces one index lookup for each row.
     WITH_STATE = """
         SELECT *, (
-            SELECT {value} FROM _mesh_store_states WHERE type = $1 AND key = address LIMIT 1
+            SELECT {value} FROM _mesh_store_states
+            WHERE {in_bucket} AND type = $1 AND key = address LIMIT 1
         ) AS of_state FROM ({rows}) AS found"""
     EXCLUSION = ""
     PATIENCE: Sequence[str] = ()
@@ -219,6 +226,8 @@ class Dialect(ABC):
     IS_TRANSACTIONAL = True
     WITHOUT_CATALOGUE = ""
     _STORAGE = ""
+    _PRIMARY_KEY = "PRIMARY KEY (key)"
+    _INDEX_PREFIX: Index = ()
     _AS_READ: Conversions
 
     def as_read(self, definition: ViewDefinition, values: Row) -> list[Any]:
@@ -240,13 +249,16 @@ class Dialect(ABC):
         """
         table = table_name(layout.table)
         columns = [
-            f"key {self.TYPES[layout.definition.key_type or 'Int']} NOT NULL PRIMARY KEY",
+            f"key {self.TYPES[layout.definition.key_type or 'Int']} NOT NULL",
             f"address {self.TYPES['Bytes']} NOT NULL",
             *[self._declaration(layout, column) for column in layout.original],
+            self._PRIMARY_KEY,
         ]
         statements = [f"CREATE TABLE {table} ({', '.join(columns)}) {self._STORAGE}"]
         for number, index in enumerate(indexes_of(layout), 1):
-            statements.append(index_creation(f"{table}_{number}", table, index))
+            statements.append(
+                index_creation(f"{table}_{number}", table, self._INDEX_PREFIX + index)
+            )
         return statements + self.auxiliary_indexes(layout, layout.original)
 
     def extension(self, layout: ViewLayout, columns: Sequence[Column]) -> list[str]:

@@ -17,7 +17,8 @@ SELECT type, key, stream, start FROM _mesh_store_trims AS trimmed WHERE EXISTS (
     AND stream = trimmed.stream AND position < trimmed.start) LIMIT 1000"""
 
 _TIMER: Final = """
-SELECT 1 FROM _mesh_store_messages WHERE type = $1 AND key = $2 AND timer IS NOT NULL LIMIT 1"""
+SELECT 1 FROM _mesh_store_messages
+WHERE {in_buckets} AND type = $1 AND key = $2 AND timer IS NOT NULL LIMIT 1"""
 
 
 class WrongTrim(NamedTuple):
@@ -92,7 +93,8 @@ class Transaction(ABC):
 
     def has_timer(self, entity: Address) -> bool:
         """Return whether an entity has a named timer."""
-        return bool(self.look_up(_TIMER, *entity))
+        sql = _TIMER.format(in_buckets=self.store.in_buckets(entity[1]))
+        return bool(self.look_up(sql, *entity))
 
     def wrong_trims(self) -> list[WrongTrim]:
         """Return up to a thousand streams that have rows which no read would find."""

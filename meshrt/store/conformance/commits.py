@@ -174,7 +174,7 @@ async def check_rejected_commit_writes_nothing(nodes: Nodes) -> None:
 
 async def check_failed_commit_writes_nothing(nodes: Nodes) -> None:
     node = await nodes.join(1)
-    invalid = message(b"")._replace(key=None)  # type: ignore[arg-type]
+    invalid = message(b"")._replace(handler=None)  # type: ignore[arg-type]
     with expect_failure():
         await node.apply(states=[state(b"k")], messages=[invalid])
     expect(await node.states(b"k"), [])

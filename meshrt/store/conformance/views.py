@@ -53,7 +53,8 @@ async def check_commit_writes_and_deletes_the_rows_of_views_unless_it_is_fenced(
     expect(await write({b"sa": (4,), b"sb": None}, "second"), True)
     expect(await contents(), [("a", 4), ("c", 3), ("second",)])
     await node.apply(states=[state(b"sc")])
-    marks = "SELECT type, view_id FROM _mesh_store_states WHERE key IN ($1, $2, $3)"
+    marks = f"""SELECT type, view_id FROM _mesh_store_states
+        WHERE {store.in_buckets()} AND key IN ($1, $2, $3)"""
     expect(
         sorted(await store.select(marks, b"", b"sa", b"sc")),
         sorted([("Cart", carts.id), ("Cart", 0), (cafe.type, cafe.id), ("Plain", 0)]),

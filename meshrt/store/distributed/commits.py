@@ -19,7 +19,13 @@ from typing import Final
 from meshrt.store import tables
 from meshrt.store.distributed.expiry import Purge
 from meshrt.store.distributed.schema import BUCKETS
-from meshrt.store.distributed.statements import NOW, required, with_keyed_rows, with_rows
+from meshrt.store.distributed.statements import (
+    NOW,
+    required,
+    with_buckets,
+    with_keyed_rows,
+    with_rows,
+)
 from meshrt.store.interface import LEASE_PREFIX, NEVER, Commit, Message
 from meshrt.store.statements import Row, Statement, via
 
@@ -31,9 +37,9 @@ _DELETE_MESSAGES: Final = "DELETE FROM _mesh_store_messages WHERE"
 _DELETE_TIMERS: Final = f"DELETE FROM _mesh_store_messages{via('timers')} WHERE"
 _CHANGE_MESSAGES: Final = """
 UPDATE _mesh_store_messages SET {changes} FROM (VALUES {{rows}}) AS changed
-WHERE bucket = column1 AND id = column2 AND (bucket, id) IN ({keys})"""
+WHERE id_bucket = column1 AND id = column2 AND (id_bucket, id) IN ({keys})"""
 
-_DELETE_ROWS: Final = "DELETE FROM _mesh_store_{} WHERE (type, key) IN ({{keys}})"
+_DELETE_ROWS: Final = "DELETE FROM _mesh_store_{} WHERE (bucket, type, key) IN ({{keys}})"
 _RUNS: Final = (
     _DELETE_ROWS.format("runs"),
     f"INSERT INTO _mesh_store_runs ({tables.RUN_COLUMNS}) VALUES {{rows}}",
@@ -50,7 +56,7 @@ _WRITTEN_REQUESTS: Final = f"""(
         {tables.EXPIRY.format(expiry="expiry", now=NOW)}, holder
     FROM (VALUES {{rows}}) AS given ({tables.REQUEST_COLUMNS})
 ) AS written ({tables.REQUEST_COLUMNS})"""
-_IS_WRITTEN_REQUEST: Final = """(stored.type, stored.key, stored.id) IN ({keys})
+_IS_WRITTEN_REQUEST: Final = """(stored.bucket, stored.type, stored.key, stored.id) IN ({keys})
     AND stored.type = written.type AND stored.key = written.key AND stored.id = written.id"""
 _ADD_REQUESTS: Final = f"""
 INSERT INTO _mesh_store_requests ({tables.REQUEST_COLUMNS}) SELECT * FROM {_WRITTEN_REQUESTS}
@@ -63,18 +69,19 @@ FROM {_WRITTEN_REQUESTS} WHERE {_IS_WRITTEN_REQUEST}"""
 # The conversion to text keeps the planner from using the index of owners.
 _CLAIMS: Final = (
     """UPDATE _mesh_store_claims SET owner = $1, epoch = column2, released = 0
-    FROM (VALUES {rows}) AS claimed WHERE name IN ({keys}) AND name = column1
+    FROM (VALUES {rows}) AS claimed WHERE (bucket, name) IN ({keys}) AND name = column1
     AND owner::text IS NULL AND epoch + 1 = column2""",
     """INSERT INTO _mesh_store_claims (name, owner, epoch, released)
     SELECT column1, $1, column2, 0 FROM (VALUES {rows}) AS claimed WHERE NOT EXISTS (
-        SELECT 1 FROM _mesh_store_claims WHERE name IN ({keys}) AND name = column1)""",
+        SELECT 1 FROM _mesh_store_claims WHERE (bucket, name) IN ({keys}) AND name = column1)""",
 )
 _TRIM: Final = """
-DELETE FROM _mesh_store_journal WHERE type = $1 AND key = $2 AND stream = $3 AND position < $4"""
-_IS_LISTED_REQUEST: Final = "(type, key, id) IN ({rows})"
+DELETE FROM _mesh_store_journal
+WHERE bucket = $1 AND type = $2 AND key = $3 AND stream = $4 AND position < $5"""
+_IS_LISTED_REQUEST: Final = "(bucket, type, key, id) IN ({rows})"
 _STAMP: Final = """
 UPDATE _mesh_store_claims SET changed_by = $1, stamp = $2
-WHERE owner + 0 = $1 AND name IN ({rows})"""
+WHERE owner + 0 = $1 AND (bucket, name) IN ({rows})"""
 
 
 def statements(commit: Commit, ids: Sequence[int], purge: Purge) -> list[Statement]:
@@ -107,7 +114,7 @@ def insertion(messages: Sequence[Message], ids: Sequence[int]) -> list[Statement
     return with_rows(sql, [(*each[:-1], id) for each, id in zip(messages, ids, strict=True)])
 
 
-def with_buckets(rows: Sequence[Row]) -> list[Row]:
+def with_id_buckets(rows: Sequence[Row]) -> list[Row]:
     """Prefix rows that start with the id of a message with the rest of its primary key."""
     return [(abs(row[0]) % len(BUCKETS), *row) for row in rows]
 
@@ -121,41 +128,40 @@ def _view_rows(commit: Commit) -> list[Statement]:
 
 
 def _message_changes(commit: Commit) -> list[Statement]:
-    consume = f"{_DELETE_MESSAGES} (bucket, id, checksum) IN ({{rows}}) RETURNING 1"
+    consume = f"{_DELETE_MESSAGES} (id_bucket, id, checksum) IN ({{rows}}) RETURNING 1"
     changes = [
         required(deletion, len(commit.consumed))
-        for deletion in with_rows(consume, with_buckets(commit.consumed))
+        for deletion in with_rows(consume, with_id_buckets(commit.consumed))
     ]
-    changes += with_rows(f"{_DELETE_TIMERS} (type, key, timer) IN ({{rows}})", commit.cancelled)
-    clear = f"{_DELETE_TIMERS} (type, key) IN ({{rows}}) AND timer IS NOT NULL"
-    changes += with_rows(clear, commit.cleared)
+    cancel = f"{_DELETE_TIMERS} (bucket, type, key, timer) IN ({{rows}})"
+    changes += with_rows(cancel, with_buckets(commit.cancelled))
+    clear = f"{_DELETE_TIMERS} (bucket, type, key) IN ({{rows}}) AND timer IS NOT NULL"
+    changes += with_rows(clear, with_buckets(commit.cleared))
     retry = "due = column3, attempts = column4, error = column5, crashes = column6"
     for columns, rows in ((retry, commit.retries), ("crashes = column3", commit.crashes)):
         # The list of keys keeps a planner with outdated statistics from scanning the table.
-        keyed = with_buckets(rows)
+        keyed = with_id_buckets(rows)
         keys = ", ".join(f"({bucket}, {id})" for bucket, id, *_ in keyed)
         changes += with_rows(_CHANGE_MESSAGES.format(changes=columns, keys=keys), keyed)
     return changes
 
 
 def _deletions(commit: Commit, purge: Purge) -> list[Statement]:
-    changes = []
-    for name in ("journal", "runs"):
-        clear = f"DELETE FROM _mesh_store_{name} WHERE (type, key) IN ({{rows}})"
-        changes += with_rows(clear, commit.cleared)
-    changes += [(_TRIM, trim) for trim in commit.trims]
+    clear = "DELETE FROM _mesh_store_{} WHERE (bucket, type, key) IN ({{rows}})"
     # The additions keep the planner from using the index of expiries.
     is_expired = f"{_IS_LISTED_REQUEST} AND expiry + 0 < {NOW}"
     is_retained = f"{_IS_LISTED_REQUEST} AND expiry + 0 = {NEVER}"
-    tombstones = "DELETE FROM _mesh_store_states WHERE (type, key) IN ({rows}) AND state IS NULL"
+    changes: list[tuple[str, Sequence[Row]]] = [
+        (clear.format("journal"), commit.cleared),
+        (clear.format("runs"), commit.cleared),
+        (f"DELETE FROM _mesh_store_requests WHERE {is_expired}", purge.expired),
+        (tables.RESET_EXPIRY.format(now=NOW, guard=is_expired), purge.held),
+        (tables.RESET_EXPIRY.format(now=NOW, guard=is_retained), commit.released_requests),
+        (f"{clear.format('states')} AND state IS NULL", purge.tombstones),
+    ]
     return [
-        *changes,
-        *with_rows(f"DELETE FROM _mesh_store_requests WHERE {is_expired}", purge.expired),
-        *with_rows(tables.RESET_EXPIRY.format(now=NOW, guard=is_expired), purge.held),
-        *with_rows(
-            tables.RESET_EXPIRY.format(now=NOW, guard=is_retained), commit.released_requests
-        ),
-        *with_rows(tombstones, purge.tombstones),
+        *[(_TRIM, trim) for trim in with_buckets(commit.trims)],
+        *[statement for sql, rows in changes for statement in with_rows(sql, with_buckets(rows))],
     ]
 
 
@@ -164,12 +170,12 @@ def _claim_changes(commit: Commit) -> list[Statement]:
     names = sorted((*commit.claim, *commit.release))
     if not names:
         return []
-    release = tables.RELEASE.format(guard="name IN ({rows})")
+    release = tables.RELEASE.format(guard="(bucket, name) IN ({rows})")
     kinds = {"leases" if name.startswith(LEASE_PREFIX) else "claims" for name in names}
     counters = ", ".join(f"{kind}_seq = $2" for kind in sorted(kinds))
     return [
         *with_keyed_rows(_CLAIMS, sorted(commit.claim.items()), 1, member.id),
-        *with_rows(_STAMP, [(name,) for name in names], member.id, member.seq),
-        *with_rows(release, [(name,) for name in commit.release], member.id),
+        *with_rows(_STAMP, with_buckets(zip(names), 0), member.id, member.seq),
+        *with_rows(release, with_buckets(zip(commit.release), 0), member.id),
         (f"UPDATE _mesh_store_members SET {counters} WHERE id = $1", (member.id, member.seq)),
     ]

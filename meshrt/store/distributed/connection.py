@@ -19,7 +19,8 @@ from meshrt.store.statements import Row, Statement
 
 # These SQLSTATEs prove that the transaction was rolled back. 40003, an ambiguous result, does not.
 _CONFLICTS: Final = ("40001", "40P01")
-# YugabyteDB has 40001 also for an expired transaction, which its own tests treat as ambiguous.
+# YugabyteDB has 40001 also for an expired transaction, which its own tests treat as ambiguous. Some
+# of its conflicts have the same text, so they are resolved too.
 _EXPIRED: Final = b"expired"
 _DIVISION_BY_ZERO: Final = "22012"
 _UNIQUE_VIOLATION: Final = "23505"

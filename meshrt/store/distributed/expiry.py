@@ -20,14 +20,18 @@ from meshrt.store.tables import SqlStore
 PURGE_ROWS: Final = 1000
 """See `Store.PURGE_ROWS`. A purge delays the member's heartbeat by about a millisecond per row."""
 
+IS_OWNER: Final = "shard IN (SELECT name FROM _mesh_store_claims WHERE owner = $1)"
+"""See `SqlStore.IS_OWNER`."""
+
 _EXPIRED: Final = f"""
 SELECT type, key, id, holder FROM _mesh_store_requests{via("expiry")}
 WHERE {IN_ANY_BUCKET} AND expiry < $1 LIMIT {PURGE_ROWS}"""
 _TOMBSTONES: Final = f"""
 SELECT type, key FROM _mesh_store_states{via("tombstones")}
-WHERE {tables.OLD_TOMBSTONES.format(age="$2")} LIMIT {PURGE_ROWS}"""
-_LAST_POSITIONS: Final = """
-SELECT stream, max(position) FROM _mesh_store_journal WHERE stream IN ({}) GROUP BY stream"""
+WHERE {tables.OLD_TOMBSTONES.format(age="$2")} AND {IS_OWNER} LIMIT {PURGE_ROWS}"""
+_LAST_POSITIONS: Final = f"""
+SELECT stream, max(position) FROM _mesh_store_journal{via("journal_by_stream")}
+WHERE {IN_ANY_BUCKET} AND stream IN ({{}}) GROUP BY stream"""
 
 
 class Purge(NamedTuple):

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
+from meshrt.store.distributed.schema import bucket_of
 from meshrt.store.statements import Parameters, Row, Statement
 
 NOW: Final = """(extract(epoch FROM date_trunc('second', now()))::bigint * 1000
@@ -21,6 +22,11 @@ _ROWS_PER_QUERY: Final = 4096
 def tuples(parameters: Parameters, rows: Iterable[Row]) -> str:
     """Add at least one row to `parameters`, and return the list for `VALUES` or `IN`."""
     return ", ".join(f"({parameters.add(*row)})" for row in rows)
+
+
+def with_buckets(rows: Iterable[Row], key_column: int = 1) -> list[Row]:
+    """Prefix each row with the bucket of the key or the name that it has at `key_column`."""
+    return [(bucket_of(row[key_column]), *row) for row in rows]
 
 
 def with_rows(sql: str, rows: Iterable[Row], *values: object) -> list[Statement]:
@@ -40,13 +46,20 @@ def in_parts(sql: str, rows: Sequence[Row], *values: object) -> Iterator[Stateme
 
 
 def with_keyed_rows(
-    sqls: Iterable[str], rows: Iterable[Row], key_length: int, *values: object
+    sqls: Iterable[str], rows: Sequence[Row], key_length: int, *values: object
 ) -> list[Statement]:
-    """Apply `with_rows` to statements, which have the first columns of the rows as `{keys}`."""
+    """Apply `with_rows` to statements, which also have the rows' primary keys as `{keys}`.
+
+    Those are the bucket and the first columns, which are a claim's name or start with an address.
+    """
     parameters = Parameters(values)
     marks = [[parameters.add(value) for value in row] for row in rows]
     listed = ", ".join(f"({', '.join(row)})" for row in marks)
-    keys = ", ".join(f"({', '.join(row[:key_length])})" for row in marks)
+    key_column = 0 if key_length == 1 else 1
+    keys = ", ".join(
+        f"({bucket_of(row[key_column])}, {', '.join(each[:key_length])})"
+        for row, each in zip(rows, marks, strict=True)
+    )
     filled = (sql.replace("{rows}", listed).replace("{keys}", keys) for sql in sqls)
     return [(sql, parameters) for sql in filled] if marks else []
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import secrets
 import sys
 import time
-from collections.abc import Awaitable, Callable, Collection, Sequence
+from collections.abc import Awaitable, Callable, Collection, Iterable, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 from zlib import crc32
@@ -17,8 +17,15 @@ from zlib import crc32
 from meshrt.store import tables
 from meshrt.store.distributed import commits, expiry, schema
 from meshrt.store.distributed.errors import DuplicateKey, UnmetCondition
-from meshrt.store.distributed.schema import BUCKETS, IN_ANY_BUCKET
-from meshrt.store.distributed.statements import NOW, for_each, in_parts, required, tuples
+from meshrt.store.distributed.schema import BUCKETS, IN_ANY_BUCKET, bucket_of
+from meshrt.store.distributed.statements import (
+    NOW,
+    for_each,
+    in_parts,
+    required,
+    tuples,
+    with_buckets,
+)
 from meshrt.store.interface import (
     Address,
     Commit,
@@ -84,7 +91,7 @@ RETURNING 1"""
 _EVICT: Final = (
     "DELETE FROM _mesh_store_fences WHERE id = $1",
     required((f"SELECT 1 {tables.EVICTED}", ()))[0],
-    "UPDATE _mesh_store_claims SET owner = NULL WHERE owner = $1",
+    f"UPDATE _mesh_store_claims{via('claims_by_owner')} SET owner = NULL WHERE owner = $1",
     "DELETE FROM _mesh_store_view_hosts WHERE member = $1",
     # CockroachDB's setting `sql_safe_updates` rejects an update without a condition.
     f"{tables.CHANGE_CLAIMS} WHERE true".format(
@@ -120,7 +127,8 @@ class DistributedStore(SqlStore):
     NOW = NOW
     POSITION = "strpos"
     CONTAINS = "strpos(encode({data}, 'hex'), encode({part}, 'hex')) > 0"
-    IS_LISTED = "{value} IN (SELECT json_array_elements_text({list}::text::json))"
+    IS_OWNER = expiry.IS_OWNER
+    ENTITY = "bucket, type, key"
     CLAIMS_VERSION = _total("claims")
     LEASES_VERSION = _total("leases")
     HAS_RECURSION = False
@@ -208,13 +216,23 @@ class DistributedStore(SqlStore):
         union, parameters = for_each(sql, executions)
         return await self.select_records(kind, union, *parameters)
 
-    def first_rows(self, select: str, order: str, limit: int) -> str:
+    def first_rows(self, select: str, order: str, limit: int | str) -> str:
         first = super().first_rows
-        parts = (f"({first(f'{select} AND bucket = {n}', order, limit)})" for n in BUCKETS)
+        bucket = "id_bucket" if order in ("id", "id DESC") else "bucket"
+        parts = (f"({first(f'{select} AND {bucket} = {n}', order, limit)})" for n in BUCKETS)
         return first(f"SELECT * FROM ({' UNION ALL '.join(parts)}) AS buckets", order, limit)
 
+    def in_buckets(self, *keys: bytes) -> str:
+        buckets = sorted(set(map(bucket_of, keys))) or BUCKETS
+        return f"bucket IN ({', '.join(map(str, buckets))})"
+
+    def in_bucket_of(self, key: str) -> str:
+        return f"bucket = {schema.BUCKET_OF.format(key)}"
+
     async def distinct_types(self, table: str, condition: str) -> list[str]:
-        sql = f"SELECT type FROM {table} WHERE {condition} AND type > $1 ORDER BY type LIMIT 1"
+        # Only a primary key has the bucket before the type.
+        first = self.first_rows if condition == "true" else super().first_rows
+        sql = first(f"SELECT type FROM {table} WHERE {condition} AND type > $1", "type", 1)
         types = [""]
         while rows := await self.select(sql, types[-1]):
             types.append(rows[0][0])
@@ -339,6 +357,10 @@ class DistributedStore(SqlStore):
         union, parameters = for_each(f"{_SHARDS} AND changed_by = $1 AND stamp > $2", stamps)
         return ClaimChanges(await self._claims(union, *parameters), False, counters)
 
+    def _claim_lookups(self, names: Sequence[str]) -> Iterable[Statement]:
+        sql = f"{tables.CLAIMS} WHERE (bucket, name) IN ({{rows}})"
+        return in_parts(sql, with_buckets(zip(names), 0))
+
     # Commits.
 
     async def _apply(self, commit: Commit) -> Receipt | None:
@@ -388,18 +410,17 @@ class DistributedStore(SqlStore):
         """
         last = time.time_ns()
         queues = sorted({(*each.address, due) for each in messages for due in (0, each.due)})
-        query = (
-            f"SELECT max(id) {_messages('due_by_key')} (type, key, due) IN ({{rows}}) AND id > $1"
-        )
-        for sql, parameters in in_parts(query, queues, last):
+        query = f"""SELECT max(id) {_messages("due_by_key")} (bucket, type, key, due) IN ({{rows}})
+            AND id > $1"""
+        for sql, parameters in in_parts(query, with_buckets(queues), last):
             last = max(last, (await self.select(sql, *parameters))[0][0] or 0)
         first = id_after(last)
         return range(first, first + len(messages))
 
     async def missing_messages(self, messages: Sequence[tuple[int, int]]) -> Sequence[int]:
-        query = f"SELECT id {_messages()} (bucket, id, checksum) IN ({{rows}})"
+        query = f"SELECT id {_messages()} (id_bucket, id, checksum) IN ({{rows}})"
         stored: set[Row] = set()
-        for sql, parameters in in_parts(query, commits.with_buckets(messages)):
+        for sql, parameters in in_parts(query, commits.with_id_buckets(messages)):
             stored.update(await self.select(sql, *parameters))
         return [id for id, _ in messages if (id,) not in stored]
 
@@ -427,8 +448,9 @@ class DistributedStore(SqlStore):
         """Return the rows with `keys` in their order, each with its size, up to `READ_BYTES`."""
         if not keys:
             return []
+        key = f"bucket, {key}"
         parameters = Parameters()
-        listed = [parameters.add(*each) for each in keys]
+        listed = [parameters.add(*each) for each in with_buckets(keys)]
         numbered = ", ".join(f"({each}, {n})" for n, each in enumerate(listed))
         # The list of keys keeps a planner with outdated statistics from scanning the table.
         rows = f"""
@@ -455,12 +477,12 @@ class DistributedStore(SqlStore):
         return states, [(*row[:-2], row[-1]) for row in rows if row[:3] not in gone]
 
     async def _find_journals(self, ranges: Sequence[JournalRange]) -> list[Row]:
-        key = "type, key, stream, position"
+        key = "bucket, type, key, stream, position"
         query = f"""
-            SELECT {key}, $6 AS n, length(data) AS size FROM _mesh_store_journal
-            WHERE type = $1 AND key = $2 AND stream = $3 AND position >= $4
-            ORDER BY position LIMIT $5"""
-        sizes = for_each(query, [(*each, n) for n, each in enumerate(ranges)])
+            SELECT {key}, $7 AS n, length(data) AS size FROM _mesh_store_journal
+            WHERE bucket = $1 AND type = $2 AND key = $3 AND stream = $4 AND position >= $5
+            ORDER BY position LIMIT $6"""
+        sizes = for_each(query, [(*each, n) for n, each in enumerate(with_buckets(ranges))])
         columns = f"{tables.JOURNAL_COLUMNS}, n"
         return await self._limited("_mesh_store_journal", key, columns, sizes, "n, position")
 
@@ -469,20 +491,20 @@ class DistributedStore(SqlStore):
     ) -> tuple[list[Row], list[Row]]:
         columns = f"{tables.MESSAGE_COLUMNS}, id"
         select = f"""
-            SELECT bucket, id, due, $3 AS n, length(arguments) AS size
-            {_messages("due_by_key")} type = $1 AND key = $2 AND due BETWEEN $4 AND $5
-            ORDER BY due, id LIMIT $6"""
+            SELECT id_bucket, id, due, $3 AS n, length(arguments) AS size
+            {_messages("due_by_key")} bucket = $7 AND type = $1 AND key = $2
+            AND due BETWEEN $4 AND $5 ORDER BY due, id LIMIT $6"""
         sizes = for_each(
             select,
             [
-                (type, key, n, *dues, limit)
+                (type, key, n, *dues, limit, bucket_of(key))
                 for n, (_, key) in enumerate(entities)
                 for dues in ((0, 0), (1, now))
             ],
         )
         found = await self._limited(
             "_mesh_store_messages",
-            "bucket, id",
+            "id_bucket, id",
             columns,
             sizes,
             "n, due, id",
@@ -543,7 +565,7 @@ class DistributedStore(SqlStore):
 
     async def _newest(self, queue: Queue) -> tuple[bytes, ...]:
         """Return `Scan.newest`."""
-        query = f"SELECT id, type, key, due {_messages()} bucket = $1 ORDER BY id DESC LIMIT 200"
+        query = f"SELECT id, type, key, due {_messages()} id_bucket = $1 ORDER BY id DESC LIMIT 256"
         rows, parameters = for_each(query, [(bucket,) for bucket in BUCKETS])
         sql = f"""
             SELECT key FROM ({rows}) AS newest WHERE type = {parameters.add(queue.type)} AND due = 0

@@ -17,7 +17,7 @@ from typing import Any, Final, TypeVar
 
 import trio
 
-from meshrt.store.bulk.contents import MESSAGES, TABLES, Table
+from meshrt.store.bulk.contents import CONTROLS, MESSAGES, SCHEMAS, TABLES, Table
 from meshrt.store.distributed import schema
 from meshrt.store.distributed.connection import SERVER_ERRORS, DistributedConnection
 from meshrt.store.distributed.statements import required, with_rows
@@ -104,9 +104,7 @@ class DistributedTransaction(ServerTransaction):
         return self._rows(table, self._read)
 
     def _rows(self, table: Table, read: Callable[..., list[Row]]) -> Iterator[Row]:
-        parts = (
-            [f"bucket = {n}" for n in schema.BUCKETS] if table.name == MESSAGES.name else ["true"]
-        )
+        parts = _parts(table)
         pages = [self._pages(table, part, PAGE_ROWS // len(parts), read) for part in parts]
         for row, part in heapq.merge(*pages):
             if row[-1]:
@@ -149,8 +147,9 @@ class DistributedTransaction(ServerTransaction):
         self._open()
         for keys in map(_keys, TABLES):
             sql = f"DELETE FROM {keys.sql_name} WHERE ({keys.sql_columns}) IN ({{rows}})"
-            sql += f" AND {schema.IN_ANY_BUCKET}" * (keys.name == MESSAGES.name)
-            self._write_rows(sql, self._rows(keys, self.query))
+            for part in _parts(keys):
+                rows = self._pages(keys, part, PAGE_ROWS, self.query)
+                self._write_rows(f"{sql} AND {part}", (row[:-1] for row, _ in rows))
 
     def exclude_writers(self) -> None:
         """Do nothing, because no program can open the store."""
@@ -186,6 +185,14 @@ class DistributedTransaction(ServerTransaction):
     def close(self) -> None:
         super().close()
         _wait(self.store.aclose)
+
+
+def _parts(table: Table) -> list[str]:
+    """Return the conditions that divide a table into parts whose primary key is in key order."""
+    if table.name in (SCHEMAS.name, CONTROLS.name):
+        return ["true"]
+    bucket = "id_bucket" if table.name == MESSAGES.name else "bucket"
+    return [f"{bucket} = {number}" for number in schema.BUCKETS]
 
 
 def _keys(table: Table) -> Table:

@@ -25,7 +25,8 @@ from meshrt.store.view_tables import PREFIX, Introspect, quote, table_name
 # scan, so it also fails for an empty table. The union makes the relation read-only.
 _QUERY: Final = """
 SELECT {names} FROM (
-    SELECT {columns} FROM {table} UNION ALL SELECT {columns} FROM {table} WHERE false) AS stored
+    SELECT {columns} FROM {table} WHERE {in_any_bucket}
+    UNION ALL SELECT {columns} FROM {table} WHERE false) AS stored
 WHERE (
     SELECT CAST(CASE WHEN max(complete) = 1 THEN 'true' ELSE {error} END AS boolean)
     FROM _mesh_store_views WHERE id = {id})"""
@@ -83,6 +84,8 @@ class DistributedDialect(PostgresDialect):
     PATIENCE = ()
     IS_TRANSACTIONAL = False
     _STORAGE = ""
+    _PRIMARY_KEY = schema.view_key(is_cockroach=False)
+    _INDEX_PREFIX = ("bucket",)
 
     def filter_creation(self, id: int, name: str) -> list[str]:
         return []
@@ -125,6 +128,7 @@ class DistributedDialect(PostgresDialect):
             names=", ".join(map(quote, view_tables.stored_names(layout))),
             columns=view_tables.selection(layout),
             table=table_name(id),
+            in_any_bucket=schema.IN_ANY_BUCKET,
             error=self.literal(f"the view {layout.definition.name} is incomplete"),
             id=id,
         )
@@ -141,11 +145,16 @@ class DistributedDialect(PostgresDialect):
 
     def writes(self, view: ViewChanges) -> list[Statement]:
         """Return the statements of a commit that write the view's rows."""
-        rows, deleted = view_tables.split_changes(view, self._CONVERSIONS)
-        deletion = f"DELETE FROM {table_name(view.layout.table)} WHERE key IN ({{rows}})"
+        rows, _ = view_tables.split_changes(view, self._CONVERSIONS)
+        deletion = f"DELETE FROM {table_name(view.layout.table)} WHERE (bucket, key) IN ({{rows}})"
+        keys = [
+            (schema.bucket_of(address), key)
+            for address, _ in view.rows
+            if (key := view_tables.row_key(address, view.layout.definition.key_type)) is not None
+        ]
         # See `commits` for the reason why no row is updated.
         return [
-            *with_rows(deletion, [*[row[:1] for row in rows], *[(key,) for key in deleted]]),
+            *with_rows(deletion, keys),
             *with_rows(view_tables.insertion_of(view.layout, "VALUES {rows}"), rows),
         ]
 
@@ -158,9 +167,12 @@ class _Cockroach(DistributedDialect):
         USING (table_catalog, table_schema, table_name)
         WHERE table_schema = current_schema() AND table_name = {{name}} HAVING count(*) > 0)"""
     # A subquery would read all states of the type for each page.
-    WITH_STATE = """
-        SELECT found.*, {value} AS of_state FROM ({rows}) AS found
-        LEFT LOOKUP JOIN _mesh_store_states AS stored ON type = $1 AND stored.key = address"""
+    WITH_STATE = f"""
+        SELECT found.*, {{value}} AS of_state FROM (
+            SELECT *, {schema.BUCKET_OF.format("address")} AS state_bucket FROM ({{rows}}) AS given
+        ) AS found LEFT LOOKUP JOIN _mesh_store_states AS stored
+        ON bucket = state_bucket AND type = $1 AND stored.key = address"""
+    _PRIMARY_KEY = schema.view_key(is_cockroach=True)
 
     def creation(self, layout: ViewLayout) -> list[str]:
         return [*super().creation(layout), schema.short_history(table_name(layout.table))]

@@ -308,7 +308,7 @@ class PostgresStore(SqlStore):
     NOW = _NOW
     POSITION = "strpos"
     CONTAINS = "position({part}::bytea IN {data}) > 0"
-    IS_LISTED = "{value} = ANY(ARRAY(SELECT json_array_elements_text({list}::json)))"
+    _HAS_LISTED_NAME = "name = ANY(ARRAY(SELECT json_array_elements_text($1::json)))"
     SKIP_LOCKED = "FOR UPDATE SKIP LOCKED"
 
     def __init__(self, url: str, *, read_only: bool = False) -> None:
@@ -655,7 +655,8 @@ def _purge(commit: Commit, parameters: _Parameters) -> dict[str, str]:
             LIMIT {tables.PURGE_LIMIT} FOR UPDATE SKIP LOCKED"""
 
     expired = f"expiry < {_NOW}"
-    tombstones = tables.OLD_TOMBSTONES.format(age=parameters.add(commit.purge))
+    is_old = tables.OLD_TOMBSTONES.format(age=parameters.add(commit.purge))
+    tombstones = f"{is_old} AND {SqlStore.IS_OWNER}"
     requests = parameters.table(_NAMED, commit.requests)
     states = parameters.table(_ADDRESS, commit.states)
     old_states = page("states", "ctid", "type, key", tombstones, states)

@@ -21,7 +21,8 @@ UPDATE _mesh_store SET claims_version = claims_version
 WHERE {version} = $1 AND {{guard}} RETURNING 1"""
 
 _HAS_NO_STATE: Final = """NOT EXISTS (
-SELECT 1 FROM _mesh_store_states WHERE type = $1 AND key = request.key AND state IS NOT NULL)"""
+SELECT 1 FROM _mesh_store_states
+WHERE {in_bucket} AND type = $1 AND key = request.key AND state IS NOT NULL)"""
 
 
 async def delete_entities(
@@ -41,16 +42,17 @@ async def delete_entities(
         version: A `Version.claims`. If the claims of shards have changed since, nothing is deleted
             and the result is false.
     """
-    statements = [_removal("messages", type, keys, "timer IS NOT NULL")]
-    statements += [_removal(table, type, keys) for table in CLEARED_TABLES]
+    in_buckets = store.in_buckets(*keys)
+    statements = [_removal("messages", type, keys, f"{in_buckets} AND timer IS NOT NULL")]
+    statements += [_removal(table, type, keys, in_buckets) for table in CLEARED_TABLES]
     views = await view_catalogue.read(store)
     for view in {view.table: view for view in views}.values():
         if view.type == type and view.has_table:
-            statements += view_tables.removal(view.table, view.key_type, keys)
+            statements += view_tables.removal(view.table, view.key_type, keys, in_buckets)
     if rest := [key for key in keys if key not in tombstones]:
-        statements.append(_removal("states", type, rest))
+        statements.append(_removal("states", type, rest, in_buckets))
     if tombstones:
-        statements.append(_replacement(type, tombstones.values(), age))
+        statements.append(_replacement(type, tombstones.values(), age, in_buckets))
     is_unchanged = _UNCHANGED_CLAIMS.format(version=store.CLAIMS_VERSION)
     return await store.write_if((is_unchanged, [version]), *statements)
 
@@ -61,15 +63,20 @@ async def delete_requests(store: SqlStore, type: str, keys: Sequence[bytes], lim
     Empty `keys` select all entities of the type that have no state.
     """
     parameters = Parameters([type])
-    condition = f"key IN ({parameters.add(*keys)})" if keys else _HAS_NO_STATE
+    scope = f"{store.in_buckets(*keys)} AND type = $1"
+    if keys:
+        scope += f" AND key IN ({parameters.add(*keys)})"
+    condition = (
+        "true" if keys else _HAS_NO_STATE.format(in_bucket=store.in_bucket_of("request.key"))
+    )
     sql = f"""
-        DELETE FROM _mesh_store_requests WHERE {{guard}} AND type = $1 AND (key, id) IN (
+        DELETE FROM _mesh_store_requests WHERE {{guard}} AND {scope} AND (key, id) IN (
             SELECT key, id FROM _mesh_store_requests AS request
-            WHERE type = $1 AND {condition} LIMIT {limit}) RETURNING 1"""
+            WHERE {scope} AND {condition} LIMIT {limit}) RETURNING 1"""
     return bool(await store.write(sql, *parameters))
 
 
-def _removal(table: str, type: str, keys: Sequence[bytes], condition: str = "true") -> Statement:
+def _removal(table: str, type: str, keys: Sequence[bytes], condition: str) -> Statement:
     parameters = Parameters([type])
     sql = f"""
         DELETE FROM _mesh_store_{table}
@@ -77,11 +84,14 @@ def _removal(table: str, type: str, keys: Sequence[bytes], condition: str = "tru
     return sql, parameters
 
 
-def _replacement(type: str, tombstones: Collection[StateRow], age: int) -> Statement:
+def _replacement(
+    type: str, tombstones: Collection[StateRow], age: int, in_buckets: str
+) -> Statement:
     parameters = Parameters([type, age])
     rows = ", ".join(f"({parameters.add(t.key, t.replies, t.checksum)})" for t in tombstones)
     sql = f"""
         UPDATE _mesh_store_states SET state = NULL, deleted = 1, replies = column2,
             checksum = column3, life = coalesce({LIFE}, 0), age = $2
-        FROM (VALUES {rows}) AS tombstones WHERE {{guard}} AND type = $1 AND key = column1"""
+        FROM (VALUES {rows}) AS tombstones
+        WHERE {{guard}} AND {in_buckets} AND type = $1 AND key = column1"""
     return sql, parameters

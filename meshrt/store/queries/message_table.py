@@ -83,7 +83,7 @@ def _has_id(ids: Iterable[int]) -> str:
     return f"id IN ({', '.join(map(str, ids))})"
 
 
-def _condition(criteria: MessageFilter, parameters: Parameters) -> str:
+def _condition(store: SqlStore, criteria: MessageFilter, parameters: Parameters) -> str:
     """Return the SQL condition, and add its values to `parameters`."""
     parts = [
         _STATUS_GROUPS.get(criteria.status) or f"{_STATUS} = {parameters.add(criteria.status)}"
@@ -92,7 +92,7 @@ def _condition(criteria: MessageFilter, parameters: Parameters) -> str:
         if value := getattr(criteria, column):
             parts.append(f"{column} = {parameters.add(value)}")
     if criteria.keys:
-        parts.append(f"key IN ({parameters.add(*criteria.keys)})")
+        parts += [store.in_buckets(*criteria.keys), f"key IN ({parameters.add(*criteria.keys)})"]
     if criteria.ids:
         parts.append(_has_id(criteria.ids))
     if criteria.error:
@@ -101,10 +101,6 @@ def _condition(criteria: MessageFilter, parameters: Parameters) -> str:
     if criteria.spares_internal:
         parts.append(f"(attempts > 0 OR substr(type, 1, 1) <> '{INTERNAL_PREFIX}')")
     return " AND ".join(parts)
-
-
-def _matching(criteria: MessageFilter, parameters: Parameters) -> str:
-    return f"{_IDS} {_condition(criteria, parameters)}"
 
 
 # Selection.
@@ -127,14 +123,15 @@ async def id_after(store: SqlStore, after: int, skipped: int) -> int | None:
 async def matches(store: SqlStore, criteria: MessageFilter, after: int, last: int) -> list[Match]:
     """Return the matching messages with an id above `after` and up to `last`, in that order."""
     parameters = Parameters([after, last])
-    sql = f"{_select(Match)} WHERE id > $1 AND id <= $2 AND {_condition(criteria, parameters)}"
+    condition = _condition(store, criteria, parameters)
+    sql = f"{_select(Match)} WHERE id > $1 AND id <= $2 AND {condition}"
     return sorted(await store.select_records(Match, sql, *parameters))
 
 
 async def matching_ids(store: SqlStore, criteria: MessageFilter) -> list[int]:
     """Return the ids of all matching messages, in any order."""
     parameters = Parameters()
-    sql = _matching(criteria, parameters)
+    sql = f"{_IDS} {_condition(store, criteria, parameters)}"
     return [id for (id,) in await store.select(sql, *parameters)]
 
 
@@ -145,7 +142,8 @@ async def read(store: SqlStore, ids: Sequence[int]) -> list[Pending]:
 
 async def messages_for(store: SqlStore, entity: Address, limit: int) -> list[Pending]:
     """Return the first `limit` casts and timers of an entity, by due time."""
-    sql = f"{_PENDING} WHERE type = $1 AND key = $2 ORDER BY due, id LIMIT $3"
+    sql = f"""{_PENDING} WHERE {store.in_buckets(entity[1])} AND type = $1 AND key = $2
+        ORDER BY due, id LIMIT $3"""
     return await store.select_records(Pending, sql, *entity, limit)
 
 
@@ -173,7 +171,8 @@ async def timers_set_after(
     """Return the first keys above `after` whose named timers were stored later than `time`."""
     sql = """
         SELECT key FROM _mesh_store_messages
-        WHERE type = $1 AND timer IS NOT NULL AND sent > $2 AND key > $3 ORDER BY key LIMIT $4"""
+        WHERE type = $1 AND timer IS NOT NULL AND sent > $2 AND key > $3"""
+    sql = store.first_rows(sql, "key", "$4")
     return [key for (key,) in await store.select(sql, type, time, after, limit)]
 
 
@@ -199,9 +198,11 @@ async def delete(store: SqlStore, criteria: MessageFilter) -> list[int]:
 
 async def _change(store: SqlStore, change: str, criteria: MessageFilter) -> list[int]:
     parameters = Parameters()
-    # A statement that waited for one row would keep its other rows locked meanwhile.
-    query = f"{_matching(criteria, parameters)} {store.SKIP_LOCKED}"
-    sql = f"{change} WHERE {{guard}} AND id IN ({query}) RETURNING id"
+    condition = _condition(store, criteria, parameters)
+    if store.SKIP_LOCKED:
+        # A statement that waited for one row would keep its other rows locked meanwhile.
+        condition = f"id IN ({_IDS} {condition} {store.SKIP_LOCKED})"
+    sql = f"{change} WHERE {{guard}} AND {condition} RETURNING id"
     return [id for (id,) in await store.write(sql, *parameters)]
 
 
@@ -254,18 +255,18 @@ async def insert_rewrites(
     """
     sql = f"""
         SELECT type, key, shard, 0, NULL, $2, '', $6, 0, 0, {store.NOW}, 0, ''
-        FROM _mesh_store_states WHERE type = $1 AND key BETWEEN $3 AND $4
+        FROM _mesh_store_states WHERE {store.in_buckets()} AND type = $1 AND key BETWEEN $3 AND $4
         AND $5 IN ('', state_type) AND state IS NOT NULL AND {{guard}}"""
     await store.insert_messages(sql, type, REWRITE, first, last, state_type, arguments)
 
 
 async def read_rewrites(store: SqlStore, type: str, first: bytes, last: bytes) -> list[Pending]:
     """Return the `REWRITE` messages for the keys from `first` to `last`."""
-    rows = await store.select(f"{_PENDING} {_REWRITES}", type, REWRITE, first, last)
-    return store.records(Pending, rows)
+    sql = f"{_PENDING} {_REWRITES} AND {store.in_buckets()}"
+    return await store.select_records(Pending, sql, type, REWRITE, first, last)
 
 
 async def delete_rewrites(store: SqlStore, type: str, first: bytes, last: bytes) -> None:
     """Delete the `REWRITE` messages for the keys from `first` to `last`."""
-    sql = f"DELETE FROM _mesh_store_messages {_REWRITES} AND {{guard}}"
+    sql = f"DELETE FROM _mesh_store_messages {_REWRITES} AND {store.in_buckets()} AND {{guard}}"
     await store.write(sql, type, REWRITE, first, last)

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from meshrt.store.interface import JournalRow, Message, RequestRow, StateRow
-from meshrt.store.statements import Parameters, literals
+from meshrt.store.statements import Parameters, literals, via
 from meshrt.store.tables import JOURNAL_COLUMNS, REQUEST_COLUMNS, STATE_COLUMNS, SqlStore
 
 # The size of a page. Reading it stalls the node's processes for a few dozen milliseconds.
@@ -22,10 +22,7 @@ _MAX_CONDITIONS: Final = 32
 _END_OF_PAGE: Final = f"""
 SELECT number, {{order}} FROM (
     SELECT {{order}}, count(*) OVER earlier AS number, sum(size) OVER earlier - size AS start
-    FROM (
-        SELECT {{order}}, coalesce(length({{data}}), 0) AS size FROM {{table}} WHERE {{scope}}
-        ORDER BY {{order}} LIMIT {_PAGE_ROWS}
-    ) AS page WINDOW earlier AS (ORDER BY {{order}} ROWS UNBOUNDED PRECEDING)
+    FROM ({{sizes}}) AS page WINDOW earlier AS (ORDER BY {{order}} ROWS UNBOUNDED PRECEDING)
 ) AS summed WHERE start < {_PAGE_BYTES} ORDER BY number DESC LIMIT 1"""
 
 
@@ -51,14 +48,13 @@ _STATES: Final = _Table("_mesh_store_states", StateRow, STATE_COLUMNS, "state", 
 
 # `meshc compat` also reads the earlier schemas of the store, which lack three columns.
 _MESSAGES: Final = (
-    "_mesh_store_messages",
     Message,
     f"{', '.join(Message._fields[:-4])}, 0 AS sent, 0 AS crashes, '' AS trace, id",
     "arguments",
 )
 _MESSAGE_TABLES: Final = (
-    _Table(*_MESSAGES, "shard, key, id", "due <= 0"),
-    _Table(*_MESSAGES, "key, due, id", "due > 0"),
+    _Table("_mesh_store_messages", *_MESSAGES, "shard, key, id", "due <= 0"),
+    _Table(f"_mesh_store_messages{via('due_by_key')}", *_MESSAGES, "key, due, id", "due > 0"),
 )
 """The casts and the timers. A cast that fails becomes a timer, so the casts come first."""
 
@@ -77,7 +73,8 @@ class RowSet(NamedTuple):
     """Some rows of a table. Only this module creates one or reads its fields.
 
     Attributes:
-        condition: The SQL condition that selects them. `{now}` stands for the store's time.
+        condition: The SQL condition that selects them. `{now}` stands for the store's time, and
+            `{in_bucket}` for `SqlStore.in_bucket_of` the row's key.
         name_column: The column that `read_page` compares with its `names`, or "".
     """
 
@@ -130,7 +127,7 @@ def runs_except(run_states: Sequence[str]) -> tuple[RowSet, RowSet]:
     """Return the `StateRow`s and the `JournalRow`s of the runs with any other `RunRow.state`."""
     condition = f"""(
         SELECT run.state FROM _mesh_store_runs AS run
-        WHERE run.type = candidate.type AND run.key = candidate.key)
+        WHERE {{in_bucket}} AND run.type = candidate.type AND run.key = candidate.key)
         NOT IN ({literals(run_states)})"""
     return RowSet(_STATES, condition), RowSet(_JOURNAL, condition)
 
@@ -153,14 +150,21 @@ async def read_page(
     scope = f"type = $1 AND {table.scope}"
     if after:
         scope += f" AND ({table.order}) > ({parameters.add(*after)})"
-    sql = _END_OF_PAGE.format(table=table.name, order=table.order, data=table.data, scope=scope)
+    sizes = f"""SELECT {table.order}, coalesce(length({table.data}), 0) AS size FROM {table.name}
+        WHERE {scope}"""
+    if table.order.startswith("key"):
+        sizes = store.first_rows(sizes, table.order, _PAGE_ROWS)
+        scope += f" AND {store.in_buckets()}"
+    else:
+        sizes += f" ORDER BY {table.order} LIMIT {_PAGE_ROWS}"
+    sql = _END_OF_PAGE.format(order=table.order, sizes=sizes)
     if not (ends := await store.select(sql, *parameters)):
         return Page()
     scanned, *end = ends[0]
     columns = table.columns
     if store.version < _HOLDER_VERSION:
         columns = columns.replace("holder", "'' AS holder")
-    condition = rows.condition.replace("{now}", store.NOW)
+    condition = rows.condition.format(now=store.NOW, in_bucket=store.in_bucket_of("candidate.key"))
     sql = f"""
         SELECT {columns} FROM {table.name} AS candidate
         WHERE {scope} AND ({table.order}) <= ({parameters.add(*end)})

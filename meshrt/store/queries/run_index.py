@@ -27,8 +27,6 @@ WITH RECURSIVE types (type) AS (
     SELECT ({_NEXT_TYPE.format("types.type")}) FROM types WHERE type IS NOT NULL)
 SELECT type, $1 AS state FROM types WHERE type IS NOT NULL"""
 
-_IS_OWNER: Final = "(SELECT owner FROM _mesh_store_claims WHERE name = shard) = $1"
-
 
 class IndexedRun(NamedTuple):
     """A run, with the fields of `RunRow`."""
@@ -114,15 +112,15 @@ async def journal_spans(store: SqlStore, uids: Sequence[str]) -> list[JournalSpa
     parameters = Parameters()
     sql = f"""
         SELECT type, state, stream, min(position) AS base, max(position) + 1 AS stop
-        FROM _mesh_store_journal JOIN _mesh_store_runs USING (type, key)
-        WHERE length(stream) = 32 AND stream IN ({parameters.add(*uids)})
+        FROM _mesh_store_journal JOIN _mesh_store_runs USING ({store.ENTITY})
+        WHERE {store.in_buckets()} AND length(stream) = 32 AND stream IN ({parameters.add(*uids)})
         GROUP BY type, state, stream"""
     return await store.select_records(JournalSpan, sql, *parameters)
 
 
 async def owns_run(store: SqlStore, member: int, states: Sequence[str]) -> bool:
     """Return whether the member's shards have a run in one of `states`."""
-    sql = f"{_BY_STATE} WHERE {_one_of(states)} AND {_IS_OWNER} LIMIT 1"
+    sql = f"{_BY_STATE} WHERE {_one_of(states)} AND {store.IS_OWNER} LIMIT 1"
     return bool(await store.select(sql, member))
 
 
@@ -130,11 +128,13 @@ async def children(store: SqlStore, uid: str, after: tuple[str, bytes]) -> list[
     """Return the next page of the unfinished runs that a run has started, by type and key."""
     sql = f"""
         {_SELECT}{via("runs_by_parent")} WHERE parent <> '' AND parent = $1
-        AND (type, key) > ($2, $3) ORDER BY type, key LIMIT {PAGE_SIZE}"""
+        AND (type, key) > ($2, $3)"""
+    sql = store.first_rows(sql, "type, key", PAGE_SIZE)
     return await store.select_records(IndexedRun, sql, uid, *after)
 
 
 async def has_child(store: SqlStore, uid: str, type: str, key: bytes) -> bool:
     """Return whether a run is one of the `children` of the run `uid`."""
-    sql = "SELECT 1 FROM _mesh_store_runs WHERE type = $1 AND key = $2 AND parent = $3"
+    sql = f"""SELECT 1 FROM _mesh_store_runs
+        WHERE {store.in_buckets(key)} AND type = $1 AND key = $2 AND parent = $3"""
     return bool(await store.select(sql, type, key, uid))

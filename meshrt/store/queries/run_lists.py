@@ -75,7 +75,7 @@ async def run_types(store: SqlStore) -> list[str]:
     """Return the entity types that have a run, with one statement for each."""
     types: list[str] = []
     # This skips from one type to the next, instead of reading the whole index.
-    sql = f"{_SELECT} WHERE type > $1 ORDER BY type, key LIMIT 1"
+    sql = store.first_rows(f"{_SELECT} WHERE type > $1", "type, key", 1)
     while rows := await _select(store, sql, types[-1] if types else ""):
         types.append(rows[0].type)
     return types
@@ -110,7 +110,7 @@ async def by_address(
     """Return `limit` matching runs that follow `after`, by type and key."""
     parameters = Parameters(after)
     sql = f"{_SELECT} WHERE (type, key) > ($1, $2) AND {_condition(store, criteria, parameters)}"
-    return await _select(store, f"{sql} ORDER BY type, key LIMIT {limit}", *parameters)
+    return await _select(store, store.first_rows(sql, "type, key", limit), *parameters)
 
 
 async def matching_keys(store: SqlStore, criteria: RunFilter, after: bytes, size: int) -> KeyPage:
@@ -124,7 +124,7 @@ async def matching_keys(store: SqlStore, criteria: RunFilter, after: bytes, size
     furthest = b""
     for tag in indexes if len(indexes) > 1 else ():
         parameters = Parameters([criteria.type, after])
-        sql = f"{_candidates(criteria, tag, size, parameters)} LIMIT 1 OFFSET {size - 1}"
+        sql = f"{_candidates(store, criteria, tag, size, parameters)} LIMIT 1 OFFSET {size - 1}"
         rows = await store.select(sql, *parameters)
         if not rows or rows[0][0] > furthest:
             best = tag
@@ -134,16 +134,16 @@ async def matching_keys(store: SqlStore, criteria: RunFilter, after: bytes, size
     parameters = Parameters([criteria.type, after])
     conditions = [_condition(store, criteria._replace(tags=()), parameters)]
     conditions += [
-        f"""EXISTS (SELECT 1 FROM _mesh_store_journal
-        WHERE type = $1 AND key = run.key AND stream = {parameters.add(tag_stream(*tag))})"""
+        f"""EXISTS (SELECT 1 FROM _mesh_store_journal WHERE {store.in_bucket_of("run.key")}
+        AND type = $1 AND key = run.key AND stream = {parameters.add(tag_stream(*tag))})"""
         for tag in criteria.tags
         if tag is not best
     ]
     # As a result column, the conditions cannot make the planner choose another index.
     sql = f"""
         SELECT key, (SELECT {" AND ".join(conditions)} FROM _mesh_store_runs AS run
-            WHERE type = $1 AND run.key = candidate.key)
-        FROM ({_candidates(criteria, best, size, parameters)} LIMIT {size}) AS candidate
+            WHERE {store.in_bucket_of("candidate.key")} AND type = $1 AND run.key = candidate.key)
+        FROM ({_candidates(store, criteria, best, size, parameters)} LIMIT {size}) AS candidate
         ORDER BY key"""
     rows = await store.select(sql, *parameters)
     return KeyPage(
@@ -152,7 +152,11 @@ async def matching_keys(store: SqlStore, criteria: RunFilter, after: bytes, size
 
 
 def _candidates(
-    criteria: RunFilter, tag: tuple[str, str] | None, size: int, parameters: Parameters
+    store: SqlStore,
+    criteria: RunFilter,
+    tag: tuple[str, str] | None,
+    size: int,
+    parameters: Parameters,
 ) -> str:
     """Return a query for the keys of type `$1` after `$2` that have `tag`, or else the states."""
     source = "_mesh_store_runs WHERE"
@@ -171,13 +175,11 @@ def _candidates(
         ]
     # Only the intended index has this order. With equalities, the primary key would have it too.
     # With an upper bound, a planner without statistics would expect few rows, and sort them.
-    parts = (
-        f"""SELECT key FROM (
-            SELECT {columns}, key FROM {source} ({columns}, key) > ({values}, $2)
-            ORDER BY {columns}, key LIMIT {size}
-        ) AS part WHERE ({columns}) = ({values})"""
-        for columns, values in ranges
-    )
+    parts = []
+    for columns, values in ranges:
+        following = f"SELECT {columns}, key FROM {source} ({columns}, key) > ({values}, $2)"
+        first = store.first_rows(following, f"{columns}, key", size)
+        parts.append(f"SELECT key FROM ({first}) AS part WHERE ({columns}) = ({values})")
     return f"SELECT key FROM ({' UNION ALL '.join(parts)}) AS parts ORDER BY key"
 
 
@@ -185,14 +187,15 @@ async def tags_of(store: SqlStore, address: Address) -> tuple[tuple[str, str], .
     """Return the names and values of a run's tags. This reads the index of all its streams."""
     # With `_IS_TAG`, the planner might read the tags of all runs.
     is_tag = f"stream LIKE '{TAG_PREFIX}%'"
-    sql = f"SELECT stream FROM _mesh_store_journal WHERE type = $1 AND key = $2 AND {is_tag}"
+    sql = f"""SELECT stream FROM _mesh_store_journal
+        WHERE {store.in_buckets(address[1])} AND type = $1 AND key = $2 AND {is_tag}"""
     streams = [stream.removeprefix(TAG_PREFIX) for (stream,) in await store.select(sql, *address)]
     return tuple(sorted(stream.partition("=")[::2] for stream in streams))
 
 
 async def of_type(store: SqlStore, type: str, after: bytes, limit: int) -> list[ListedRun]:
     """Return `limit` runs of an entity type by key. Unlike a filter, this bounds the cost."""
-    sql = f"{_SELECT} WHERE type = $1 AND key > $2 ORDER BY key LIMIT {limit}"
+    sql = store.first_rows(f"{_SELECT} WHERE type = $1 AND key > $2", "key", limit)
     return await _select(store, sql, type, after)
 
 
@@ -215,8 +218,9 @@ async def find(store: SqlStore, addresses: Sequence[Address]) -> list[ListedRun]
     rows: list[ListedRun] = []
     for type_ in dict.fromkeys(type_ for type_, _ in addresses):
         parameters = Parameters([type_])
-        keys = parameters.add(*(key for other, key in addresses if other == type_))
-        sql = f"{_SELECT} WHERE type = $1 AND key IN ({keys})"
+        keys = [key for other, key in addresses if other == type_]
+        sql = f"""{_SELECT}
+            WHERE {store.in_buckets(*keys)} AND type = $1 AND key IN ({parameters.add(*keys)})"""
         rows += await _select(store, sql, *parameters)
     return rows
 
@@ -242,14 +246,12 @@ def _condition(store: SqlStore, criteria: RunFilter, parameters: Parameters) -> 
     if criteria.failed is not None:
         parts.append(f"failed = {criteria.failed:d}")
     parts += [
-        f"""(type, key) IN (SELECT type, key FROM _mesh_store_journal
-        WHERE {_IS_TAG} AND stream = {add(tag_stream(*tag))})"""
+        f"""({store.ENTITY}) IN (SELECT {store.ENTITY} FROM _mesh_store_journal
+        WHERE {store.in_buckets()} AND {_IS_TAG} AND stream = {add(tag_stream(*tag))})"""
         for tag in criteria.tags
     ]
     if criteria.content:
         has_text = store.CONTAINS.format(data="entity.state", part=add(criteria.content.encode()))
-        parts.append(
-            f"""(SELECT {has_text} FROM _mesh_store_states AS entity
-            WHERE entity.type = run.type AND entity.key = run.key)"""
-        )
+        is_run = " AND ".join(f"entity.{name} = run.{name}" for name in store.ENTITY.split(", "))
+        parts.append(f"(SELECT {has_text} FROM _mesh_store_states AS entity WHERE {is_run})")
     return " AND ".join(parts)

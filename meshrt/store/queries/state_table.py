@@ -14,8 +14,9 @@ WHERE type = $1 AND state IS NOT NULL"""
 
 # The limit bounds the time if there are many tombstones.
 _HAS_STATE: Final = """
-SELECT 1 FROM (SELECT deleted FROM _mesh_store_states WHERE type = $1 LIMIT 1000) AS first_rows
-WHERE deleted = 0 LIMIT 1"""
+SELECT 1 FROM (
+    SELECT deleted FROM _mesh_store_states WHERE {in_buckets} AND type = $1 LIMIT 1000
+) AS first_rows WHERE deleted = 0 LIMIT 1"""
 
 
 class StateCount(NamedTuple):
@@ -58,7 +59,8 @@ async def list_states(
     sql = f"""
         SELECT key, state_type, length(state) FROM _mesh_store_states
         WHERE type = $1 AND key {">=" if after is None else ">"} $2 AND state IS NOT NULL
-        AND $3 IN ('', state_type) ORDER BY key LIMIT $4"""
+        AND $3 IN ('', state_type)"""
+    sql = store.first_rows(sql, "key", "$4")
     return store.records(Summary, await store.select(sql, type, after or b"", state_type, limit))
 
 
@@ -76,21 +78,21 @@ async def list_entities(
     if prefix:
         # The byte 255 does not occur in UTF-8.
         sql += f" AND key < {parameters.add(prefix + bytes([255]))}"
-    return await store.select_records(Entity, f"{sql} ORDER BY key LIMIT {limit}", *parameters)
+    return await store.select_records(Entity, store.first_rows(sql, "key", limit), *parameters)
 
 
 async def keys_between(
     store: SqlStore, type: str, after: bytes, before: bytes, limit: int
 ) -> list[bytes]:
     """Return the first `limit` keys of the entities between two keys, in order."""
-    sql = f"{_ENTITIES} AND key > $2 AND key < $3 ORDER BY key LIMIT {limit}"
+    sql = store.first_rows(f"{_ENTITIES} AND key > $2 AND key < $3", "key", limit)
     return sorted(row.key for row in await store.select_records(Entity, sql, type, after, before))
 
 
 async def find_entities(store: SqlStore, type: str, keys: Sequence[bytes]) -> list[Entity]:
     """Return those of one to a few hundred entities that have a state."""
     parameters = Parameters([type])
-    sql = f"{_ENTITIES} AND key IN ({parameters.add(*keys)})"
+    sql = f"{_ENTITIES} AND {store.in_buckets(*keys)} AND key IN ({parameters.add(*keys)})"
     return await store.select_records(Entity, sql, *parameters)
 
 
@@ -101,12 +103,13 @@ async def entity_types(store: SqlStore) -> set[str]:
 
 async def has_state(store: SqlStore, type: str) -> bool:
     """Return whether any of the first thousand rows of a type is not a tombstone."""
-    return bool(await store.select(_HAS_STATE, type))
+    return bool(await store.select(_HAS_STATE.format(in_buckets=store.in_buckets()), type))
 
 
 async def has_rows(store: SqlStore, type: str) -> bool:
     """Return whether a type has a state, a tombstone or a stored message."""
-    sql = """
-        SELECT 1 WHERE EXISTS (SELECT 1 FROM _mesh_store_states WHERE type = $1)
+    sql = f"""
+        SELECT 1 WHERE EXISTS (
+            SELECT 1 FROM _mesh_store_states WHERE {store.in_buckets()} AND type = $1)
         OR EXISTS (SELECT 1 FROM _mesh_store_messages WHERE type = $1)"""
     return bool(await store.select(sql, type))

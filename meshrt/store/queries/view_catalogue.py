@@ -49,13 +49,13 @@ _HAS_HOST: Final = (
     "EXISTS (SELECT 1 FROM _mesh_store_view_hosts WHERE view_id = _mesh_store_views.id)"
 )
 
-# With `type = $1` inside, PostgreSQL would sort all states of a type that its statistics lack.
+# With `type = $1`, PostgreSQL would sort all states of a type that its statistics lack.
+_FOLLOWING: Final = """
+SELECT type, key, deleted, view_id FROM _mesh_store_states WHERE (type, key) >= ($1, $2)"""
 _STATES: Final = """
-SELECT key, key AS address, deleted = 0 AND view_id NOT IN ({marks}) AS is_stale, deleted FROM (
-    SELECT type, key, deleted, view_id FROM _mesh_store_states WHERE (type, key) >= ($1, $2)
-    ORDER BY type, key LIMIT {page}) AS following WHERE type = $1"""
+SELECT key, key AS address, deleted = 0 AND view_id NOT IN ({marks}) AS is_stale, deleted
+FROM ({rows}) AS following WHERE type = $1"""
 
-_ROWS: Final = "SELECT key, address FROM {table} {after} ORDER BY key LIMIT {page}"
 _WITHOUT_STATE: Final = """
 SELECT key, address, coalesce(of_state, 1) = 1 AS is_stale FROM ({rows}) AS stored"""
 
@@ -65,10 +65,10 @@ SELECT key, address, is_stale, number FROM (
 ) AS numbered WHERE is_stale OR number = {page} ORDER BY number"""
 
 # PostgreSQL has no `max` of bytes, so the last row has the totals.
-_COUNT: Final = f"""
+_COUNT: Final = """
 SELECT count(*) OVER (), count(CASE WHEN deleted = 0 THEN 1 END) OVER (),
     count(CASE WHEN is_stale THEN 1 END) OVER (), key
-FROM ({_STATES}) AS page ORDER BY key DESC LIMIT 1"""
+FROM ({rows}) AS page ORDER BY key DESC LIMIT 1"""
 
 _FAILURES: Final = "SELECT key AS address, error FROM _mesh_store_view_failures WHERE view_id = $2"
 
@@ -394,6 +394,15 @@ async def drop(store: SqlStore, view: Entry) -> None:
     await store.change_schema_if(deletion, statements)
 
 
+def _page_of_states(store: SqlStore, view: Entry) -> str:
+    return _STATES.format(marks=_marks(view), rows=store.first_rows(_FOLLOWING, "type, key", PAGE))
+
+
+def _with_state(store: SqlStore, rows: str, value: str) -> str:
+    template = store.view_dialect().WITH_STATE
+    return template.format(rows=rows, value=value, in_bucket=store.in_bucket_of("address"))
+
+
 async def find_stale(
     store: SqlStore, view: Entry, cursor: Cursor, member: int
 ) -> tuple[list[bytes], Cursor | None]:
@@ -403,16 +412,16 @@ async def find_stale(
     The result shows only durable writes. `member` is the caller's id.
     """
     if not cursor.is_in_table:
-        rows = _STATES.format(page=PAGE, marks=_marks(view))
+        rows = _page_of_states(store, view)
         parameters = [view.type, cursor.key]
     else:
-        after = ""
+        after = "true"
         parameters = [view.type]
         if cursor.key is not None:
-            after = "WHERE key > $2"
+            after = "key > $2"
             parameters = [view.type, cursor.key]
-        rows = _ROWS.format(table=table_name(view.table), after=after, page=PAGE)
-        rows = store.view_dialect().WITH_STATE.format(rows=rows, value="deleted")
+        rows = f"SELECT key, address FROM {table_name(view.table)} WHERE {after}"
+        rows = _with_state(store, store.first_rows(rows, "key", PAGE), "deleted")
         rows = _WITHOUT_STATE.format(rows=rows)
     page = await store.select_durably(member, _STALE.format(rows=rows, page=PAGE), *parameters)
     if not all(isinstance(row[1], bytes) for row in page):
@@ -426,7 +435,7 @@ async def find_stale(
 
 async def count_page(store: SqlStore, view: Entry, count: Count) -> Count:
     """Add the next page of states to a count."""
-    sql = _COUNT.format(page=PAGE, marks=_marks(view))
+    sql = _COUNT.format(rows=_page_of_states(store, view))
     ((rows, total, stale, last),) = await store.select(sql, view.type, count.start) or [(0,) * 4]
     return Count(count.total + total, count.stale + stale, last + b"\0" if rows == PAGE else None)
 
@@ -444,6 +453,6 @@ async def record_failures(store: SqlStore, view: Entry, failures: Sequence[Failu
 async def read_failures(store: SqlStore, view: Entry, limit: int) -> list[Failure]:
     """Return the first failures whose states are still stale."""
     is_stale = f"deleted = 0 AND view_id NOT IN ({_marks(view)})"
-    rows = store.view_dialect().WITH_STATE.format(rows=_FAILURES, value=is_stale)
+    rows = _with_state(store, _FAILURES, is_stale)
     sql = f"SELECT address, error FROM ({rows}) AS failure WHERE of_state ORDER BY 1 LIMIT $3"
     return store.records(Failure, await store.select(sql, view.type, view.id, limit))

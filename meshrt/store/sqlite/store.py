@@ -138,7 +138,7 @@ class SqliteStore(SqlStore):
     NOW = _NOW
     POSITION = "instr"
     CONTAINS = "instr({data}, {part}) > 0"
-    IS_LISTED = "{value} IN (SELECT value FROM json_each({list}))"
+    _HAS_LISTED_NAME = "name IN (SELECT value FROM json_each($1))"
 
     def __init__(
         self, path: str, *, read_only: bool = False, clock: Callable[[], int] | None = None
@@ -290,7 +290,7 @@ class SqliteStore(SqlStore):
             ("UPDATE _mesh_store_messages SET crashes = $2 WHERE id = $1", _plain(commit.crashes)),
         ]
         if commit.purge is not None:
-            tombstones = tables.OLD_TOMBSTONES.format(age="$2")
+            tombstones = f"{tables.OLD_TOMBSTONES.format(age='$2')} AND {self.IS_OWNER}"
             steps += [
                 (f"DELETE FROM _mesh_store_requests WHERE {_EXPIRED} AND NOT {_IS_HELD}", [()]),
                 (_RENEW_HELD, [()]),

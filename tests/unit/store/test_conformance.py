@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import inspect
 import pkgutil
+import re
 from collections.abc import Callable, Iterator
 from contextlib import aclosing
 from functools import partial
@@ -56,14 +57,14 @@ def scratches() -> dict[str, Scratch]:
     return {}
 
 
-def distributed_store(request: pytest.FixtureRequest) -> Callable[[], SqlStore]:
+def distributed_store(request: pytest.FixtureRequest, engine: str) -> Callable[[], SqlStore]:
     """Return the function that connects to an empty store, as `meshc store check` does."""
     spaces = request.getfixturevalue("scratches")
     creates_tables = request.node.originalname == f"test_{next(iter(CHECKS))}"
-    if request.param in spaces and not creates_tables:
-        trio.run(spaces[request.param].empty)
-        return spaces[request.param].connect
-    server = "cockroach_server" if request.param == "cockroach" else "database"
+    if engine in spaces and not creates_tables:
+        trio.run(spaces[engine].empty)
+        return spaces[engine].connect
+    server = "cockroach_server" if engine == "cockroach" else "database"
     scratch = scratch_for(distributed(request.getfixturevalue(server)[1]))
 
     async def create() -> None:
@@ -73,7 +74,7 @@ def distributed_store(request: pytest.FixtureRequest) -> Callable[[], SqlStore]:
                 await store.open()
 
     trio.run(create)
-    spaces[request.param] = scratch
+    spaces[engine] = scratch
     return scratch.connect
 
 
@@ -95,7 +96,7 @@ def connect(request: pytest.FixtureRequest, tmp_path: Path) -> Callable[[], SqlS
         store = memory_store()
         return lambda: store
     if request.param in ("plain", "cockroach"):
-        return distributed_store(request)
+        return distributed_store(request, request.param)
     if request.param == "postgres":
         connection, url = request.getfixturevalue("database")
         schema = f"store_{next(_schemas)}"
@@ -153,6 +154,36 @@ def test_checks_call_every_public_function_of_the_queries(monkeypatch: pytest.Mo
     for check in CHECKS.values():
         conformance(check)(repeat(memory_store()).__next__)
     assert uncalled == set(), "Add a check to meshrt/store/conformance"
+
+
+@pytest.mark.external
+def test_searches_by_key_on_distributed_sql_name_their_buckets(
+    request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Only CockroachDB derives them from the constraint. Other engines would scan the table."""
+    from meshrt.store.distributed import connection
+
+    statements = set()
+    adapted = connection.adapted
+
+    def record(sql: str, is_cockroach: bool) -> str:
+        statements.add(sql)
+        return adapted(sql, is_cockroach)
+
+    monkeypatch.setattr(connection, "adapted", record)
+    for check in [*CHECKS.values()][1:]:
+        conformance(check)(distributed_store(request, "plain"))
+    table = r"_mesh_store_(?:claims|states|messages|requests|journal|runs|view_\d)"
+    searches = [
+        search
+        for sql in statements
+        # The nested query of a filter by content precedes the bucket of the outer one.
+        for search in re.split(rf"(?:FROM|UPDATE|JOIN) {table}(?! AS entity)", sql)[1:]
+        if re.search(r"\b(key|name|stream)\b(, [a-z]+)*\)? (=|<|>|IN|BETWEEN)", search)
+    ]
+    assert len(searches) > 100
+    # The other indexes with a key start with the shard.
+    assert [each for each in searches if not re.search(r"bucket|shard( =| IN|, key)", each)] == []
 
 
 def detail(check: Check) -> Callable[..., None]:

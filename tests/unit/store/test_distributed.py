@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import re
 import sqlite3
 import time
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterable
 from contextlib import aclosing, closing
 from functools import partial
+from itertools import groupby
 from types import SimpleNamespace
 from typing import Any
 from urllib.parse import urlsplit
@@ -34,7 +36,9 @@ from meshrt.store.distributed import commits, schema
 from meshrt.store.distributed import store as distributed_store
 from meshrt.store.distributed.expiry import Purge
 from meshrt.store.distributed.store import DistributedStore
+from meshrt.store.distributed.views import PLAIN
 from meshrt.store.interface import (
+    Column,
     Commit,
     Member,
     RequestRow,
@@ -42,14 +46,18 @@ from meshrt.store.interface import (
     StoreFailure,
     StoreUnavailable,
     Version,
+    ViewDefinition,
 )
 from meshrt.store.opening import postgres_url, server_store
 from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.queries import queue_pages, run_index
 from meshrt.store.queries.message_table import Pending
+from meshrt.store.shards import shard_of
 from meshrt.store.statements import Statement
+from meshrt.store.view_tables import own_layout
 from tests.support.proxy import Proxy
 
+ENGINES = ["postgres", "cockroach"]
 STATEMENTS = schema.creation(is_cockroach=False)
 
 
@@ -67,7 +75,7 @@ def connect(url: str) -> Any:
     return psycopg.connect(str(postgres_url(url)), autocommit=True, prepare_threshold=None)
 
 
-@pytest.fixture(params=["postgres", "cockroach"])
+@pytest.fixture(params=ENGINES)
 def url(request: pytest.FixtureRequest) -> str:
     return str(request.getfixturevalue(request.param))
 
@@ -83,10 +91,25 @@ def test_scheme_selects_the_store(scheme: str) -> None:
     assert store.name == "the distributed store at a:1,b:2/shop"
 
 
+def in_sqlite(statements: Iterable[str]) -> sqlite3.Connection:
+    """Return a database with the tables of `statements`. Primary keys become unique indexes."""
+    database = sqlite3.connect(":memory:")
+    functions: dict[str, Callable[..., object]] = {
+        "md5": lambda v: hashlib.md5(v if isinstance(v, bytes) else v.encode()).hexdigest(),
+        "strpos": lambda text, part: text.find(part) + 1,
+        "suffix": lambda text, length: text[-length:],
+    }
+    for name, function in functions.items():
+        database.create_function(name, -1, function, deterministic=True)
+    # SQLite reserves this word, and allows no generated column in a primary key.
+    sql = ";".join(statements).replace("right(", "suffix(").replace("PRIMARY KEY", "UNIQUE")
+    database.executescript(sql)
+    return database
+
+
 def test_tables_start_with_the_columns_of_the_other_stores() -> None:
-    def columns(statements: str) -> dict[str, list[str]]:
-        with closing(sqlite3.connect(":memory:")) as database:
-            database.executescript(statements)
+    def columns(statements: Iterable[str]) -> dict[str, list[str]]:
+        with closing(in_sqlite(statements)) as database:
             sql = """SELECT tables.name, columns.name FROM sqlite_master AS tables,
                 pragma_table_info(tables.name) AS columns WHERE tables.type = 'table'"""
             found: dict[str, list[str]] = {}
@@ -94,24 +117,70 @@ def test_tables_start_with_the_columns_of_the_other_stores() -> None:
                 found.setdefault(table, []).append(column)
             return found
 
-    # SQLite lacks these functions, and allows no generated column in a primary key.
-    plain = (
-        ";".join(STATEMENTS).replace("ascii(right(shard, 1))", "0").replace("(bucket, id)", "(id)")
-    )
-    distributed = columns(plain)
-    shared = columns(shared_schema.creation("blob", "integer PRIMARY KEY"))
+    distributed = columns(STATEMENTS)
+    shared = columns([shared_schema.creation("blob", "integer PRIMARY KEY")])
     del shared["_mesh_store_stamps"]
     assert {name: distributed[name][: len(shared[name])] for name in shared} == shared
 
 
-def test_no_index_starts_with_increasing_values() -> None:
-    spreading = {"bucket", "shard", "key", "changed_by"}
-    keys = re.findall(r"(?:ON \w+|PRIMARY KEY) \(([^)]*)\)", ";".join(STATEMENTS))
-    assert len(keys) > 25
-    for key in keys:
-        names = key.split(", ")
-        for increasing in {"id", "due", "expiry", "since", "stamp", "position"} & set(names):
-            assert spreading & set(names[: names.index(increasing)]), key
+@pytest.mark.parametrize(
+    "name", ["claims", "states", "messages", "requests", "journal", "trims", "runs", "view_1"]
+)
+def test_ascending_keys_and_times_are_inserted_at_several_ends_of_each_index(name: str) -> None:
+    def values(number: int) -> dict[str, object]:
+        key = b"order-%06d" % number
+        ascending = ("id", "due", "expiry", "since", "stamp", "ticket", "position", "c1_placed")
+        return dict.fromkeys(ascending, number) | {
+            "key": key,
+            "address": key,
+            "name": f"lease:{key.decode()}",
+            "shard": shard_of("Order", key),
+            "changed_by": number % 8,
+        }
+
+    table = f"_mesh_store_{name}"
+    placed = Column("placed", "Int", False, "")
+    definition = ViewDefinition("orders", "String", (placed,), (("placed", "key"),), "")
+    view = PLAIN.creation(own_layout(1, definition))
+    with closing(in_sqlite([*STATEMENTS, *view])) as database:
+        columns = [row[1] for row in database.execute(f"PRAGMA table_info({table})")]
+        database.executemany(
+            f"INSERT INTO {table} ({', '.join(columns)}) VALUES ({', '.join('?' * len(columns))})",
+            [[values(number).get(column, 0) for column in columns] for number in range(2000)],
+        )
+        indexes = [row[1] for row in database.execute(f"PRAGMA index_list({table})")]
+        assert indexes
+        for index in indexes:
+            order = ", ".join(row[2] for row in database.execute(f"PRAGMA index_info({index})"))
+            are_new = database.execute(f"SELECT rowid > 1800 FROM {table} ORDER BY {order}, rowid")
+            # Each group of adjacent new entries is a place that receives insertions.
+            sizes = [len([*group]) for (is_new,), group in groupby(are_new) if is_new]
+            assert len(sizes) >= 8 and max(sizes) <= 40, order
+
+
+@pytest.mark.parametrize(
+    "engine", ["sqlite", *(pytest.param(each, marks=pytest.mark.external) for each in ENGINES)]
+)
+def test_database_computes_the_bucket_that_a_query_names(
+    engine: str, request: pytest.FixtureRequest
+) -> None:
+    keys = [b"", b"\xff\0\\", "lease:é\\x00", *(b"%d" % number for number in range(64))]
+    if engine == "sqlite":
+        database = in_sqlite([])
+        sql = schema.BUCKET_OF.format("?").replace("right(", "suffix(")
+    else:
+        database = connect(request.getfixturevalue(engine))
+        sql = schema.BUCKET_OF.replace("%", "%%").format("%b::TYPE")
+    with closing(database):
+        for key in keys:
+            query = f"SELECT {sql.replace('TYPE', 'text' if isinstance(key, str) else 'bytea')}"
+            assert database.execute(query, [key]).fetchone() == (schema.bucket_of(key),)
+
+
+def test_lists_of_rows_become_joins_except_on_cockroachdb() -> None:
+    sql = "DELETE FROM t WHERE (a, b) IN ((1, $1), (2, $2)) AND c IN ((SELECT 1))"
+    assert schema.adapted(sql, is_cockroach=True) == sql
+    assert schema.adapted(sql, is_cockroach=False) == sql.replace("((1,", "(VALUES (1,")
 
 
 def test_commit_locks_the_fence_first_and_writes_no_shared_row() -> None:
