@@ -73,8 +73,8 @@ class RowSet(NamedTuple):
     """Some rows of a table. Only this module creates one or reads its fields.
 
     Attributes:
-        condition: The SQL condition that selects them. `{now}` stands for the store's time, and
-            `{in_bucket}` for `SqlStore.in_bucket_of` the row's key.
+        condition: The SQL condition that selects them. `{now}` becomes the store's time, and
+            `{in_bucket}` the `SqlStore.in_bucket_of` the row's key.
         name_column: The column that `read_page` compares with its `names`, or "".
     """
 
