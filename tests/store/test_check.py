@@ -275,7 +275,7 @@ def test_weak_isolation_fails_a_check(
         return run(self, sql.replace("LEVEL SERIALIZABLE", f"LEVEL {level}"), *arguments)
 
     monkeypatch.setattr(DistributedConnection, "run", run_weakly)
-    # A race can miss.
-    outputs = (check(distributed(postgres), CHECKS[name])[1] for _ in range(20))
+    # On a busy machine, the race of a deletion misses two times out of three.
+    outputs = (check(distributed(postgres), CHECKS[name])[1] for _ in range(200))
     failure = next(output for output in outputs if "0 failed" not in output)
     assert re.search(r"found (\[\d+, \d+|\(True, \[StateRow)", failure)
