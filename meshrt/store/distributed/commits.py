@@ -39,13 +39,13 @@ _CHANGE_MESSAGES: Final = """
 UPDATE _mesh_store_messages SET {changes} FROM (VALUES {{rows}}) AS changed
 WHERE id_bucket = column1 AND id = column2 AND (id_bucket, id) IN ({keys})"""
 
-_DELETE_ROWS: Final = "DELETE FROM _mesh_store_{} WHERE (bucket, type, key) IN ({{keys}})"
+_DELETE_ROWS: Final = "DELETE FROM _mesh_store_{} WHERE (bucket, type, key) IN ({})"
 _RUNS: Final = (
-    _DELETE_ROWS.format("runs"),
+    _DELETE_ROWS.format("runs", "{keys}"),
     f"INSERT INTO _mesh_store_runs ({tables.RUN_COLUMNS}) VALUES {{rows}}",
 )
 _STATES: Final = (
-    _DELETE_ROWS.format("states"),
+    _DELETE_ROWS.format("states", "{keys}"),
     f"""INSERT INTO _mesh_store_states ({tables.STATE_COLUMNS}, life, age, deleted, view_id)
     SELECT type, key, shard, state_type, state::bytea, replies, checksum,
         (SELECT life FROM _mesh_store_members WHERE id = $1), $2, (state IS NULL)::int, view_id
@@ -147,17 +147,16 @@ def _message_changes(commit: Commit) -> list[Statement]:
 
 
 def _deletions(commit: Commit, purge: Purge) -> list[Statement]:
-    clear = "DELETE FROM _mesh_store_{} WHERE (bucket, type, key) IN ({{rows}})"
     # The additions keep the planner from using the index of expiries.
     is_expired = f"{_IS_LISTED_REQUEST} AND expiry + 0 < {NOW}"
     is_retained = f"{_IS_LISTED_REQUEST} AND expiry + 0 = {NEVER}"
     changes: list[tuple[str, Sequence[Row]]] = [
-        (clear.format("journal"), commit.cleared),
-        (clear.format("runs"), commit.cleared),
+        (_DELETE_ROWS.format("journal", "{rows}"), commit.cleared),
+        (_DELETE_ROWS.format("runs", "{rows}"), commit.cleared),
         (f"DELETE FROM _mesh_store_requests WHERE {is_expired}", purge.expired),
         (tables.RESET_EXPIRY.format(now=NOW, guard=is_expired), purge.held),
         (tables.RESET_EXPIRY.format(now=NOW, guard=is_retained), commit.released_requests),
-        (f"{clear.format('states')} AND state IS NULL", purge.tombstones),
+        (_DELETE_ROWS.format("states", "{rows}") + " AND state IS NULL", purge.tombstones),
     ]
     return [
         *[(_TRIM, trim) for trim in with_buckets(commit.trims)],
