@@ -200,7 +200,7 @@ async def _change(store: SqlStore, change: str, criteria: MessageFilter) -> list
     parameters = Parameters()
     condition = _condition(store, criteria, parameters)
     if store.SKIP_LOCKED:
-        # A statement that waited for one row would keep its other rows locked meanwhile.
+        # A statement would keep its other rows locked while it waited for one row.
         condition = f"id IN ({_IDS} {condition} {store.SKIP_LOCKED})"
     sql = f"{change} WHERE {{guard}} AND {condition} RETURNING id"
     return [id for (id,) in await store.write(sql, *parameters)]
