@@ -8,6 +8,7 @@ import re
 import select
 import signal
 import subprocess
+import sys
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
@@ -19,6 +20,7 @@ import pytest
 
 from tests.support import forking
 from tests.support.free_ports import consecutive_ports
+from tests.support.os_processes import is_running
 
 pytestmark = pytest.mark.slow
 
@@ -355,7 +357,15 @@ def test_nodes_drain_even_if_they_also_receive_the_signal_directly(
     assert not list(tmp_path.glob("*/*.cookie"))
 
 
-@pytest.mark.skipif(not hasattr(os, "pidfd_open"), reason="needs Linux")
+def wait_for_exit(pid: int) -> None:
+    # Python from conda-forge lacks `os.pidfd_open`.
+    deadline = monotonic() + TIMEOUT
+    while is_running(pid):
+        assert monotonic() < deadline
+        sleep(0.01)
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
 def test_no_process_outlives_a_killed_node_or_launcher(launch: Launch) -> None:
     launcher = launch("""
 fn main() do
@@ -365,16 +375,12 @@ end
     nodes = launcher.pids()
     launcher.expect(r"child \d+", 2)
     children = [int(launcher.expect(rf"node{n}\] child (\d+)", 1)[0]) for n in (1, 2)]
-    with ExitStack() as stack:
-        first, *others = [
-            stack.enter_context(open(os.pidfd_open(pid), "rb")) for pid in (*children, nodes[1])
-        ]
-        os.kill(nodes[0], signal.SIGKILL)
-        assert select.select([first], [], [], TIMEOUT)[0]
-        os.kill(nodes[1], signal.SIGSTOP)
-        launcher.process.kill()
-        for process in others:
-            assert select.select([process], [], [], TIMEOUT)[0]
+    os.kill(nodes[0], signal.SIGKILL)
+    wait_for_exit(children[0])
+    os.kill(nodes[1], signal.SIGSTOP)
+    launcher.process.kill()
+    wait_for_exit(children[1])
+    wait_for_exit(nodes[1])
 
 
 def test_nodes_of_two_machines_form_one_cluster(launch: Launch) -> None:

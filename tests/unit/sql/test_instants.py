@@ -232,7 +232,8 @@ def test_first_timestamp_is_written_under_the_lock(tmp_path: Path, opening: str)
             with suppress(sqlite3.OperationalError):
                 second.execute("INSERT INTO t VALUES (CURRENT_TIMESTAMP)")
 
-    first, second = (sqlite3.connect(tmp_path / "db", 0, isolation_level=None) for _ in "12")
+    path = tmp_path / "db"
+    first, second = (sqlite3.connect(path, timeout=0, isolation_level=None) for _ in "12")
     with closing(first), closing(second):
         first.executescript("PRAGMA journal_mode = WAL; CREATE TABLE t (at DATETIME)")
         first.set_trace_callback(compete)
