@@ -7,6 +7,7 @@ processes: `meshrt.sql.sqlite.session` calls it from a worker thread.
 from __future__ import annotations
 
 import os
+import re
 import sqlite3
 from collections.abc import Callable, Sequence
 from math import inf
@@ -16,7 +17,7 @@ from typing import Any, Final
 from meshrt.sql.sqlite.binding import Binder, T, error_message
 from meshrt.sql.sqlite.numbers import InexactNumber
 from meshrt.sql.sqlite.parameter_types import ParameterTypeError
-from meshrt.sql.sqlite.statement_scanner import Statement, statement
+from meshrt.sql.sqlite.statement_scanner import Statement, numbered_tokens, statement
 from meshrt.system.os_strings import to_os
 from meshrt.system.redaction import hide_passwords
 from meshrt.values import Err, Ok, Variant
@@ -37,6 +38,19 @@ _MAX_SLOW_QUERIES: Final = 1_000
 
 _NOT_INLINE: Final = (sqlite3.SQLITE_INTERRUPT, sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED)
 
+_SETS_FOREIGN_KEYS: Final = re.compile(r"(?i)\bforeign_keys\s*[=(]")
+_MAY_DELETE_IMPLICITLY: Final = re.compile(r"(?i)drop|replace")
+# A DROP TABLE or REPLACE with the name of its table, in tokens that are separated by NUL.
+_IMPLICIT_DELETE: Final = re.compile(
+    r"(?i)\0(?:drop\0table(?:\0if\0exists)?|replace\0into|update\0or\0replace)"
+    r"(?:\0[^\0]+\0\.)?\0([^\0]+)"
+)
+_AFFECTED_TABLE: Final = """
+SELECT child.name FROM sqlite_master AS child, pragma_foreign_key_list(child.name) AS reference
+WHERE child.type = 'table' AND reference."table" = ? COLLATE NOCASE
+AND reference.on_delete NOT IN ('NO ACTION', 'RESTRICT')
+"""
+
 Table = tuple[list[str], list[tuple[Any, ...]]]
 """The column names and the rows that `sqlite3` returns."""
 
@@ -55,7 +69,7 @@ def open_database(path: str, strict: bool = False) -> Variant:
 class Database:
     """An open database. Except for `interrupt`, only one thread at a time may use it.
 
-    In `strict` mode it behaves like PostgreSQL. It enforces foreign keys, and it rejects unknown
+    It enforces foreign keys. In `strict` mode it behaves like PostgreSQL. It rejects unknown
     double-quoted identifiers, which SQLite would treat as strings. After an error has rolled back a
     transaction, it rejects everything except `ROLLBACK`, because each later statement would
     otherwise be committed separately.
@@ -72,8 +86,9 @@ class Database:
         self._file = self._present_file()
         self._connection.text_factory = _decode_text
         self._connection.set_progress_handler(self._has_timed_out, _INSTRUCTIONS)
-        if strict:
-            self._connection.execute("PRAGMA foreign_keys = ON").close()
+        self._connection.execute("PRAGMA foreign_keys = ON").close()
+        # SQL that was written for SQLite's default, which is OFF, does not expect a cascade.
+        self._expects_cascades = strict
         self._binder = Binder(self._connection, strict, is_canonical)
         self._aborted = False
         self._waits_for_locks = True
@@ -216,7 +231,23 @@ class Database:
             raise _StatementError(
                 f"the statement has {scanned.parameters} parameter(s), {len(parameters)} given"
             )
+        if not (self._expects_cascades or scanned.selects):
+            self._refuse_implicit_cascade(scanned)
         return scanned
+
+    def _refuse_implicit_cascade(self, scanned: Statement) -> None:
+        """Reject a DROP TABLE or REPLACE that would change the rows that reference its table."""
+        if scanned.keyword == "pragma" and _SETS_FOREIGN_KEYS.search(scanned.text):
+            # SQLite ignores this pragma in a transaction.
+            self._expects_cascades = not self._connection.in_transaction
+        elif table := _implicitly_deleted_table(scanned.text):
+            self._wait_for_locks(True)
+            if children := self._connection.execute(_AFFECTED_TABLE, (table,)).fetchall():
+                raise _StatementError(
+                    f"this statement may delete rows of {table}, which would delete or change rows "
+                    f"of {children[0][0]}: before any transaction, run PRAGMA foreign_keys = ON to "
+                    "allow that, or = OFF to keep them"
+                )
 
     def _run(
         self, scanned: Statement, parameters: Sequence[str], read: Callable[[sqlite3.Cursor], T]
@@ -254,6 +285,14 @@ class _StatementError(Exception):
     """An error that this module detects, worded like SQLite's C API where that has an
     equivalent.
     """
+
+
+def _implicitly_deleted_table(sql: str) -> str:
+    """Return the table of a DROP TABLE or REPLACE, or "" for any other statement."""
+    if not _MAY_DELETE_IMPLICITLY.search(sql):
+        return ""
+    tokens = "".join(f"\0{token}" for token in numbered_tokens(sql) if token != " ")
+    return found[1].strip("\"'`[]") if (found := _IMPLICIT_DELETE.search(tokens)) else ""
 
 
 def _table(cursor: sqlite3.Cursor) -> Table:

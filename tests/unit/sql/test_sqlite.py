@@ -91,9 +91,45 @@ def test_execute_returns_the_number_of_affected_rows(database: Database) -> None
     assert [database.execute(sql, ()) for sql, _ in COUNTS] == [Ok(count) for _, count in COUNTS]
 
 
-def test_foreign_keys_are_off_by_default(database: Database) -> None:
-    """This is SQLite's default. Pools enable foreign keys on their connections."""
-    assert shown(database, "PRAGMA foreign_keys") == "[%{foreign_keys => 0}]"
+@pytest.fixture
+def family(database: Database) -> Database:
+    """Return a database with a row in `parent`, and a row in `child` that references it."""
+    for sql in (
+        "CREATE TABLE parent (id INTEGER PRIMARY KEY)",
+        "CREATE TABLE child (id REFERENCES Parent ON DELETE CASCADE)",
+        "INSERT INTO parent VALUES (1)",
+        "REPLACE INTO child VALUES (1)",
+    ):
+        assert isinstance(database.execute(sql, ()), Ok)
+    return database
+
+
+def test_foreign_keys_are_enforced(family: Database) -> None:
+    assert "FOREIGN KEY constraint failed" in shown(family, "INSERT INTO child VALUES (2)")
+    assert family.execute("DELETE FROM parent", ()) == Ok(1)
+    assert shown(family, "SELECT id FROM child") == "[]"
+
+
+@pytest.mark.parametrize(("choice", "rows"), [("ON", "[]"), ("OFF", "[%{id => 1}]")])
+@pytest.mark.parametrize(
+    "sql",
+    [
+        "DROP TABLE parent",
+        'drop table if exists main."parent"',
+        "INSERT OR REPLACE INTO parent(id) VALUES (1)",
+        "REPLACE /* the row */ INTO [PARENT] VALUES (1)",
+    ],
+)
+def test_implicit_cascade_needs_a_choice(
+    family: Database, sql: str, choice: str, rows: str
+) -> None:
+    for ignored in ("PRAGMA foreign_keys", "BEGIN", "PRAGMA foreign_keys = OFF", "COMMIT"):
+        family.execute(ignored, ())
+    assert "would delete or change rows of child" in shown(family, sql)
+    assert shown(family, "SELECT id FROM child") == "[%{id => 1}]"
+    family.execute(f"PRAGMA foreign_keys = {choice}", ())
+    assert isinstance(family.execute(sql, ()), Ok)
+    assert shown(family, "SELECT id FROM child") == rows
 
 
 def test_returning_clause_produces_rows(database: Database) -> None:
