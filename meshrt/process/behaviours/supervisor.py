@@ -8,9 +8,10 @@ running. It first stops its children in reverse start order.
 The owner is the process that started the supervisor, provided that the two are linked, as by
 `spawn_link`. Usually this is the parent supervisor. The owner's exit always stops the supervisor,
 like the parent's "EXIT" in `gen_server`. The exit of any other linked process does not. The
-exception is `main`, which may return normally and leave its actors running. A supervisor that is
-started by a remote call is owned by the remote caller, because the process that runs the call exits
-as soon as the function returns.
+exception is `main`, which may return normally and leave its actors running. If the supervisor gives
+up after that, it stops the program, as its link would have done. A supervisor that is started by a
+remote call is owned by the remote caller, because the process that runs the call exits as soon as
+the function returns.
 
 A restart that is delayed or repeated arrives as a message, like `try_again_restart` in OTP's
 `supervisor`. The supervisor therefore handles queries and exit signals between the attempts.
@@ -111,12 +112,21 @@ class SupervisorState:
 
     Attributes:
         owner: The process whose exit stops the supervisor, if the two are linked.
+        has_outlived_main: Whether it was linked to `main` when that exited.
         starter: The process that waits for all children to start, or None after that.
         starting: The child whose start function is running, or None.
         spawn_failure: The reason why the last remote spawn of that function failed, or "".
     """
 
-    __slots__ = ("name", "owner", "spawn_failure", "starter", "starting", "supervision")
+    __slots__ = (
+        "has_outlived_main",
+        "name",
+        "owner",
+        "spawn_failure",
+        "starter",
+        "starting",
+        "supervision",
+    )
 
     owner: Pid | None
     starter: Process | None
@@ -124,6 +134,7 @@ class SupervisorState:
     def __init__(self, owner: Pid | None, starter: Process | None) -> None:
         self.name = ""
         self.owner = owner
+        self.has_outlived_main = False
         self.starter = starter
         self.starting: Child | None = None
         self.spawn_failure = ""
@@ -208,7 +219,9 @@ def supervise(
         failure = yield from _start(me, state, child)
         if failure is not None:
             yield from _stop(me, state, state.supervision.running())
-            _escalate(state, _NotStarted("error", f"child {child.name} did not start: {failure}"))
+            _escalate(
+                me, state, _NotStarted("error", f"child {child.name} did not start: {failure}")
+            )
     state.ready()
     yield from serve(me, server)
 
@@ -232,8 +245,13 @@ def _other(
     if not message.linked or _ends_with(state, message):
         yield from _stop(me, state, state.supervision.running())
         raise ExitSignal(message.reason)
+    state.has_outlived_main |= _is_exit_of_main(message)
     yield from _on_child_exit(me, state, message.sender, message.reason)
     return state
+
+
+def _is_exit_of_main(message: object) -> bool:
+    return isinstance(message, _Exit) and message.linked and message.sender is scheduler.main
 
 
 def _ends_with(state: SupervisorState, message: _Exit) -> bool:
@@ -330,7 +348,7 @@ def _begin_plan(
         log.write("info", text, logger="mesh.supervisor")
     yield from _stop(me, state, plan.stop)
     if plan.failure is not None:
-        _escalate(state, error(plan.failure))
+        _escalate(me, state, error(plan.failure))
 
 
 def _restart(me: Process, state: SupervisorState, plan: Plan) -> Generator[Any, Any, None]:
@@ -478,13 +496,15 @@ def _await_exit(me: Process, process: Process) -> Generator[Any, Any, None]:
         yield
 
 
-def _escalate(state: SupervisorState, reason: Reason) -> None:
+def _escalate(me: Process, state: SupervisorState, reason: Reason) -> None:
     """Log an error and exit with `reason`, after the children have been stopped."""
     log.write(
         "error",
         f"supervisor {state.name} gave up: {reason.text}",
         logger="mesh.supervisor",
     )
+    if state.has_outlived_main or any(map(_is_exit_of_main, me.mailbox or ())):
+        scheduler.hooks.end(1)
     raise ExitSignal(reason)
 
 

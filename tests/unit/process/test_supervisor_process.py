@@ -68,6 +68,20 @@ def main(me):
     assert ran.log == [True]
 
 
+@pytest.mark.parametrize(("last_line", "status"), [("pass", 1), ("me.unlink(pid)", 0)])
+def test_linked_supervisor_that_gives_up_after_main_stops_the_program(
+    tree: Program, last_line: str, status: int
+) -> None:
+    ran = tree(f"""
+def main(me):
+    child = Child("a", lambda: spawn(worker), "permanent", 10)
+    pid = yield from start_supervisor(me, sup("one_for_one", child, most=0), True)
+    (yield from S.child(me, pid, "a")).send("crash")
+    {last_line}
+""")
+    assert "supervisor Sup gave up" in ran.error and ran.status == status
+
+
 def test_brutal_kill_skips_the_terminate_clause(tree: Program) -> None:
     ran = tree("""
 def main(me):
