@@ -319,6 +319,18 @@ def test_retry_waits_until_the_overdue_call_is_gone(project: Project, name: str)
     assert lines == ["False"] and project.notes().count("neighbour") == 1
 
 
+@pytest.mark.parametrize(("mode", "warnings"), [("auto", 1), ("never", 0)])
+def test_exclusive_call_in_a_thread_warns_once(project: Project, mode: str, warnings: int) -> None:
+    (project.root / "main.mpl").write_text("fn main() = ()\n")
+    (project.root / "pid.test.mpl").write_text(
+        '@python("os.getpid", :process) fn pid() -> Int\n'
+        'test("twice") do\n  assert(pid() == pid())\nend\n'
+    )
+    process = project.start(*forking.meshc_with({}), "test", "pid.test.mpl", MESH_WORKERS=mode)
+    output = "".join(process.communicate(timeout=60))
+    assert process.returncode == 0 and output.count("`pid` has the option :process") == warnings
+
+
 @pytest.mark.parametrize(
     ("flag", "mode", "expected"),
     [

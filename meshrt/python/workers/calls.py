@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Generator
 from typing import Any
 
+from meshrt import log
 from meshrt.process.behaviours.running_step import WorkerUse, step_of
 from meshrt.process.core.process import Process
 from meshrt.process.core.test_mode import TEST_MODE
@@ -28,10 +29,11 @@ class WorkerSite(CallSite):
         names: The globals of its module.
         function: Its name in messages.
         option: "worker", "process" or "".
+        has_warned: Whether the program has logged that it ignores the option "process".
         target: Its functions, from the other arguments of the constructor.
     """
 
-    __slots__ = ("function", "names", "option", "target")
+    __slots__ = ("function", "has_warned", "names", "option", "target")
 
     def __init__(
         self,
@@ -47,6 +49,7 @@ class WorkerSite(CallSite):
         self.function = function
         self.target = Target(names["__name__"], call, convert, option == "process", packages)
         self.option = option
+        self.has_warned = False
 
 
 def in_worker(
@@ -63,6 +66,8 @@ def in_worker(
         or not uses_workers()
         or (not site.option and stays_in_node(site.target.packages))
     ):
+        if site.target.is_exclusive and not (is_of_repl or site.has_warned):
+            _warn_of_thread(site)
         return _in_node(me, site, arguments, needs_setup=True)
     require_posix(f"the Python worker process of `{site.function}`")
     from meshrt.python.workers.driver import current_driver
@@ -78,6 +83,18 @@ def uses_workers() -> bool:
     if (mode := WORKERS.get()) != "auto":
         return mode == "always"
     return RUN_MODE.is_standalone and not (TEST_MODE.is_active or RUN_MODE.is_debugged)
+
+
+def _warn_of_thread(site: WorkerSite) -> None:
+    """Log that a `:process` call gets no worker, unless the user has asked for that."""
+    site.has_warned = True
+    if WORKERS.get() == "auto" and not RUN_MODE.is_simulated:
+        text = (
+            f"`{site.function}` has the option :process, but runs in a thread in tests, under a "
+            "debugger and in Python hosts, where a timeout cannot stop it and a crash stops the "
+            "program. Set MESH_WORKERS to `always` for a worker, or to `never` to accept this."
+        )
+        log.report("warning", "mesh.python", text, prefix="Mesh warning: ")
 
 
 def _in_node(
