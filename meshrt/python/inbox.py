@@ -10,7 +10,7 @@ from concurrent.futures import Future, wait
 from contextlib import suppress
 from datetime import timedelta
 from queue import Empty
-from typing import Any
+from typing import Any, Final
 
 import trio
 
@@ -29,6 +29,9 @@ from meshrt.python.marshalling import handle_of
 from meshrt.python.pid_handle import PidHandle
 from meshrt.python.trio import by_trio
 
+# The other timeouts are in milliseconds, so a number of this size is probably not meant as seconds.
+_AMBIGUOUS_TIMEOUT: Final = 1000
+
 
 class Inbox:
     """A mailbox that Python code can read from any thread.
@@ -46,8 +49,14 @@ class Inbox:
     def get(self, timeout: float | timedelta | None = None) -> Any:
         """Return the next message as a Python value. An interrupted call consumes no message.
 
-        Raises `queue.Empty` if no message arrives within `timeout` seconds."""
+        Raises `queue.Empty` if no message arrives within `timeout` seconds, and `ValueError` for a
+        number of 1,000 or more. Pass a `timedelta` for such a long timeout."""
         check_can_wait()
+        if isinstance(timeout, int | float) and timeout >= _AMBIGUOUS_TIMEOUT:
+            raise ValueError(
+                f"the timeout of `Inbox.get` is in seconds, but {timeout} looks like milliseconds: "
+                "pass a `datetime.timedelta`"
+            )
         seconds = timeout.total_seconds() if isinstance(timeout, timedelta) else timeout
         message = self._post.take()
         try:

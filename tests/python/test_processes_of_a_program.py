@@ -5,6 +5,7 @@ from __future__ import annotations
 import signal
 import subprocess
 import sys
+from datetime import timedelta
 from pathlib import Path
 
 import pytest
@@ -120,3 +121,7 @@ def test_async_python_function_runs_as_a_process(mesh: object) -> None:
     assert inbox.get(60) == "worker: 8"
     with pytest.raises(Empty):
         inbox.get(0)
+    send(inbox.pid, "unread")
+    with pytest.raises(ValueError, match="is in seconds, but 5000 looks like milliseconds"):
+        inbox.get(5000)
+    assert inbox.get(timedelta(hours=1)) == "unread"
