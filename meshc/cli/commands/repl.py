@@ -75,7 +75,9 @@ class LocalEvaluator:
 
     def interrupt(self) -> None:
         """Interrupt the current evaluation."""
-        self.evaluator.interrupt()
+        # A signal handler calls this, possibly while the dispatcher is about to sleep.
+        if scheduler.token is not None:
+            scheduler.token.run_sync_soon(self.evaluator.interrupt)
 
     async def close(self) -> None:
         """Do nothing: the evaluator stops when this OS process exits."""
