@@ -17,7 +17,7 @@ from typing import Any, Final
 from meshrt.sql.sqlite.binding import Binder, T, error_message
 from meshrt.sql.sqlite.numbers import InexactNumber
 from meshrt.sql.sqlite.parameter_types import ParameterTypeError
-from meshrt.sql.sqlite.statement_scanner import Statement, numbered_tokens, statement
+from meshrt.sql.sqlite.statement_scanner import Statement, statement
 from meshrt.system.os_strings import to_os
 from meshrt.system.redaction import hide_passwords
 from meshrt.values import Err, Ok, Variant
@@ -39,17 +39,11 @@ _MAX_SLOW_QUERIES: Final = 1_000
 _NOT_INLINE: Final = (sqlite3.SQLITE_INTERRUPT, sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED)
 
 _SETS_FOREIGN_KEYS: Final = re.compile(r"(?i)\bforeign_keys\s*[=(]")
-_MAY_DELETE_IMPLICITLY: Final = re.compile(r"(?i)drop|replace")
-# A DROP TABLE or REPLACE with the name of its table, in tokens that are separated by NUL.
-_IMPLICIT_DELETE: Final = re.compile(
-    r"(?i)\0(?:drop\0table(?:\0if\0exists)?|replace\0into|update\0or\0replace)"
-    r"(?:\0[^\0]+\0\.)?\0([^\0]+)"
+# The statements that cannot run a foreign key action.
+_NO_CASCADE: Final = (
+    *("select", "values", "explain", "pragma", "create", "alter", "attach", "detach", "analyze"),
+    *("vacuum", "reindex", "begin", "commit", "end", "rollback", "savepoint", "release"),
 )
-_AFFECTED_TABLE: Final = """
-SELECT child.name FROM sqlite_master AS child, pragma_foreign_key_list(child.name) AS reference
-WHERE child.type = 'table' AND reference."table" = ? COLLATE NOCASE
-AND reference.on_delete NOT IN ('NO ACTION', 'RESTRICT')
-"""
 
 Table = tuple[list[str], list[tuple[Any, ...]]]
 """The column names and the rows that `sqlite3` returns."""
@@ -231,23 +225,25 @@ class Database:
             raise _StatementError(
                 f"the statement has {scanned.parameters} parameter(s), {len(parameters)} given"
             )
-        if not (self._expects_cascades or scanned.selects):
-            self._refuse_implicit_cascade(scanned)
         return scanned
 
-    def _refuse_implicit_cascade(self, scanned: Statement) -> None:
-        """Reject a DROP TABLE or REPLACE that would change the rows that reference its table."""
+    def _require_cascade_choice(self, scanned: Statement) -> None:
+        """Reject writes to a schema with foreign key actions until `foreign_keys` has been set.
+
+        This covers all writes, because a trigger or a conflict clause lets even a plain INSERT
+        delete rows.
+        """
         if scanned.keyword == "pragma" and _SETS_FOREIGN_KEYS.search(scanned.text):
             # SQLite ignores this pragma in a transaction.
             self._expects_cascades = not self._connection.in_transaction
-        elif table := _implicitly_deleted_table(scanned.text):
-            self._wait_for_locks(True)
-            if children := self._connection.execute(_AFFECTED_TABLE, (table,)).fetchall():
-                raise _StatementError(
-                    f"this statement may delete rows of {table}, which would delete or change rows "
-                    f"of {children[0][0]}: before any transaction, run PRAGMA foreign_keys = ON to "
-                    "allow that, or = OFF to keep them"
-                )
+        if scanned.keyword in _NO_CASCADE:
+            return
+        if tables := self._binder.current_schema().cascading:
+            raise _StatementError(
+                f"the table {tables[0]} has an ON DELETE or ON UPDATE action: before the first "
+                "write, and outside a transaction, run PRAGMA foreign_keys = ON to enable such "
+                "actions, or PRAGMA foreign_keys = OFF to ignore foreign keys"
+            )
 
     def _run(
         self, scanned: Statement, parameters: Sequence[str], read: Callable[[sqlite3.Cursor], T]
@@ -255,6 +251,8 @@ class Database:
         connection = self._connection
         was_open = connection.in_transaction
         try:
+            if not (self._expects_cascades or scanned.selects):
+                self._require_cascade_choice(scanned)
             return self._binder.run(scanned, parameters, read)
         except (InexactNumber, ParameterTypeError) as error:
             raise _StatementError(str(error)) from None
@@ -285,14 +283,6 @@ class _StatementError(Exception):
     """An error that this module detects, worded like SQLite's C API where that has an
     equivalent.
     """
-
-
-def _implicitly_deleted_table(sql: str) -> str:
-    """Return the table of a DROP TABLE or REPLACE, or "" for any other statement."""
-    if not _MAY_DELETE_IMPLICITLY.search(sql):
-        return ""
-    tokens = "".join(f"\0{token}" for token in numbered_tokens(sql) if token != " ")
-    return found[1].strip("\"'`[]") if (found := _IMPLICIT_DELETE.search(tokens)) else ""
 
 
 def _table(cursor: sqlite3.Cursor) -> Table:
