@@ -7,9 +7,9 @@ processes: `meshrt.sql.sqlite.session` calls it from a worker thread.
 from __future__ import annotations
 
 import os
-import re
 import sqlite3
 from collections.abc import Callable, Sequence
+from itertools import pairwise
 from math import inf
 from time import monotonic, thread_time
 from typing import Any, Final
@@ -17,7 +17,7 @@ from typing import Any, Final
 from meshrt.sql.sqlite.binding import Binder, T, error_message
 from meshrt.sql.sqlite.numbers import InexactNumber
 from meshrt.sql.sqlite.parameter_types import ParameterTypeError
-from meshrt.sql.sqlite.statement_scanner import Statement, statement
+from meshrt.sql.sqlite.statement_scanner import Statement, statement, tokens
 from meshrt.system.os_strings import to_os
 from meshrt.system.redaction import hide_passwords
 from meshrt.values import Err, Ok, Variant
@@ -38,7 +38,6 @@ _MAX_SLOW_QUERIES: Final = 1_000
 
 _NOT_INLINE: Final = (sqlite3.SQLITE_INTERRUPT, sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED)
 
-_SETS_FOREIGN_KEYS: Final = re.compile(r"(?i)\bforeign_keys\s*[=(]")
 # The statements that cannot run a foreign key action.
 _NO_CASCADE: Final = (
     *("select", "values", "explain", "pragma", "create", "alter", "attach", "detach", "analyze"),
@@ -231,11 +230,9 @@ class Database:
         """Reject writes to a schema with foreign key actions until `foreign_keys` has been set.
 
         This covers all writes, because a trigger or a conflict clause lets even a plain INSERT
-        delete rows.
+        delete rows. It protects programs that never ran their schema's actions, so it does not
+        guard against an action that another connection is adding.
         """
-        if scanned.keyword == "pragma" and _SETS_FOREIGN_KEYS.search(scanned.text):
-            # SQLite ignores this pragma in a transaction.
-            self._expects_cascades = not self._connection.in_transaction
         if scanned.keyword in _NO_CASCADE:
             return
         if tables := self._binder.current_schema().cascading:
@@ -253,7 +250,7 @@ class Database:
         try:
             if not (self._expects_cascades or scanned.selects):
                 self._require_cascade_choice(scanned)
-            return self._binder.run(scanned, parameters, read)
+            result = self._binder.run(scanned, parameters, read)
         except (InexactNumber, ParameterTypeError) as error:
             raise _StatementError(str(error)) from None
         except UnicodeEncodeError:
@@ -261,6 +258,10 @@ class Database:
         except sqlite3.Error:
             self._aborted = self.strict and was_open and not connection.in_transaction
             raise
+        # SQLite ignores this pragma in a transaction.
+        if scanned.keyword == "pragma" and not was_open and _sets_foreign_keys(scanned.text):
+            self._expects_cascades = True
+        return result
 
     def _wait_for_locks(self, enabled: bool) -> None:
         """Enable or disable the busy timeout."""
@@ -283,6 +284,11 @@ class _StatementError(Exception):
     """An error that this module detects, worded like SQLite's C API where that has an
     equivalent.
     """
+
+
+def _sets_foreign_keys(pragma: str) -> bool:
+    words = tokens(pragma)[0]
+    return any(pair in (("foreign_keys", "="), ("foreign_keys", "(")) for pair in pairwise(words))
 
 
 def _table(cursor: sqlite3.Cursor) -> Table:

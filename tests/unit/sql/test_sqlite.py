@@ -132,10 +132,12 @@ def test_foreign_key_action_needs_a_choice(
     with closing(Database(str(tmp_path / "family.db"))) as database:
         for ignored in ("PRAGMA foreign_keys", "BEGIN", "PRAGMA foreign_keys = OFF", "COMMIT"):
             assert isinstance(database.execute(ignored, ()), Ok)
+        assert isinstance(database.execute("PRAGMA foreign_keys = ?", ("OFF",)), Err)
+        assert isinstance(database.execute("PRAGMA user_version -- foreign_keys = ON", ()), Ok)
         create_family(tmp_path / "family.db", action)
         assert "the table child has an ON DELETE or ON UPDATE action" in shown(database, sql)
         assert shown(database, "SELECT id FROM child") == "[%{id => 1}]"
-        database.execute(f"PRAGMA foreign_keys = {choice}", ())
+        database.execute(f'PRAGMA "Foreign_Keys" = {choice}', ())
         assert isinstance(database.execute(sql, ()), Ok)
         assert shown(database, "SELECT id FROM child WHERE id = 1") == rows
 
