@@ -51,7 +51,7 @@ _BATCH: Final = 50
 _EXPECTED: Final = re.compile(
     r"mesh node: (client \S+ (connected|refused|disconnected)|connection to \S+ closed)"
     r"|.* (created the store|had finished when a signal arrived|waits for the signal)"
-    r"|.* more unread signals within"
+    r"|.* (has finished with unread signals|more unread signals within)"
 )
 
 pack = msgpack.packb
