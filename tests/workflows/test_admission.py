@@ -9,8 +9,6 @@ from subprocess import CompletedProcess
 import pytest
 
 from tests.support import forking
-from tests.unit.store.old_store import OldStore
-from tests.upgrade.record_in_flight import FOLDER
 
 PROGRAM = """
 @entity service Starts do
@@ -59,15 +57,6 @@ def test_build_is_checked_again_after_a_let_that_uses_the_store(
     assert run(tmp_path, store, repaired).stdout == "new\n"
     rollback = run(tmp_path, store, PROGRAM, "compat")
     assert rollback.returncode == 3 and "such runs are blocked" in rollback.stdout
-
-
-@pytest.mark.slow
-def test_refused_build_does_not_migrate_the_store(tmp_path: Path) -> None:
-    store = OldStore(f"sqlite:{tmp_path}/store.db", 4).setting
-    source = (FOLDER / "main.mpl").read_text().replace("Workflow.sleep(", "Workflow.sleep(1 + ")
-    refused = run(tmp_path, store, source)
-    assert refused.returncode == 1 and "has the duration" in refused.stderr
-    assert "has not migrated the store" in refused.stderr
 
 
 @pytest.mark.slow

@@ -46,7 +46,7 @@ from meshrt.workflows.rules.record import (
 
 T = TypeVar("T")
 
-# The seconds by which the check delays a start. A migration doubles them.
+# The seconds by which the check delays a start.
 _BUDGET: Final = 4.0
 
 # The seconds of one statement that count, so that an outage does not use up the budget.

@@ -15,7 +15,7 @@ import msgpack
 
 from meshrt.schema import versions
 from meshrt.schema.versions import PatchHistory, is_among
-from meshrt.terms.digest import LEGACY_SIZE, has_replaced_fields, is_same_content
+from meshrt.terms.digest import has_replaced_fields, is_same_content
 from meshrt.terms.stored import UnreadableState, encode_term
 
 MAX_VALUE: Final = 1_024_000
@@ -104,8 +104,8 @@ class Operation(NamedTuple):
 
     @property
     def duration(self) -> bytes:
-        """The encoded duration of a wait. It is empty if Mesh 0.3.0 has recorded the wait."""
-        return self.digest if self.kind in WAITS and len(self.digest) < LEGACY_SIZE else b""
+        """The encoded duration of a wait. It is empty for any other operation."""
+        return self.digest if self.kind in WAITS else b""
 
     def __str__(self) -> str:
         return f"{self.kind} {self.name.removeprefix('Main.')}".rstrip()
@@ -282,7 +282,7 @@ class Replay:
             difference = f"has the types {requested.types} instead of {recorded.types}"
             raise self._mismatch(recorded, difference)
         if recorded.kind in WAITS:
-            if recorded.duration and recorded.duration not in self.accepted:
+            if recorded.duration not in self.accepted:
                 old, new = (wait.digest.decode(errors="replace") for wait in (recorded, requested))
                 shortcut = versions.ACCEPT_DURATION.format(old)
                 raise self._mismatch(recorded, f"has the duration {new} instead of {old}", shortcut)

@@ -92,8 +92,8 @@ class Positional:
     def to_term(self) -> Term:
         """Return the values of the fields, followed by the unknown ones.
 
-        Trailing optional fields with their defaults are omitted. A value of an earlier release thus
-        keeps its bytes, so reading a state does not change it, and a request keeps its digest.
+        Trailing optional fields with their defaults are omitted. A value thus keeps its bytes when
+        a field is appended, so reading a state does not change it, and a request keeps its digest.
         """
         values: list[Any] = [*map(self.__getattribute__, self._NAMES), *self.unknown_fields]
         for position, _, is_list in self._PARTS:

@@ -8,7 +8,6 @@ import time
 import traceback
 from collections import Counter, defaultdict
 from concurrent.futures import ProcessPoolExecutor
-from functools import partial
 from itertools import groupby
 from multiprocessing import get_context
 
@@ -19,10 +18,10 @@ from tests.support.command_arguments import positive
 _PROGRESS_INTERVAL = 100
 
 
-def _play(seed: int, *, is_legacy: bool) -> tuple[Counter[str], str, str]:
+def _play(seed: int) -> tuple[Counter[str], str, str]:
     """Return the counts of a sequence, and the kind and the report of its failure."""
     try:
-        return play(seed, is_legacy=is_legacy), "", ""
+        return play(seed), "", ""
     except Exception as failure:
         kind = str(failure).partition("\n")[0].partition(":")[0] or repr(failure)
         kind += "".join(f" ({note})" for note in getattr(failure, "__notes__", [])[:1])
@@ -34,11 +33,6 @@ def _parse_options() -> argparse.Namespace:
     parser.add_argument("--runs", type=positive, default=100, help="the number of sequences")
     parser.add_argument("--seed", type=int, default=0, help="the seed of the first sequence")
     parser.add_argument("--jobs", type=positive, default=1, help="the number of OS processes")
-    parser.add_argument(
-        "--legacy",
-        action="store_true",
-        help="test a runtime without versions of workflows, by the procedures of Mesh 0.3.0",
-    )
     return parser.parse_args()
 
 
@@ -50,7 +44,7 @@ def main() -> int:
     failed = 0
     start = time.monotonic()
     with ProcessPoolExecutor(options.jobs, get_context("fork"), prepare_process) as pool:
-        results = pool.map(partial(_play, is_legacy=options.legacy), seeds, chunksize=FAMILY_SIZE)
+        results = pool.map(_play, seeds, chunksize=FAMILY_SIZE)
         for seed, (events, kind, report) in zip(seeds, results, strict=True):
             counts += events
             if kind:

@@ -41,11 +41,10 @@ class Edit(NamedTuple):
 
 
 class Editor:
-    """A generator of programs and edits. With `is_legacy`, it deprecates no patch."""
+    """A generator of programs and edits."""
 
-    def __init__(self, random: Random, *, is_legacy: bool) -> None:
+    def __init__(self, random: Random) -> None:
         self._random = random
-        self._is_legacy = is_legacy
 
     def program(self) -> Program:
         """Return the first program of a sequence."""
@@ -141,7 +140,7 @@ class Editor:
 
     def _retire(self, program: Program, name: str) -> Edit:
         stage = stages(program.flow + program.child)[name]
-        if stage == "active" and not self._is_legacy and self._random.random() < 0.6:
+        if stage == "active" and self._random.random() < 0.6:
             return Edit("deprecate a patch", with_stage(program, name, "deprecated"))
         kind = "remove an active patch" if stage == "active" else "remove a deprecated patch"
         return Edit(kind, with_stage(program, name, "removed"))

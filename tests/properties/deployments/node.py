@@ -37,11 +37,10 @@ from meshrt.store.shards import SHARDING
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values.structs.workflows import Run, Signal
-from meshrt.workflows import api, client
+from meshrt.workflows import api
 from meshrt.workflows.admin.replay import Checker
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.registry import WORKFLOWS
-from meshrt.workflows.rules.requests import ResumeRun
 
 _run_trio = trio.run
 _current: Any = None
@@ -187,10 +186,6 @@ class Node:
 
     def signal(self, workflow: str, id: str, name: str, value: int) -> None:
         self._request(api.signal, Run(f"Main.{workflow}", id, "Int"), Signal(name, "Int"), value)
-
-    def resume(self, workflow: str, id: str) -> None:
-        address = client.address_of(Run(f"Main.{workflow}", id, "Int"))
-        self._request(client.send, self.driver, address, ResumeRun())
 
     def leave(self) -> None:
         self._request(Process.trio, self.driver.leave)

@@ -50,13 +50,12 @@ class _Help(NamedTuple):
     statement: Statement | None
 
 
-def play(seed: int, *, is_legacy: bool = False) -> Counter[str]:
+def play(seed: int) -> Counter[str]:
     """Play a sequence, and return the counts of its events.
 
     The notes of a failure are its last edit, and a report with the sources and all actions.
-    With `is_legacy`, the sequence uses only the functions and procedures of Mesh 0.3.0.
     """
-    sequence = _Sequence(seed, is_legacy)
+    sequence = _Sequence(seed)
     try:
         sequence.play()
     except Exception as failure:
@@ -69,11 +68,10 @@ def play(seed: int, *, is_legacy: bool = False) -> Counter[str]:
 
 
 class _Sequence:
-    def __init__(self, seed: int, is_legacy: bool) -> None:
+    def __init__(self, seed: int) -> None:
         self._family = seed // FAMILY_SIZE
         self._random = Random(seed)
         self._variant = seed % _VARIANTS
-        self._is_legacy = is_legacy
         self._builds: dict[Program, Build] = {}
         self._round = 0
         self.last_edit = "none"
@@ -89,10 +87,7 @@ class _Sequence:
         return "\n".join([*lines, "", *self.traffic.cluster.log])
 
     def _editor(self, purpose: str) -> Editor:
-        return Editor(
-            Random(f"{self._family} {self._variant} {self._round} {purpose}"),
-            is_legacy=self._is_legacy,
-        )
+        return Editor(Random(f"{self._family} {self._variant} {self._round} {purpose}"))
 
     def _build(self, program: Program) -> Build:
         build = self._builds.setdefault(program, Build(f"v{len(self._builds)}", program))
@@ -102,20 +97,19 @@ class _Sequence:
 
     def play(self) -> None:
         random = self._random
-        program = Editor(Random(self._family), is_legacy=self._is_legacy).program()
+        program = Editor(Random(self._family)).program()
         self._build(program)
         self.traffic.restore(stopped_runs(program, self._family))
         current = self._builds[program] = self._model.admitted[0]
         self._join(current)
-        for number in range(1 if self._is_legacy else random.choice((1, 1, 2, 3))):
+        for number in range(random.choice((1, 1, 2, 3))):
             self._round = number
             edit = self._editor("edit").edit(current.program)
             self.counts[f"{'refactorings' if edit.is_refactoring else 'edits'}: {edit.kind}"] += 1
             self.last_edit = edit.kind
             self.traffic.note(f"edit of {current}: {edit.kind}")
-            # Mesh 0.3.0 passes over the entries of a removed patch, which would hide other faults.
             is_retirement = edit.kind.startswith(("deprecate", "remove a"))
-            if is_retirement and (self._is_legacy or random.random() < 0.3):
+            if is_retirement and random.random() < 0.3:
                 self._finish_runs()
             current = self._upgrade(current, edit)
             if random.random() < (0.6 if is_retirement else 0.3) and len(self._model.admitted) > 1:
@@ -163,14 +157,11 @@ class _Sequence:
             helps = [self._read_help(build, int(line), text, doubtful) for line, text in findings]
             self.counts.update({f"refusals: {help_.kind}" for help_ in helps})
             return helps
-        for run in () if is_forced or self._is_legacy else doubtful:
+        for run in () if is_forced else doubtful:
             is_known = build.meaning(run.workflow) in [b.meaning(run.workflow) for b in earlier]
             assert is_known or model.may_continue(build, run), (
                 f"a new build starts although it cannot continue a run: {run.id}"
             )
-        if self._is_legacy:
-            self.traffic.cluster.settle()
-            self.traffic.resume()
         self.traffic.settle()
         return []
 
@@ -194,8 +185,6 @@ class _Sequence:
         if helps:
             new = self._repair(old, new, helps)
         self._complete_deployment()
-        if self._is_legacy and "patch" not in edit.kind:
-            self._repair_as_documented(old, edit)
         return new
 
     # Repairs.
@@ -290,19 +279,6 @@ class _Sequence:
             return result
         # The old path also restores a patch that the edit has deleted.
         return self._editor(f"repair {len(self._builds)}").patch(old, new)
-
-    def _repair_as_documented(self, old: Build, edit: Edit) -> None:
-        """Add a patch and resume any runs that block, as the documents of Mesh 0.3.0 say."""
-        self._keep_nodes(1)
-        for _ in range(3):
-            self.traffic.work()
-        if not self.traffic.blocked():
-            return
-        self._keep_nodes(0)
-        self._join(self._build(self._editor("repair").patch(old.program, edit.program)))
-        self.traffic.drain()
-        blocked = [run.id for run in self.traffic.blocked()]
-        assert not blocked, f"the documented repair blocks other runs: {blocked}"
 
     def _finish_runs(self) -> None:
         """Finish all runs. For a blocked one, start the version that its error names."""

@@ -167,10 +167,6 @@ class Traffic:
             self.settle()
         return bool(waiting)
 
-    def resume(self) -> None:
-        for run in self.blocked():
-            self._any_node().resume(run.workflow, run.id)
-
     def blocked(self) -> list[Run]:
         return [run for run in self.model.runs.values() if run.status.state == "blocked"]
 

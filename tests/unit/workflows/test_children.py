@@ -13,7 +13,6 @@ from meshrt.values.structs.workflows import Run, Stream
 from meshrt.workflows import api, streams
 from meshrt.workflows.admin import runs
 from meshrt.workflows.admin.requests import ChildrenFirst
-from meshrt.workflows.execution import Execution
 from meshrt.workflows.registry import TailCall
 from meshrt.workflows.rules.requests import ResumeRun
 from tests.unit.workflows.operating import addresses, in_trio, problems, send
@@ -254,17 +253,6 @@ def test_body_cannot_start_one_child_twice(program: Program, waits: bool) -> Non
     run.resume()
     program.wait(300)
     assert (run.state, program.effects) == ("completed", ["bill", "bill"])
-
-
-def test_repeated_start_in_a_journal_of_the_previous_release_is_replayed(
-    program: Program, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    child = program.workflow(program.step("bill"), name="child")
-    with monkeypatch.context() as patch:
-        patch.setattr(Execution, "_reuse", lambda *_: "")
-        run = program.run(partial(start, "a", child), partial(start, "a", child), receive)
-    run.signal()
-    assert (run.state, program.effects) == ("completed", ["bill"])
 
 
 def test_run_cannot_start_itself(program: Program) -> None:

@@ -109,18 +109,6 @@ def test_long_wait_does_not_get_the_deadline_of_a_removed_one(program: Program, 
     assert "has the duration 2592000000 instead of 3600000" in run.record.error
 
 
-@pytest.mark.parametrize(("ms", "state"), [(HOUR, "completed"), (2 * HOUR, "blocked")])
-def test_wait_of_the_previous_release_is_compared_by_its_deadline(
-    program: Program, ms: int, state: str
-) -> None:
-    flow = program.workflow(partial(sleep, ms))
-    with program.without_slots():
-        run = program.start(flow)
-        advance_on_peer(program, run, commands.Wait(Operation("sleep"), HOUR), "")
-    program.advance(HOUR)
-    assert run.state == state
-
-
 @pytest.mark.parametrize("hours", [2, 8])
 def test_accepted_duration_counts_from_the_start_of_the_wait(
     program: Program, deploy: Deployer, hours: int, monkeypatch: pytest.MonkeyPatch

@@ -10,7 +10,6 @@ from meshrt.process.core.spawning import spawn
 from meshrt.store.interface import StoreUnavailable, encode_key
 from meshrt.store.queries import run_expiry
 from meshrt.values import Ok
-from meshrt.workflows.rules.lifecycle import Lifecycle
 from tests.unit.workflows.program import HOUR, NOT_FOUND, WEEK, Program, receive, start
 
 RUNS = "SELECT key FROM _mesh_store_runs"
@@ -116,19 +115,3 @@ def test_pass_is_repeated_after_a_failure_of_the_store(
         program.wait(31_000)
     program.advance(60_000)
     assert run.result == NOT_FOUND
-
-
-@pytest.mark.parametrize("is_child", [False, True])
-def test_run_that_has_finished_under_the_previous_release_expires_by_its_timer(
-    program: Program, monkeypatch: pytest.MonkeyPatch, is_child: bool
-) -> None:
-    flow = program.workflow(int, name="old")
-    with monkeypatch.context() as patch:
-        patch.setattr(Lifecycle, "_postpone_expiry", lambda self: self._context.set_timer(WEEK))
-        parent = program.run(lambda: is_child and start("a", flow), receive)
-        run = program.handle(flow) if is_child else program.start(flow)
-    program.advance(WEEK)
-    assert run.result == (Ok(0) if is_child else NOT_FOUND)
-    parent.signal()
-    program.advance(WEEK)
-    assert (program.sql(RUNS), program.sql("SELECT 1 FROM _mesh_store_messages")) == ([], [])

@@ -64,9 +64,6 @@ RECORD = replace(
     failures=9,
     crashes=10,
     error="e",
-    limiter="l",
-    ticket=11,
-    is_granted=True,
     signals=(SignalCount(name="go", unread=2),),
     signal_count=12,
     watchers=(RUN,),
@@ -124,7 +121,6 @@ MESSAGES = [
     requests.Wake(),
     requests.Dismiss("t"),
     requests.Grant(Permit("pay", number=1, hosts=(2,))),
-    requests.OldGrant(unknown_fields=("pay", "ticket")),
     requests.CheckPermit("pay", number=1),
     requests.Subscribe(RUN),
     requests.Notify(),
@@ -141,7 +137,6 @@ MESSAGES = [
     limits.ReturnPermit("type", number=1, is_used=True),
     limits.Audit(WAITER, number=1, since=2),
     limits.NoteMissing(1),
-    limits.Rewind(),
     limits.ReadPage(),
     commands.Emit(1, 2, 3, (commands.Chunk("out", "Int", 4, b"v", 5, True),)),
     streams.ReadStream(text="out", after=1),
@@ -162,9 +157,6 @@ MESSAGES = [
     commands.Restart(b"a"),
     commands.Finish(None),
 ]
-
-
-OLD_MESSAGES = [f"limits {tag}" for tag in ("acquire", "renew", "start", "release", "refill")]
 
 
 def name_of(message: Positional) -> str:
@@ -225,7 +217,7 @@ def test_each_request_and_command_has_golden_bytes(program: Program) -> None:
     names = {f"commands {cls.TAG}" for cls in get_args(commands.Command)}
     for module, type_ in (("requests", run.address.type), ("limits", limits.TYPE)):
         names |= {f"{module} {tag}" for tag in runtime.TYPES[type_].handlers}
-    assert names - set(map(name_of, MESSAGES)) == {"requests advance", *OLD_MESSAGES}
+    assert names - set(map(name_of, MESSAGES)) == {"requests advance"}
 
 
 def test_entry_keeps_its_bytes_and_may_have_later_fields() -> None:

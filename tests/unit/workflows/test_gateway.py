@@ -11,9 +11,8 @@ from meshrt.entities import runtime
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.wire import statuses
-from meshrt.node.wire.connection import PeerInfo
 from meshrt.process.core.suspending import Suspending
-from meshrt.terms.stored import decode_term, encode_term
+from meshrt.terms.stored import encode_term
 from meshrt.values import Ok, Some, workflow_state
 from meshrt.workflows import api, client, gateway, schedule_api, streams
 from tests.unit.workflows.fake_gateway import Gateway
@@ -70,18 +69,6 @@ def test_client_starts_signals_reads_and_cancels_a_run(program: Program, node: G
         (Delivery.EXACTLY_ONCE, ""),
         (Delivery.REPEATABLE, ""),
     ]
-
-
-def test_client_of_0_3_0_gets_only_the_fields_that_it_knows(
-    program: Program, node: Gateway
-) -> None:
-    request = Request(
-        "workflow.read", (*program.run(receive).address, None), 1, Delivery.REPEATABLE
-    )
-    record = decode_term(program.call(Suspending(node.exchange), node, request)[1])
-    node.peer = PeerInfo("old", 1)
-    old = decode_term(program.call(Suspending(node.exchange), node, request)[1])
-    assert old == record[:37] != record
 
 
 def test_signal_that_arrives_twice_is_stored_once(program: Program, node: Gateway) -> None:

@@ -19,8 +19,6 @@ from meshrt.python import current_step
 from meshrt.values import Ok, Panic
 from meshrt.workflows import api
 from meshrt.workflows.registry import TailCall
-from meshrt.workflows.rules.lifecycle import CHANGED_KEYS
-from meshrt.workflows.rules.record import Record
 from tests.unit.workflows.program import (
     GO,
     HOUR,
@@ -49,14 +47,6 @@ def in_job(function: Callable[[], Any]) -> Any:
 def ignoring_panics(function: Callable[[], Any]) -> None:
     with suppress(Panic):
         function()
-
-
-def as_previous_release(begin: Callable[[], RunHandle]) -> RunHandle:
-    """Call `begin` while records are stored without the fields that Mesh 0.3.0 lacks."""
-    to_term = Record.to_term
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(Record, "to_term", lambda record: to_term(record)[:37])
-        return begin()
 
 
 @pytest.mark.parametrize("call", [directly, in_job, ignoring_panics])
@@ -92,35 +82,6 @@ def test_derived_keys_are_stable_distinct_and_short() -> None:
     names = [None, "", "1", "?", "\ud800", "é\r\n", "x" * 999, "x" * 1000]
     keys = {StepKey(f"{'f' * 32}-{n}").read(name) for n in (1, 11, 10**8 - 1) for name in names}
     assert len(keys) == 24 and all(re.fullmatch(r"[a-zA-Z0-9_-]{,64}", key) for key in keys)
-
-
-def test_call_of_the_previous_release_keeps_its_nested_keys(program: Program) -> None:
-    pay = program.step("pay", api.idempotency_key)
-    order = program.step("order", lambda: (pay(), pay()), failures=2, interruptible=True)
-    run = as_previous_release(lambda: program.run(order, order))
-    program.advance(1000)
-    program.advance(2000)
-    assert pay.keys[:2] == [f"{order.keys[0]}-Main.pay-{number}" for number in (1, 2)]
-    assert run.journal == ["step order returned"] and run.state == "blocked"
-
-
-def test_call_of_the_previous_release_gets_new_keys_only_by_a_resumption(program: Program) -> None:
-    pay = program.step("pay", partial(api.idempotency_key, "a"), failures=1)
-    run = as_previous_release(lambda: program.run(pay))
-    program.advance(1000)
-    assert (run.state, run.record.error) == ("blocked", CHANGED_KEYS)
-    run.resume()
-    assert run.result == Ok(StepKey(pay.keys[0]).read("a"))
-
-
-def test_call_that_the_previous_release_only_queued_gets_new_keys(program: Program) -> None:
-    pay = program.step("pay", partial(api.idempotency_key, "a"), concurrency=1)
-    with program.holding_casts():
-        run = as_previous_release(lambda: program.run(pay))
-        assert run.state == "queued"
-    run.request("dismiss", "")
-    program.wait(2000)
-    assert run.state == "completed"
 
 
 def test_run_is_kept_while_the_step_that_started_it_can_run_again(program: Program) -> None:

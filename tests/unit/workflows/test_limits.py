@@ -10,7 +10,7 @@ import pytest
 from meshrt.store.interface import encode_key
 from meshrt.terms.stored import encode_term
 from meshrt.workflows.rules import limits
-from meshrt.workflows.rules.backlog import Waiter
+from meshrt.workflows.rules.backlog import START, Waiter
 from meshrt.workflows.rules.limits import Audit, Limiter, LimiterState, NoteMissing, Tick
 from meshrt.workflows.rules.record import Limit
 
@@ -115,7 +115,7 @@ def test_long_queue_keeps_its_order_in_a_small_state_and_reads_each_row_about_on
 def test_queue_that_only_the_index_has_is_read_to_its_end() -> None:
     queue = Queue(1000).add(0)
     queue.index = {run: Waiter(5, run, 0, encode_key(str(run)), "type") for run in range(1, 600)}
-    queue.apply(Limiter.rewind, limits.Rewind())
+    queue.apply(lambda limiter: setattr(limiter.backlog, "cursor", START))
     assert queue.granted == [*range(600)]
 
 

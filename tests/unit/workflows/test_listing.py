@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -19,12 +18,11 @@ from meshrt.terms.stored import decode_term, encode_term
 from meshrt.values import Err, Ok, Panic, workflow_state
 from meshrt.values.collections.map import Map
 from meshrt.values.structs.workflows import RunStatus
-from meshrt.workflows import api, listing, outcomes
+from meshrt.workflows import api, listing
 from meshrt.workflows.admin import runs as stored_runs
 from meshrt.workflows.registry import TailCall, Workflow
-from meshrt.workflows.rules.lifecycle import Lifecycle
 from tests.unit.workflows.fake_gateway import Gateway
-from tests.unit.workflows.program import NOT_FOUND, WEEK, Program, receive, start_with, status
+from tests.unit.workflows.program import WEEK, Program, receive, start_with, status
 
 ANN = Map({"tenant": "ann"})
 TAG_ROWS = "SELECT stream FROM _mesh_store_journal WHERE stream LIKE '#%'"
@@ -160,32 +158,10 @@ def test_only_a_run_that_returns_an_error_has_failed(program: Program) -> None:
     cancelled.cancel()
     for run in ok, err, cancelled:
         assert program.call(status, run.run)._0.failed == (run is err)
-        # Mesh 0.3.0 wrote no flag.
-        assert outcomes.status_of(replace(run.record, is_failed=False))._0.failed == (run is err)
 
 
-def test_status_that_an_earlier_release_has_stored_is_readable() -> None:
+def test_stored_status_without_its_optional_field_is_readable() -> None:
     current = RunStatus(workflow_state.Waiting, "sleep", "", 1)
     fields = msgpack.unpackb(encode_term(current), strict_map_key=False)
     old = {key: fields[key] for key in (codec.STRUCT, "state", "operation", "error", "attempts")}
     assert decode_term(msgpack.packb(old)) == current
-
-
-def test_filter_finds_the_failed_runs_of_the_previous_release(
-    program: Program, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    def finish_as_before(self: Lifecycle) -> None:
-        self._record.is_failed = False
-        self._context.set_timer(WEEK)
-
-    workflow = program.workflow(lambda result: result)
-    with monkeypatch.context() as patch:
-        patch.setattr(Lifecycle, "_postpone_expiry", finish_as_before)
-        runs = [program.start(workflow, *item) for item in [("ok", Ok(1)), ("err", Err(1))]]
-    program.restart()
-    program.advance(WEEK - 1)
-    for id_, failed in ("ok", False), ("err", True):
-        found = program.call(Suspending(partial(listing.find, failed=failed)), workflow, 9)
-        assert [listed[0] for listed in found] == [id_]
-    program.advance(1)
-    assert [run.result for run in runs] == [NOT_FOUND] * 2
