@@ -102,15 +102,15 @@ class FunctionBuilder:
 
     def in_process(self, convert: str, function: str, arguments: list[str]) -> str:
         """Return an expression that calls `function` in a new process, or as a client."""
-        source, name = "python.inbound_calls", "in_process"
+        source, name = "meshrt.python.inbound_calls", "in_process"
         if self.transaction:
-            source, name = "workflows.transactional_start", "start_in"
+            source, name = "meshrt.workflows.transactional_start", "start_in"
             convert = f"{self.transaction}, {convert}"
         elif self.is_request:
-            source, name = "python.cluster_calls", "in_cluster"
+            source, name = "meshrt.python.cluster_calls", "in_cluster"
         elif self.is_service:
-            source, name = "python.client", "call_service"
-        caller = self.module.runtime(f"meshrt.{source}", name + "_async" * self.awaits)
+            source, name = "meshrt.python.client", "call_service"
+        caller = self.module.runtime(source, name + "_async" * self.awaits)
         called = f"{caller}({', '.join([convert, function, *arguments])})"
         return f"await {called}" if self.awaits else called
 
