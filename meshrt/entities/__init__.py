@@ -1,6 +1,6 @@
 """Durable entities: services that are addressed by key and keep their state in a store.
 
-    interface      the only package that workflows, continuity and singletons import
+    interface      the only package that workflows and continuity import
     rules          the state machines, without I/O
     schemas        the check of a build against the store
     admin          the operations of `meshc entities` and `meshc store verify`
@@ -11,6 +11,7 @@
     runtime        starts and stops the program's driver
     driver         runs the rules on Trio and the scheduler
     lease_driver   runs the bodies of leases
+    singleton_leases  the leases under which singletons run
     member_jobs    runs the jobs that outlast stalls and outages
     writer         the sequence of store operations
     query_batches  the reads that several processes share

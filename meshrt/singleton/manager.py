@@ -20,7 +20,7 @@ from __future__ import annotations
 from collections.abc import Callable, Generator
 from functools import partial
 from time import monotonic
-from typing import Any, Final
+from typing import Any, Final, Protocol
 
 import trio
 
@@ -42,8 +42,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import STARTED
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.process.core.trio_call import exit_of
-from meshrt.system.settings import STORE
-from meshrt.values import Err, Panic
+from meshrt.values import Err, Panic, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.values.structs.typed_names import Name, global_name
 
@@ -63,8 +62,25 @@ _SLOW_START: Final = 10
 _MAX_NAME_BYTES: Final = 500
 
 
-def start(me: Process, name: Name, function: Callable[..., Any]) -> Generator[Any, Any, Process]:
-    """Implement `Singleton.start`."""
+class Leases(Protocol):
+    """The leases of a store that all nodes share. The layer of entities implements them."""
+
+    def hold(
+        self, me: Process, name: str, function: Callable[..., Any], *, is_spared: bool
+    ) -> Generator[Any, Any, Variant]:
+        """Run `function` under the lease `name`. A drain kills it unless `is_spared`.
+
+        Returns `Ok` with its result, or `Err` if the lease is unavailable or was lost.
+        """
+
+    def is_isolated(self) -> bool:
+        """Return whether the store shows a larger group of nodes that cannot reach this one."""
+
+
+def start(
+    me: Process, name: Name, function: Callable[..., Any], leases: Leases | None
+) -> Generator[Any, Any, Process]:
+    """Implement `Singleton.start`. `leases` is None if the nodes share no store."""
     if is_client():
         raise Panic("a client cannot run a singleton. Call `Singleton.start` on the nodes")
     if not name.text.isprintable() or len((name.text + name.type).encode()) > _MAX_NAME_BYTES:
@@ -82,7 +98,8 @@ def start(me: Process, name: Name, function: Callable[..., Any]) -> Generator[An
             f"the singleton `{name.text}` cannot be {child.restart}, because another node starts "
             "it again when it exits. Make it permanent, or use a workflow for work that runs once"
         )
-    return (yield from start_supervisor(me, _manage, False, name, function, child.shutdown))
+    arguments = name, function, child.shutdown, leases
+    return (yield from start_supervisor(me, _manage, False, *arguments))
 
 
 def get(me: Process, name: Name, ms: int) -> Generator[Any, Any, Pid]:
@@ -105,19 +122,14 @@ def _lock_name(name: Name) -> str:
     return f"Singleton {name.text}"
 
 
-def _is_isolated() -> bool:
-    """Return whether the store shows a larger group of nodes that cannot reach this one."""
-    if not STORE.is_set():
-        return False
-    from meshrt.entities.interface.leases import is_isolated
-
-    return is_isolated()
-
-
 def _manage(
-    me: Process, name: Name, function: Callable[..., Any], shutdown: int | None
+    me: Process,
+    name: Name,
+    function: Callable[..., Any],
+    shutdown: int | None,
+    leases: Leases | None,
 ) -> Generator[Any, Any, None]:
-    singleton = _Singleton(me, name, function, shutdown)
+    singleton = _Singleton(me, name, function, shutdown, leases)
     candidate = job.start(me, Suspending(singleton.run_candidate))
     candidate.at_exit(lambda _: me.exit(candidate, candidate.exit_reason or NOPROC, linked=False))
     yield from supervise(me, "Singleton", "simple_one_for_one", 0, 0, [singleton.template])
@@ -127,13 +139,19 @@ class _Singleton:
     """This node's part of the singleton `name`. `template` specifies the child of `manager`."""
 
     def __init__(
-        self, manager: Process, name: Name, function: Callable[..., Any], shutdown: int | None
+        self,
+        manager: Process,
+        name: Name,
+        function: Callable[..., Any],
+        shutdown: int | None,
+        leases: Leases | None,
     ) -> None:
         state = supervisor_state(manager)
         assert state is not None
         # Without a start function, `Supervisor.start_child` cannot add a second instance.
         self.template = Child(name.text, None, "temporary", shutdown)
         self._function = function
+        self._leases = leases
         self._manager = manager
         self._state = state
         self._node = api.program_node()
@@ -147,7 +165,9 @@ class _Singleton:
     @property
     def _may_run(self) -> bool:
         # After `Node.stop`, the name seems to be free, although the cluster still runs an instance.
-        return not (self._node.has_left or _is_isolated())
+        if self._node.has_left:
+            return False
+        return self._leases is None or not self._leases.is_isolated()
 
     @property
     def _may_take_over(self) -> bool:
@@ -162,10 +182,8 @@ class _Singleton:
         while True:
             if not self._may_take_over:
                 outcome = None
-            elif STORE.is_set():
-                from meshrt.entities.interface import leases
-
-                outcome = yield from leases.hold(me, self._lock, term, is_spared=True)
+            elif self._leases is not None:
+                outcome = yield from self._leases.hold(me, self._lock, term, is_spared=True)
             else:
                 outcome = yield from job.wait(me, job.start(me, term))
             if isinstance(outcome, Err) and outcome != previous and not self._is_leaving:

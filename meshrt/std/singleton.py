@@ -36,9 +36,10 @@ def start(me: Process, name: Name, function: Callable[..., Any]) -> Generator[An
     Example: Process.alive(Supervisor.start_child(spawn(Taxis),
         fn -> Singleton.start(Name.of("fleet"), fn -> spawn(Fleet) end) end))
     """
+    from meshrt.entities.singleton_leases import shared_leases
     from meshrt.singleton import manager
 
-    return (yield from manager.start(me, name, function))
+    return (yield from manager.start(me, name, function, shared_leases()))
 
 
 @mesh("Singleton.get", "(Name<T>) -> Pid<T>", suspends=True)

@@ -1,4 +1,4 @@
-"""The interface of entities for the layers that build on them: workflows, continuity, singletons.
+"""The interface of entities for the layers that build on them: workflows and continuity.
 
 Those layers import nothing else from `meshrt.entities`, which an import contract enforces. They see
 the driver and a turn only as protocols, so mypy rejects the use of any other attribute. The real
