@@ -30,7 +30,7 @@ from meshrt.library.types import LIBRARY_TYPES
 _LITERALS = (tree.Int, tree.Float, tree.Bool, tree.Unit, tree.Atom, tree.Closure)
 
 # The values of these constructs come from their blocks, which have assertions of their own.
-_CONTROL = (tree.If, tree.Case, tree.Receive, tree.While, tree.For, tree.Break, tree.Continue)
+_CONTROL = tree.Branching | tree.Loop | tree.LoopExit
 
 _Term = tuple[str, str, tuple[int, ...]]
 _ANY: _Term = ("variable", "", ())
@@ -94,7 +94,7 @@ class Assertions:
         A tail call of Mesh code must remain a tail call. The callee asserts the result instead,
         and so does the first caller that is not in tail position.
         """
-        if isinstance(node, (*_CONTROL, tree.PythonCode)):
+        if isinstance(node, _CONTROL | tree.PythonCode):
             return False
         callees = tail_callees(tree.Block(node.span, (node,)), lambda link: link.op in ("::", "<>"))
         return not is_returned or all(map(self._is_built_in, callees))

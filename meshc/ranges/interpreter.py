@@ -786,6 +786,7 @@ def _is_built_in(ref: object) -> bool:
 
 
 _Rule = Callable[[Interpreter, Any, Env], Value]
+# A rule only adds precision. `_evaluate_unmodelled` is correct for any class that is missing here.
 _RULES: dict[type, _Rule] = {
     **dict.fromkeys(
         (tree.Interpolation, tree.StructLiteral, tree.StructUpdate, tree.Json, tree.FieldInit),

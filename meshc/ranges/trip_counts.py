@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from meshc.syntax import tree
+from meshc.syntax.branching import branch_blocks, selectors
 from meshc.syntax.walk import children
 from meshc.types.terms.term import UNIT
 from meshc.types.typed import TypedModule
@@ -21,12 +22,9 @@ def full_lists(module: TypedModule) -> frozenset[tree.For]:
         if isinstance(node, tree.Block):
             stack += [(statement, False) for statement in node.statements[:-1]]
             stack += [(statement, is_used) for statement in node.statements[-1:]]
-        elif isinstance(node, tree.If):
-            stack.append((node.condition, True))
-            stack += [(block, is_used) for block in (node.then, node.orelse) if block is not None]
-        elif isinstance(node, tree.Case):
-            stack.append((node.subject, True))
-            stack += [(arm.body, is_used) for arm in node.arms]
+        elif isinstance(node, tree.Branching):
+            stack += [(selector, True) for selector in selectors(node)]
+            stack += [(block, is_used) for block in branch_blocks(node) if block is not None]
         elif isinstance(node, tree.For):
             is_used = is_used and module.types.get(node, UNIT) != UNIT
             if is_used and node.guard is None and not _skips(node.body):
@@ -34,7 +32,7 @@ def full_lists(module: TypedModule) -> frozenset[tree.For]:
             stack += [(node.iterable, True), (node.body, is_used)]
         elif isinstance(node, tree.Let):
             stack.append((node.value, not isinstance(node.pattern, tree.PWildcard)))
-        elif isinstance(node, tree.Closure | tree.FunctionDef | tree.While):
+        elif isinstance(node, tree.Closure | tree.FunctionDef | tree.Loop):
             # The caller of a closure may discard its result.
             stack += [(child, False) for child in children(node)]
         else:
@@ -47,7 +45,7 @@ def _skips(body: tree.Node) -> bool:
     stack = [body]
     while stack:
         node = stack.pop()
-        if isinstance(node, tree.Continue):
+        if isinstance(node, tree.LoopExit) and not isinstance(node, tree.Break):
             return True
         stack.extend(children(node))
     return False

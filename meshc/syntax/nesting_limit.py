@@ -45,8 +45,8 @@ def may_exceed_python_limits(module: tree.Module) -> bool:
         node, depth = stack.pop()
         if depth > _SAFE_DEPTH:
             return True
-        depth += _DEPTH_OF_LOOP if isinstance(node, tree.For | tree.While) else 1
-        step = isinstance(node, tree.Block | tree.Case | tree.Receive)
+        depth += _DEPTH_OF_LOOP if isinstance(node, tree.Loop) else 1
+        step = isinstance(node, tree.Block | tree.Branching) and not isinstance(node, tree.If)
         stack += [(child, depth + step * at) for at, child in enumerate(children(node))]
     return False
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from meshc.syntax import tree
+from meshc.syntax.branching import branch_blocks, has_branch_value, selectors
 from meshc.syntax.walk import children
 
 
@@ -33,30 +34,21 @@ def tail_callees(
                 stack.extend((s, False, looped) for s in first if s is not None)
                 if last is not None:
                     stack.append((last, tail, looped))
-            case tree.If():
-                stack.append((node.condition, False, looped))
-                stack.append((node.then, tail, looped))
-                if node.orelse is not None:
-                    stack.append((node.orelse, tail, looped))
-            case tree.Case() | tree.Receive():
-                if isinstance(node, tree.Case):
-                    stack.append((node.subject, False, looped))
-                elif node.after_body is not None:
-                    stack.append((node.after_body, tail, looped))
-                stack.extend((arm.body, tail, looped) for arm in node.arms)
             case tree.Return():
                 if node.value is not None:
                     stack.append((node.value, not looped, looped))
             case tree.Binary() if node.op in ("and", "or") or (tail and behind and behind(node)):
                 stack.append((node.left, False, looped))
                 stack.append((node.right, tail, looped))
-            case tree.While() | tree.For():
-                stack.extend((child, False, True) for child in children(node))
             case tree.Call() | tree.Pipe():
                 if tail:
                     yield node.callee
                 stack.extend((child, False, looped) for child in children(node))
+            case _ if isinstance(node, tree.Branching):
+                stack.extend((selector, False, looped) for selector in selectors(node))
+                stack.extend((block, tail, looped) for block in branch_blocks(node) if block)
             case _:
+                looped = looped or isinstance(node, tree.Loop)
                 stack.extend((child, False, looped) for child in children(node))
 
 
@@ -71,12 +63,8 @@ def final_statements(start: tree.Node) -> Iterator[tree.Node]:
         node = stack.pop()
         if isinstance(node, tree.Block):
             stack += node.statements[-1:]
-        elif isinstance(node, tree.If) and node.orelse is not None and node.has_else():
-            stack += [node.then, node.orelse]
-        elif isinstance(node, tree.Case | tree.Receive):
-            stack += [arm.body for arm in node.arms]
-            if isinstance(node, tree.Receive) and node.after_body is not None:
-                stack.append(node.after_body)
+        elif isinstance(node, tree.Branching) and has_branch_value(node):
+            stack += filter(None, branch_blocks(node))
         else:
             yield node
 

@@ -69,7 +69,8 @@ def _statements(f: Lowerer, node: tree.Block, dest: Destination, out: Statements
             if statement is last:
                 f.finish_unit(dest, out)
         else:
-            f.into(statement, statement_dest, out)  # type: ignore[arg-type]
+            assert not isinstance(statement, tree.Definition)
+            f.into(statement, statement_dest, out)
         f.py.back(before)
         if out and isinstance(out[-1], ast.Return | ast.Break | ast.Continue):
             return

@@ -104,10 +104,10 @@ def _only_expression(block: tree.Block | None) -> tree.Expr | None:
     if block is None or len(block.statements) != 1:
         return None
     statement = block.statements[0]
-    return statement if isinstance(statement, _EXPRESSIONS) else None
+    return statement if isinstance(statement, tree.Expr) else None
 
 
-_EXPRESSIONS = tree.Expr.__args__
+# A class that is missing here is lowered with statements, which is always correct.
 _SIMPLE_NODES = frozenset(
     {
         tree.Int,
@@ -275,7 +275,10 @@ def _iterable(f: Lowerer, node: tree.For, out: Statements) -> ast.expr:
     if operand or isinstance(f.type_of(source), TVar):
         cursor_of = f.module.names.import_name("meshrt.values.collections.iter", "cursor_of")
         return f.py.call(cursor_of, [value])
-    leaves = any(isinstance(n, tree.Break | tree.Return | tree.Try) for n in descendants(node))
+    leaves = any(
+        isinstance(part, tree.FunctionExit | tree.LoopExit) and not isinstance(part, tree.Continue)
+        for part in descendants(node)
+    )
     return as_iterable(f, value) if leaves else as_eager_iterable(f, value)
 
 

@@ -99,7 +99,7 @@ def _record_portable(module: ModuleContext, unit: Unit, result: ast.AST) -> None
 def _ends_in_branches(clause: tree.Clause) -> bool:
     """Return whether a clause ends in a branching construct. In `main`, branch types may differ."""
     last = clause.body.statements[-1:]
-    return any(isinstance(statement, tree.If | tree.Case | tree.Receive) for statement in last)
+    return any(isinstance(statement, tree.Branching) for statement in last)
 
 
 def clauses_as(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from meshc.diagnostics.diagnostic import Label
 from meshc.modules.naming import stored_name_of
 from meshc.syntax import tree
+from meshc.syntax.branching import branch_blocks
 from meshc.syntax.tail_calls import final_statements, results_of, tail_callees
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.origins import overload_of
@@ -159,11 +160,11 @@ def _result_callees(cx: Context, body: tree.Block) -> set[tree.Node]:
     """Return the callees of the tail calls whose result is the result of `body`."""
     callees: set[tree.Node] = {*tail_callees(body)}
     # An `if` without `else` yields `()`, which equals the result of a call only for that type.
-    stack: list[tree.Node] = [result for result in results_of(body) if isinstance(result, tree.If)]
+    stack: list[tree.Node] = [node for node in results_of(body) if isinstance(node, tree.Branching)]
     while stack:
         node = stack.pop()
-        if isinstance(node, tree.If):
-            for branch in filter(None, (node.then, node.orelse)):
+        if isinstance(node, tree.Branching):
+            for branch in filter(None, branch_blocks(node)):
                 stack += final_statements(branch)
         elif isinstance(node, tree.Call | tree.Pipe) and not _is_unit(cx, node):
             callees.discard(node.callee)

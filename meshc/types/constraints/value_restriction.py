@@ -75,7 +75,7 @@ def _receives_repeatedly(body: tree.Block) -> bool:
         node, repeats = stack.pop()
         if isinstance(node, tree.Receive):
             receives += 2 if repeats else 1
-        repeats |= isinstance(node, tree.For | tree.While | tree.Closure | tree.FunctionDef)
+        repeats |= isinstance(node, tree.Loop | tree.Closure | tree.FunctionDef)
         stack += [(child, repeats) for child in children(node)]
     return receives > 1
 

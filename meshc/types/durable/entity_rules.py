@@ -33,7 +33,7 @@ _EFFECTS = {
     "Workflow.cancel": "cancels a run",
     "Workflow.resume": "resumes a run",
 }
-_BRANCHES = (tree.If, tree.Case, tree.For, tree.While, tree.Try, tree.Closure, tree.FunctionDef)
+_BRANCHES = tree.Branching | tree.Loop | tree.Try | tree.Closure | tree.FunctionDef
 
 
 def check_entities(cx: Context, modules: Modules) -> None:

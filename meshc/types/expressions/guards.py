@@ -7,19 +7,12 @@ not checked.
 
 from __future__ import annotations
 
+from typing import assert_never
+
 from meshc.syntax import tree
 from meshc.syntax.walk import children
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.refs import ClientRef, LibraryRef
-
-_EFFECTS: dict[type, str] = {
-    tree.Send: "sending a message",
-    tree.Spawn: "starting a process",
-    tree.Link: "linking processes",
-    tree.Receive: "`receive`",
-}
-_LEAVING: dict[type, str] = {tree.Return: "`return`", tree.Try: "`?`"}
-_LEAVING_LOOP: dict[type, str] = {tree.Break: "`break`", tree.Continue: "`continue`"}
 
 
 def check_guard(cx: Context, guard: tree.Expr, *, of_clause: bool = False) -> None:
@@ -35,11 +28,13 @@ def _check(cx: Context, guard: tree.Expr, of_clause: bool) -> None:
     stack: list[tuple[tree.Node, bool, bool]] = [(guard, False, False)]
     while stack:
         node, inner, in_loop = stack.pop()
-        effect = _EFFECTS.get(type(node)) or _effect_of_use(cx, node)
-        if effect is None and not inner:
-            effect = _LEAVING.get(type(node)) or (
-                None if in_loop else _LEAVING_LOOP.get(type(node))
-            )
+        effect = _effect_of_use(cx, node)
+        if isinstance(node, tree.Effectful):
+            effect = _effect_of_construct(node)
+        elif not inner and (
+            isinstance(node, tree.FunctionExit) or (isinstance(node, tree.LoopExit) and not in_loop)
+        ):
+            effect = effect or _name_of_exit(node)
         if effect is not None:
             message = f"invalid guard: {effect} is not allowed"
             label = "a guard must not have side effects"
@@ -51,8 +46,38 @@ def _check(cx: Context, guard: tree.Expr, of_clause: bool) -> None:
             cx.error("E0013", message, node.span, label=label, helps=[help_], warning=of_clause)
             return
         inner = inner or isinstance(node, tree.Closure)
-        is_loop = isinstance(node, tree.For | tree.While)
+        is_loop = isinstance(node, tree.Loop)
         stack.extend((child, inner, in_loop or is_loop) for child in reversed(children(node)))
+
+
+def _effect_of_construct(node: tree.Effectful) -> str | None:
+    match node:
+        case tree.Send():
+            return "sending a message"
+        case tree.Spawn():
+            return "starting a process"
+        case tree.Link():
+            return "linking processes"
+        case tree.Receive():
+            return "`receive`"
+        case tree.SelfPid() | tree.PythonCode():
+            return None
+        case _:
+            assert_never(node)
+
+
+def _name_of_exit(node: tree.FunctionExit | tree.LoopExit) -> str:
+    match node:
+        case tree.Return():
+            return "`return`"
+        case tree.Try():
+            return "`?`"
+        case tree.Break():
+            return "`break`"
+        case tree.Continue():
+            return "`continue`"
+        case _:
+            assert_never(node)
 
 
 def _effect_of_use(cx: Context, node: tree.Node) -> str | None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from types import NoneType
+from typing import assert_never
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest
@@ -116,9 +117,11 @@ def _check(
     elif isinstance(pattern, tree.POr):
         alternatives = [(alternative, expected) for alternative in pattern.alternatives]
         bindings.update(_check_or(cx, pattern, alternatives, origin))
-    else:
+    elif isinstance(pattern, tree.PAs):
         _check(cx, pattern.pattern, expected, bindings, origin)
         bindings[pattern.name] = expected
+    else:
+        assert_never(pattern)
 
 
 def _of_head(head: tree.Pattern, origin: Origin | None) -> Origin | None:

@@ -7,6 +7,7 @@ from itertools import pairwise
 
 from meshc.source import Source, Span
 from meshc.syntax import tree
+from meshc.syntax.branching import branch_blocks
 from meshc.tools.formatter import format_source
 from meshc.tools.ide.symbols import Symbol
 from meshc.tools.lsp.actions.code_action import REWRITE, CodeAction, Edit, apply_edits, indent_at
@@ -270,12 +271,11 @@ class _Handler:
             else:
                 reply = "reply"
                 edits.append((statement.span, f"let reply = {source_of(statement.args[1])}"))
-        if isinstance(last, tree.If) and last.orelse is not None:
-            for branch in (last.then, last.orelse):
+        if isinstance(last, tree.Branching) and not isinstance(last, tree.Receive):
+            for branch in branch_blocks(last):
+                if branch is None:
+                    raise _NotPossible
                 self._finish(branch, reply, edits, left)
-        elif isinstance(last, tree.Case):
-            for arm in last.arms:
-                self._finish(arm.body, reply, edits, left)
         elif (
             isinstance(last, tree.Call)
             and isinstance(last.callee, tree.Name)

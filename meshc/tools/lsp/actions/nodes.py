@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from meshc.source import Span
 from meshc.syntax import tree
+from meshc.syntax.branching import branch_blocks
 from meshc.syntax.walk import children
 from meshc.tools.ide.workspace import Analysis
 
@@ -38,9 +39,7 @@ def results(block: tree.Block) -> Iterator[tree.Node]:
         node = stack.pop()
         if isinstance(node, tree.Block) and node.statements:
             stack.append(node.statements[-1])
-        elif isinstance(node, tree.If) and node.orelse is not None:
-            stack += [node.orelse, node.then]
-        elif isinstance(node, tree.Case):
-            stack += [arm.body for arm in reversed(node.arms)]
+        elif isinstance(node, tree.Branching) and all(blocks := branch_blocks(node)):
+            stack += filter(None, reversed(blocks))
         else:
             yield node

@@ -190,9 +190,7 @@ def _inline(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeActi
             if _runs_before(following, use):
                 return
             value = view.text[slice(*statement.value.span)]
-            if isinstance(
-                statement.value, tree.Binary | tree.Pipe | tree.Unary | tree.If | tree.Case
-            ):
+            if isinstance(statement.value, tree.Binary | tree.Pipe | tree.Unary | tree.Branching):
                 value = f"({value})"
             value = view.analysis.names.replacement(uses[0], value)
             let_span = Span(statement.span.start, following.span.start)
@@ -209,11 +207,15 @@ def _runs_before(statement: tree.Statement, use: Span) -> bool:
     while stack:
         node = stack.pop()
         if (
-            isinstance(node, tree.Closure | tree.For | tree.While)
+            isinstance(node, tree.Closure | tree.Loop)
             and node.span.start <= use.start < node.span.end
         ):
             return True
-        if isinstance(node, tree.Call | tree.Send | tree.Spawn) and node.span.end <= use.start:
+        if (
+            isinstance(node, tree.Call | tree.Effectful)
+            and not isinstance(node, tree.SelfPid)
+            and node.span.end <= use.start
+        ):
             return True
         stack.extend(children(node))
     return False

@@ -27,7 +27,7 @@ from meshc.types.terms.term import TCon, TFun, Type, free_variables, prune
 from meshc.types.typed import TypedModule
 
 _DIGITS: Final = 24
-_JUMPS: Final = (tree.Try, tree.Return, tree.Break, tree.Continue)
+_JUMPS: Final = tree.FunctionExit | tree.LoopExit
 _ROW: Final = "(row)"
 
 

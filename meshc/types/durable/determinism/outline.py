@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Generator, Iterable, Mapping, Sequence
 from enum import Flag
 from hashlib import blake2b
-from typing import Any, Final, NamedTuple, cast
+from typing import Any, Final, NamedTuple, assert_never, cast
 
 from meshc.source import Span
 from meshc.syntax import tree
@@ -101,6 +101,8 @@ class Outline(NamedTuple):
 
 # A computation that yields those on which it depends, and receives their values.
 _Task = Generator[Any, _Value, _Value]
+# Code that runs only under a condition. None is a missing `else`.
+_Branch = tree.Block | tree.Arm | tree.Clause | tree.Loop | None
 
 
 def version_of(world: GlobalEnv, modules: Modules, workflow: FunctionRef) -> Version:
@@ -311,13 +313,14 @@ class _Evaluator(Writer):
                 return (yield self._function(node.clauses))
             case tree.Binary(op="and" | "or") | tree.Unary(op="not") if ref is None:
                 return (yield self._logical(node))
-            case tree.If() | tree.Case() | tree.For() | tree.While():
-                return (yield self._control(node))
             case tree.Block() | tree.Let() | tree.FunctionDef() | tree.Return():
                 return (yield self._statement(node))
+        if isinstance(node, tree.Branching | tree.Loop):
+            return (yield self._control(node))
         return (yield self._expression(node))
 
     def _expression(self, node: tree.Node) -> _Task:
+        """Evaluate a node whose parts all run once, so that no operation depends on a condition."""
         self._defaults, self._generic_fields = {}, {}
         items = [*self._node(self._module, node)]
         fields = self._defaults.copy()
@@ -337,7 +340,7 @@ class _Evaluator(Writer):
             if type(left) is int and type(right) is int and abs(left * right) < 2**63:
                 return _constant(ARITHMETIC[node.op](left, right))
         value = _combine(type(node).__name__, *values, declarations)
-        if isinstance(node, tree.Try | tree.Break | tree.Continue):
+        if isinstance(node, tree.FunctionExit | tree.LoopExit):
             self._emit(value, effect=_Effect.EXIT)
         elif isinstance(node, tree.Binary | tree.Unary | tree.Interpolation):
             self._emit(value)
@@ -415,28 +418,39 @@ class _Evaluator(Writer):
         self._variables, self._level = outer | parts, level
         return _UNIT
 
-    def _control(self, node: tree.If | tree.Case | tree.For | tree.While) -> _Task:
-        head = _UNIT
-        branches: Sequence[tree.Node | None] = [node]
-        if isinstance(node, tree.If):
-            head = yield self._part(node.condition)
-            if head.constant is not None:
-                block = node.then if head.constant else node.orelse
-                return (yield self._part(block)) if block else _UNIT
-            branches = [node.then, node.orelse]
-        elif isinstance(node, tree.Case):
-            head = yield self._part(node.subject)
-            if isinstance(head.constant, bool) and (block := _selected(node, head.constant)):
-                return (yield self._part(block))
-            branches = node.arms
-        elif isinstance(node, tree.For):
-            methods = [method for *_, method in self._module.passed_methods(node)]
-            head = yield self._part([node.iterable, methods])
+    def _control(self, node: tree.Branching | tree.Loop) -> _Task:
+        """Evaluate a construct whose `head` decides which `branches` run, and how often."""
+        branches: Sequence[_Branch]
+        match node:
+            case tree.If():
+                head = yield self._part(node.condition)
+                if head.constant is not None:
+                    block = node.then if head.constant else node.orelse
+                    return (yield self._part(block)) if block else _UNIT
+                branches = [node.then, node.orelse]
+            case tree.Case():
+                head = yield self._part(node.subject)
+                if isinstance(head.constant, bool) and (block := _selected(node, head.constant)):
+                    return (yield self._part(block))
+                branches = node.arms
+            case tree.For():
+                methods = [method for *_, method in self._module.passed_methods(node)]
+                head = yield self._part([node.iterable, methods])
+                branches = [node]
+            case tree.While():
+                # `_branches` evaluates the condition, which is a part of each iteration.
+                head = _UNIT
+                branches = [node]
+            case tree.Receive():
+                # The body of a workflow cannot receive, and the type checker reports that.
+                return (yield self._expression(node))
+            case _:
+                assert_never(node)
         value, events = yield from self._nested(self._branches(branches))
         event = self._emit(type(node).__name__, head, *events)
         return _combine(event.digest, value, effect=head.effect)
 
-    def _branches(self, branches: Sequence[tree.Node | None]) -> _Task:
+    def _branches(self, branches: Sequence[_Branch]) -> _Task:
         """Add the condition and the events of each branch to the trace, and return their values."""
         values = []
         for branch in branches:
@@ -451,6 +465,10 @@ class _Evaluator(Writer):
                     condition = [*map(self._local, branch.names)], branch.pattern, branch.guard
                 case tree.While():
                     condition = branch.condition
+                case tree.Block() | None:
+                    pass
+                case _:
+                    assert_never(branch)
             start = yield self._part(condition)
             self.trace.append(start)
             values.append((yield self._part(getattr(branch, "body", branch))))
