@@ -6,11 +6,13 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import fields, replace
 from operator import is_
-from typing import Any, TypeVar
+from types import UnionType
+from typing import Any, TypeVar, get_args
 
 from meshc.syntax import tree
 
 N = TypeVar("N", bound=tree.Node)
+R = TypeVar("R")
 
 _FIELDS: dict[type, tuple[str, ...]] = {}
 _WITHOUT_NODES = frozenset(
@@ -55,6 +57,14 @@ def _add(items: tuple[object, ...], nodes: list[tree.Node]) -> None:
             nodes.append(item)
         elif item.__class__ is tuple:
             _add(item, nodes)
+
+
+def rules_by_class(classes: UnionType, rule_of: Callable[[Any], R]) -> dict[type, R]:
+    """Tabulate `rule_of`, which may look only at the class of a node, for a union of node classes.
+
+    mypy can check that a `match` covers every class, but a dict finds the rule faster.
+    """
+    return {cls: rule_of(object.__new__(cls)) for cls in get_args(classes)}
 
 
 def rebuilt(node: N, change: Callable[[Any], Any]) -> N:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.checks.overflow import strip_overflow_check
-from meshc.lower.core import Lowerer, Statements, value_rule
+from meshc.lower.core import Lowerer, Statements
 from meshc.lower.dictionaries.references import call_function, typed_operand
 from meshc.lower.pyast.facts import Quotient
 from meshc.lower.pyast.queries import is_stable, is_unobservable
@@ -248,7 +248,6 @@ def _wrap(f: Lowerer, value: ast.expr) -> ast.expr:
     return f.py.call(f.runtime("meshrt.values", "wrap"), [value])
 
 
-@value_rule(tree.Unary)
 def unary(f: Lowerer, node: tree.Unary, out: Statements) -> ast.expr:
     """Lower unary `-` and `not`."""
     ref = f.ref(node)

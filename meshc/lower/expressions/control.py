@@ -12,8 +12,6 @@ from meshc.lower.core import (
     Destination,
     Lowerer,
     Statements,
-    into_rule,
-    value_rule,
 )
 from meshc.lower.dictionaries.references import call_function, method_of, target, typed_operand
 from meshc.lower.expressions.case_of_known import lower_known_case
@@ -42,7 +40,6 @@ from meshc.types.terms.term import ERROR_TEXT, NEVER, UNIT, TVar
 # ---------------------------------------------------------------- if
 
 
-@into_rule(tree.If)
 def if_(f: Lowerer, node: tree.If, dest: Destination, out: Statements) -> None:
     condition = f.value(node.condition, out)
     if dest is not DISCARD and not node.has_else():
@@ -71,7 +68,6 @@ def _has_value(f: Lowerer, statement: tree.Node) -> bool:
     return isinstance(statement, tree.Let) or f.types.get(statement) not in (UNIT, NEVER)
 
 
-@value_rule(tree.If)
 def if_value(f: Lowerer, node: tree.If, out: Statements) -> ast.expr:
     then, orelse = _only_expression(node.then), _only_expression(node.orelse)
     is_measured = node.then.span in f.module.entries
@@ -150,7 +146,6 @@ def is_simple_expression(node: tree.Node, limit: int = 24) -> bool:
 # ---------------------------------------------------------------- case
 
 
-@into_rule(tree.Case)
 def case(f: Lowerer, node: tree.Case, dest: Destination, out: Statements) -> None:
     subject = f.value(node.subject, out)
     if lower_known_case(f, node, subject, dest, out):
@@ -177,7 +172,6 @@ def _assign_temporary(f: Lowerer, value: ast.expr, out: Statements, hint: str) -
 # ---------------------------------------------------------------- loops
 
 
-@into_rule(tree.While)
 def while_(f: Lowerer, node: tree.While, dest: Destination, out: Statements) -> None:
     body: Statements = []
     saved = _enter_loop(f)
@@ -201,7 +195,6 @@ def _leave_loop(f: Lowerer, saved: tuple[bool, bool]) -> None:
     f.in_python_loop, f.rebinds = saved
 
 
-@into_rule(tree.For)
 def for_(f: Lowerer, node: tree.For, dest: Destination, out: Statements) -> None:
     if dest is not DISCARD and f.type_of(node) == UNIT:
         for_(f, node, DISCARD, out)
@@ -310,12 +303,10 @@ def _comprehension(
     return f.py.comprehension(item, targets, iterable, conditions)
 
 
-@into_rule(tree.Break)
 def break_(f: Lowerer, node: tree.Break, dest: Destination, out: Statements) -> None:
     out.append(f.py.break_())
 
 
-@into_rule(tree.Continue)
 def continue_(f: Lowerer, node: tree.Continue, dest: Destination, out: Statements) -> None:
     out.append(f.py.continue_())
 
@@ -323,7 +314,6 @@ def continue_(f: Lowerer, node: tree.Continue, dest: Destination, out: Statement
 # ---------------------------------------------------------------- the try operator
 
 
-@value_rule(tree.Try)
 def try_(f: Lowerer, node: tree.Try, out: Statements) -> ast.expr:
     py = f.py
     result = f.value(node.operand, out)

@@ -21,7 +21,6 @@ from meshc.lower.core import (
     ModuleContext,
     Statements,
     Tail,
-    value_rule,
 )
 from meshc.lower.dictionaries.parameters import (
     DictionaryParams,
@@ -275,8 +274,7 @@ def _define_in_factory(f: Lowerer, functions: list[ast.FunctionDef], out: Statem
     out.append(f.py.unpack(names, value))
 
 
-@value_rule(tree.Closure)
-def _closure_value(f: Lowerer, node: tree.Closure, out: Statements) -> ast.expr:
+def closure_value(f: Lowerer, node: tree.Closure, out: Statements) -> ast.expr:
     return closure(f, node, out)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.constants import atom_constant, module_constant
-from meshc.lower.core import Lowerer, Statements, value_rule
+from meshc.lower.core import Lowerer, Statements
 from meshc.lower.dictionaries.parameters import zero
 from meshc.lower.dictionaries.references import (
     call_function,
@@ -24,19 +24,16 @@ from meshc.types.terms.term import INT, STRING, TEXT, TCon, TVar
 from meshrt.values import INT_MAX
 
 
-@value_rule(tree.Int, tree.Float, tree.String, tree.Bool)
 def constant(
     f: Lowerer, node: tree.Int | tree.Float | tree.String | tree.Bool, out: Statements
 ) -> ast.expr:
     return f.py.constant(node.value)
 
 
-@value_rule(tree.Unit)
 def unit(f: Lowerer, node: tree.Unit, out: Statements) -> ast.expr:
     return f.py.constant(None)
 
 
-@value_rule(tree.Atom)
 def atom(f: Lowerer, node: tree.Atom, out: Statements) -> ast.expr:
     if f.type_of(node) == INT:
         # This is `:infinity` as the timeout of a library function.
@@ -44,7 +41,6 @@ def atom(f: Lowerer, node: tree.Atom, out: Statements) -> ast.expr:
     return atom_constant(f, node.name)
 
 
-@value_rule(tree.Regex)
 def regex(f: Lowerer, node: tree.Regex, out: Statements) -> ast.expr:
     """Lower a regex literal to a module-level constant that identical literals share."""
     arguments = [f.py.constant(node.pattern)]
@@ -54,7 +50,6 @@ def regex(f: Lowerer, node: tree.Regex, out: Statements) -> ast.expr:
     return module_constant(f, f"~r/{node.pattern}/{node.flags}", "regex", value)
 
 
-@value_rule(tree.Interpolation)
 def interpolation(f: Lowerer, node: tree.Interpolation, out: Statements) -> ast.expr:
     holes = [p for p in node.parts if not isinstance(p, str)]
     values = iter(f.values(holes, out))
@@ -101,12 +96,10 @@ def text(f: Lowerer, value: ast.expr, kind: str | None) -> ast.expr:
     return f.inspecting_call("display", [value], kind)
 
 
-@value_rule(tree.Tuple)
 def tuple_(f: Lowerer, node: tree.Tuple, out: Statements) -> ast.expr:
     return f.py.tuple_(f.values(node.items, out))
 
 
-@value_rule(tree.List)
 def list_(f: Lowerer, node: tree.List, out: Statements) -> ast.expr:
     if not node.items:
         return f.py.name(f.runtime("meshrt.values", "EMPTY_LIST"))
@@ -114,7 +107,6 @@ def list_(f: Lowerer, node: tree.List, out: Statements) -> ast.expr:
     return f.py.operation(list_class, "adopt", [f.py.list_(f.values(node.items, out))])
 
 
-@value_rule(tree.Map)
 def map_(f: Lowerer, node: tree.Map, out: Statements) -> ast.expr:
     flat = f.values([e for entry in node.entries for e in entry], out)
     if flat and f.has_native_keys(node):
@@ -133,19 +125,16 @@ def map_of(f: Lowerer, pairs: list[tuple[ast.expr, ast.expr]]) -> ast.expr:
     return py.call(py.attribute(cls, "from_pairs"), [items])
 
 
-@value_rule(tree.Name)
 def name(f: Lowerer, node: tree.Name, out: Statements) -> ast.expr:
     return reference(f, node)
 
 
-@value_rule(tree.Field)
 def field(f: Lowerer, node: tree.Field, out: Statements) -> ast.expr:
     if f.ref(node) is not None:
         return reference(f, node)
     return f.py.field(f.value(node.object, out), slot_name(node.name), _struct_of(f, node.object))
 
 
-@value_rule(tree.Index)
 def index(f: Lowerer, node: tree.Index, out: Statements) -> ast.expr:
     values = f.values([node.object, node.index], out)
     type_ = f.type_of(node.object)
@@ -158,7 +147,6 @@ def index(f: Lowerer, node: tree.Index, out: Statements) -> ast.expr:
     return f.py.call(get, values)
 
 
-@value_rule(tree.StructLiteral)
 def struct_literal(f: Lowerer, node: tree.StructLiteral, out: Statements) -> ast.expr:
     ref = f.ref(node)
     assert isinstance(ref, StructRef)
@@ -184,7 +172,6 @@ def _default(f: Lowerer, ref: StructRef, name: str) -> ast.expr:
     return f.py.call(f.module.definition(ref.module, ("default", ref.name, name)), [])
 
 
-@value_rule(tree.StructUpdate)
 def struct_update(f: Lowerer, node: tree.StructUpdate, out: Statements) -> ast.expr:
     base, *values = f.values([node.base, *(init.value for init in node.fields)], out)
     ref = _struct_of(f, node.base)

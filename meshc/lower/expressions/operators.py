@@ -17,8 +17,6 @@ from meshc.lower.core import (
     Destination,
     Lowerer,
     Statements,
-    into_rule,
-    value_rule,
 )
 from meshc.lower.dictionaries.references import call_function, typed_operand
 from meshc.lower.expressions.arithmetic import (
@@ -52,7 +50,6 @@ _PYTHON_ORDER = {name for name in _PYTHON_EQUAL if "Ord" in LIBRARY_TYPES[name].
 _GENERIC_COMPARISON = {"!=": "not_equal", "<=": "at_most", ">=": "at_least"}
 
 
-@value_rule(tree.Binary)
 def binary(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
     op = node.op
     if op in ARITHMETIC:
@@ -86,7 +83,6 @@ def binary(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
     return _comparison(f, op, left, right, f.type_name(node.left), out)
 
 
-@into_rule(tree.Binary)
 def binary_into(f: Lowerer, node: tree.Binary, dest: Destination, out: Statements) -> None:
     if dest is RETURN and node.op in ("and", "or") and _ends_in_jump(f, node.right):
         left = f.value(node.left, out)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ast
 
-from meshc.lower.core import Destination, Local, Lowerer, Statements, into_rule
+from meshc.lower.core import Destination, Local, Lowerer, Statements
 from meshc.lower.matching.arm_dispatch import run_chosen
 from meshc.lower.matching.decision_tree import Arm, Choice, Row, Tree
 from meshc.lower.matching.patterns import match
@@ -18,7 +18,6 @@ from meshc.types.matching.system_messages import alternatives, system_kinds
 _SYSTEM_MESSAGES = "meshrt.process.core.system_messages"
 
 
-@into_rule(tree.Receive)
 def receive(f: Lowerer, node: tree.Receive, dest: Destination, out: Statements) -> None:
     first = node.arms[0] if node.arms else None
     name = first.pattern.name if first and isinstance(first.pattern, tree.PName) else ""

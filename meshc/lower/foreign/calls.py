@@ -25,7 +25,7 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.constants import module_constant
-from meshc.lower.core import RETURN, Destination, Lowerer, Statements, into_rule
+from meshc.lower.core import RETURN, Destination, Lowerer, Statements
 from meshc.lower.foreign.conversions import LOST_FIELDS, Conversions, holds_object, may_hold_struct
 from meshc.lower.foreign.descriptors import class_of
 from meshc.lower.foreign.names import parse_expression, relocate, resolve_dotted
@@ -36,7 +36,6 @@ from meshc.types.foreign.expressions import expression_of
 from meshc.types.terms.term import TCon, TFun, Type, prune
 
 
-@into_rule(tree.PythonCode)
 def python_code(f: Lowerer, node: tree.PythonCode, dest: Destination, out: Statements) -> None:
     """Lower the body of a foreign function."""
     assert dest is RETURN, "Python code must be the whole function body"

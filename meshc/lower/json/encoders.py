@@ -15,7 +15,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Mapping, Sequence
 
-from meshc.lower.core import Lowerer, ModuleContext, Statements, value_rule
+from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.pyast.names import slot_name
 from meshc.lower.pyast.queries import contains_walrus
 from meshc.lower.pyast.rewriting import as_python
@@ -142,7 +142,6 @@ def _arguments(
 # ---------------------------------------------------------------- literals and calls
 
 
-@value_rule(tree.Json)
 def json_literal(f: Lowerer, node: tree.Json, out: Statements) -> ast.expr:
     values = f.values([field.value for field in node.fields], out)
     last = {field.name: at for at, field in enumerate(node.fields)}

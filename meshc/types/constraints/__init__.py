@@ -1,7 +1,7 @@
 """Type constraints and their solver.
 
 solver                      the checker's context: bounds, their resolution and error reporting
-rule_table                  the `@rule` registry of typing rules, by node class
+rule_table                  the table of typing rules, by node class
 errors                      labels and suggestions for type errors
 origins                     labels that show where the types of a mismatch come from
 traits, json                the types that have each built-in trait

@@ -1,34 +1,9 @@
 """Typing rules for expressions and patterns, with one module per topic.
 
-Importing this package registers all rules (`meshc.types.constraints.rule_table`).
+`rules` names the rule of each class of expression. Importing this package fills the table of
+`meshc.types.constraints.rule_table` from it.
 """
 
-from meshc.types.expressions import (
-    actors,
-    calls,
-    control,
-    functions,
-    interpolation,
-    literals,
-    local_functions,
-    loops,
-    operators,
-    regex,
-    structs,
-    try_operator,
-)
+from meshc.types.expressions import rules
 
-__all__ = [
-    "actors",
-    "calls",
-    "control",
-    "functions",
-    "interpolation",
-    "literals",
-    "local_functions",
-    "loops",
-    "operators",
-    "regex",
-    "structs",
-    "try_operator",
-]
+__all__ = ["rules"]

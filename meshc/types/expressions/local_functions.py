@@ -9,7 +9,6 @@ module.
 from __future__ import annotations
 
 from meshc.syntax import tree
-from meshc.types.constraints.rule_table import rule
 from meshc.types.constraints.signature_uses import complete_uses, is_declared
 from meshc.types.constraints.simplification import simplify_bounds
 from meshc.types.constraints.solver import Context
@@ -30,8 +29,7 @@ from meshc.types.typed import Function
 Clauses = tuple[tree.FunctionDef, ...]
 
 
-@rule(tree.FunctionDef)
-def _run(cx: Context, env: Env, node: tree.FunctionDef, hint: Type | None) -> Type:
+def infer_local_run(cx: Context, env: Env, node: tree.FunctionDef, hint: Type | None) -> Type:
     """Infer a whole run if `node` is its first clause. Do nothing for any other clause."""
     run = cx.local_runs.get(node)
     if run is None:

@@ -10,7 +10,7 @@ from meshc.types.constraints.coercions import coerce, expect_coercible
 from meshc.types.constraints.errors import Origin
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.iteration import ItemBound, item_type
-from meshc.types.constraints.rule_table import infer, rule
+from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.traits import bound_names, note_implicit
 from meshc.types.environment.scopes import Env
@@ -36,8 +36,7 @@ from meshc.types.terms.term import (
 )
 
 
-@rule(tree.While)
-def _while(cx: Context, env: Env, node: tree.While, hint: Type | None) -> Type:
+def infer_while(cx: Context, env: Env, node: tree.While, hint: Type | None) -> Type:
     condition = infer(cx, env, node.condition)
     expect_bool(cx, node.condition, condition, "condition")
     infer_block(cx, Env(env, env.frame, True), node.body, UNUSED)
@@ -45,8 +44,7 @@ def _while(cx: Context, env: Env, node: tree.While, hint: Type | None) -> Type:
     return UNIT
 
 
-@rule(tree.For)
-def _for(cx: Context, env: Env, node: tree.For, hint: Type | None) -> Type:
+def infer_for(cx: Context, env: Env, node: tree.For, hint: Type | None) -> Type:
     iterable = infer(cx, env, node.iterable)
     note_implicit(cx, node, "Iterable", iterable)
     inner = Env(env, env.frame, True)
@@ -130,8 +128,7 @@ def _not_iterable(cx: Context, node: tree.For, iterable: Type, expected_text: st
     )
 
 
-@rule(tree.Break, tree.Continue)
-def _jump(cx: Context, env: Env, node: tree.Break | tree.Continue, hint: Type | None) -> Type:
+def infer_jump(cx: Context, env: Env, node: tree.Break | tree.Continue, hint: Type | None) -> Type:
     if not env.in_loop:
         code, word = ("E0032", "break") if isinstance(node, tree.Break) else ("E0033", "continue")
         label = "not inside a `while` or `for` of this function"

@@ -7,7 +7,7 @@ from meshc.syntax import tree
 from meshc.types.constraints.coercions import coerce, join
 from meshc.types.constraints.errors import READ_DECIMAL, UNWRAP, number_help, type_label
 from meshc.types.constraints.json_mixes import infer_as_text, is_json_or_text
-from meshc.types.constraints.rule_table import infer, rule
+from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import ARITHMETIC, require
 from meshc.types.environment.scopes import Env
@@ -34,8 +34,7 @@ _TRAITS = {**OPERATOR_TRAITS, "<>": "Concat"}
 _SAME_TYPE = frozenset({*ARITHMETIC, "<>"})
 
 
-@rule(tree.Binary)
-def _binary(cx: Context, env: Env, node: tree.Binary, hint: Type | None) -> Type:
+def infer_binary(cx: Context, env: Env, node: tree.Binary, hint: Type | None) -> Type:
     # Operator chains are left-associative and can be thousands of nodes deep, so walk the left
     # spine iteratively.
     spine = [node]
@@ -194,8 +193,7 @@ def expect_bool(cx: Context, node: tree.Expr, actual: Type, role: str) -> None:
     cx.expect(BOOL, actual, node.span, f"this {role} has type {{found}}")
 
 
-@rule(tree.Unary)
-def _unary(cx: Context, env: Env, node: tree.Unary, hint: Type | None) -> Type:
+def infer_unary(cx: Context, env: Env, node: tree.Unary, hint: Type | None) -> Type:
     # Walk chains such as `not not not … x` iteratively.
     chain = [node]
     operand = node.operand

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.rule_table import rule
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.term import REGEX, Type
@@ -12,8 +11,7 @@ from meshc.types.terms.term import REGEX, Type
 _OPENING = len("~r/")
 
 
-@rule(tree.Regex)
-def _regex(cx: Context, env: Env, node: tree.Regex, hint: Type | None) -> Type:
+def infer_regex(cx: Context, env: Env, node: tree.Regex, hint: Type | None) -> Type:
     # Import lazily, because few programs contain regex literals.
     from meshrt.regex.pattern import Regex, RegexTooLarge
     from meshrt.regex.syntax import RegexSyntaxError

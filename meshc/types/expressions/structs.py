@@ -13,7 +13,7 @@ from meshc.types.constraints.fields import (
     readable_field_type,
     report_no_field,
 )
-from meshc.types.constraints.rule_table import infer, rule
+from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.type_arguments import TypeArguments
 from meshc.types.declarations.annotations import declared_struct
@@ -25,8 +25,9 @@ from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, TCon, TVar, Type, prune, substitute
 
 
-@rule(tree.StructLiteral)
-def _struct_literal(cx: Context, env: Env, node: tree.StructLiteral, hint: Type | None) -> Type:
+def infer_struct_literal(
+    cx: Context, env: Env, node: tree.StructLiteral, hint: Type | None
+) -> Type:
     info = declared_struct(cx, *node.path) if node.path else None
     if info is None:
         for field in node.fields:
@@ -108,8 +109,7 @@ def _unknown_field(cx: Context, info: StructInfo, field: tree.FieldInit) -> None
     )
 
 
-@rule(tree.StructUpdate)
-def _struct_update(cx: Context, env: Env, node: tree.StructUpdate, hint: Type | None) -> Type:
+def infer_struct_update(cx: Context, env: Env, node: tree.StructUpdate, hint: Type | None) -> Type:
     base = infer(cx, env, node.base, hint)
     pruned = prune(base)
     if isinstance(pruned, TVar):

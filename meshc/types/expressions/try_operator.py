@@ -15,7 +15,7 @@ from meshc.types.constraints.coercions import coerce, expect_coercible
 from meshc.types.constraints.dynamic_dispatch import results_of_methods
 from meshc.types.constraints.errors import hiding_notes, type_label
 from meshc.types.constraints.impl_lookup import fits, impls_for
-from meshc.types.constraints.rule_table import infer, rule
+from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import has_bound, note_implicit, require
 from meshc.types.environment.scopes import Env, ExitPoint, Frame
@@ -49,8 +49,7 @@ _Kind = Literal["Option", "Result"]
 _KINDS: dict[str, _Kind] = {"Option": "Option", "Result": "Result"}
 
 
-@rule(tree.Try)
-def _try(cx: Context, env: Env, node: tree.Try, hint: Type | None) -> Type:
+def infer_try(cx: Context, env: Env, node: tree.Try, hint: Type | None) -> Type:
     operand = infer(cx, env, node.operand)
     frame = env.frame
     if frame.kind == "module":

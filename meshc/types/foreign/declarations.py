@@ -7,7 +7,6 @@ from itertools import combinations
 
 from meshc.diagnostics.suggest import suggest
 from meshc.syntax import tree
-from meshc.types.constraints.rule_table import rule
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import require
 from meshc.types.constraints.value_restriction import mark_stateful
@@ -62,8 +61,7 @@ _CLASSES: dict[str, type] = {
 }
 
 
-@rule(tree.PythonCode)
-def _python_code(cx: Context, env: Env, node: tree.PythonCode, hint: Type | None) -> Type:
+def infer_python_code(cx: Context, env: Env, node: tree.PythonCode, hint: Type | None) -> Type:
     """Check the body of a `@python` function, and return the function's declared result type."""
     result = env.frame.result
     params = [_parameter(env, name) for name in node.parameters or ()]
