@@ -38,9 +38,6 @@ if TYPE_CHECKING:
     from types import ModuleType
     from typing import Any, Final
 
-CALLED_NAMES: Final[set[str]] = set()
-"""The deferred names that declarations use in this OS process."""
-
 _setting_up: Final = RLock()
 _finished_setups: Final[set[str]] = set()
 
@@ -81,7 +78,6 @@ def deferred_package(dotted: str) -> Callable[[], Any]:
 
     @cache
     def read() -> Any:
-        CALLED_NAMES.add(dotted)
         if RUN_MODE.is_simulated and dotted.partition(".")[0] not in sys.stdlib_module_names:
             # A machine starts without `__mesh_imports__`.
             run_setup()

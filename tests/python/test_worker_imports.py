@@ -105,64 +105,35 @@ def test_import_check_has_a_deadline(tmp_path: Path) -> None:
     assert "did not finish within 0.1 seconds" in python(tmp_path, "-c", code, "run", ".").stderr
 
 
-def test_step_sees_the_state_of_a_module_that_both_sides_import(tmp_path: Path) -> None:
-    main = '@python("boot.start.configure") fn configure()\nlet ready = configure()\n'
-    boot = {"boot/start": "from .base import *", "boot/base": "from settings import configure"}
-    create(tmp_path, main + SEND + MAIN, **boot)
-    done = python(tmp_path)
-    assert done.stdout == "1 1\n"
-    assert done.stderr.count("the node calls `boot.start`, and both use `settings`") == 1
-
-
-@pytest.mark.parametrize(
-    "change",
-    ["library.key = 7", pytest.param("library.__setattr__('key', 7)", marks=pytest.mark.slow)],
-)
-def test_step_sees_the_state_of_a_library_that_the_node_changes(
-    tmp_path: Path, change: str
-) -> None:
-    main = '@python("settings.configure") fn configure()\nlet ready = configure()\n'
-    settings = f"import h11 as library\ndef configure():\n    {change}"
-    mailer = "import h11\ndef send():\n    return h11.key"
-    create(tmp_path, main + SEND + MAIN, settings=settings, mailer=mailer)
-    assert python(tmp_path).stdout == "7 7\n"
-
-
-def test_step_sees_the_variable_that_another_step_has_set(tmp_path: Path) -> None:
+def test_step_that_shares_settings_with_the_node_runs_in_a_worker(tmp_path: Path) -> None:
     main = """
-@step @python("settings.configure") fn configure()
-@step @python("mailer.send(), os.getpid()") fn mail() -> (Int, Int)
+@python("settings.configure") fn configure()
 @python("os.getpid") fn pid() -> Int
+@step @python("mailer.send(), os.getpid()") fn mail() -> (Int, Int)
 fn main() do
   configure()
-  println("${mail() == (1, pid())}")
+  let (count, pid_of_step) = mail()
+  println("count ${count}, in a worker ${pid_of_step != pid()}")
 end
 """
     create(tmp_path, main)
     done = python(tmp_path)
-    assert done.stdout == "true\n"
-    assert "one step sets `settings.count` and another reads it" in done.stderr
+    assert (done.stdout, done.stderr) == ("count 0, in a worker true\n", "")
 
 
-def test_call_that_the_compiler_cannot_see_keeps_a_package_in_the_node(tmp_path: Path) -> None:
+def test_steps_that_share_a_module_variable_run_in_workers(tmp_path: Path) -> None:
     main = """
-@python("settings.configure") fn configure()
-service Runner do
-  fn init() = 0
-  call Run(action :: Fun() -> ()) :: () do |n|
-    (n, action())
-  end
+@step @python("settings.configure(), os.getpid()") fn configure() -> (Int?, Int)
+@step @python("mailer.send(), os.getpid()") fn mail() -> (Int, Int)
+@python("os.getpid") fn pid() -> Int
+fn main() do
+  let ((_, writer), (_, reader)) = (configure(), mail())
+  println("${writer != pid()} ${reader != pid()}")
 end
-@step fn boot() -> () = Runner.run(Runner.start(), configure)
-let ready = boot()
 """
-    # A plain assignment would keep the package in the node as a variable that links two steps.
-    settings = "count = 0\ndef configure():\n    globals()['count'] += 1\n"
-    create(tmp_path, main + SEND + MAIN, settings=settings)
+    create(tmp_path, main)
     done = python(tmp_path)
-    assert done.stdout == "1 1\n"
-    assert done.stderr.count("steps run `mailer` in the node") == 1
-    assert "because the node calls `settings" in done.stderr
+    assert (done.stdout, done.stderr) == ("true true\n", "")
 
 
 @pytest.mark.parametrize(

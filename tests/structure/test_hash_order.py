@@ -25,7 +25,6 @@ ALLOWED = {
     "web/http/routes.py: router.routes": "a tuple with the name of a set",
     "web/http/routes.py: self.routes": "a tuple with the name of a set",
     "python/bound_classes.py: id(value)": "the key of a dict",
-    "python/workers/shared_state.py: common": "only its minimum is used",
     "schema/defaults.py: id(first)": "a member of a set that is never iterated",
     "schema/defaults.py: id(second)": "a member of a set that is never iterated",
     "sockets/sharing.py: self._open[key]": "a pair that contains a set",

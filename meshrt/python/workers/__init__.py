@@ -9,9 +9,6 @@ tracking_loop     the asyncio loop of a worker, which records the work of each c
 serving           the code that runs in a worker
 link              the node's sockets to one worker
 driver            the execution of the policy's decisions
-import_graph      the imports of a project's Python files
-module_variables  the variables that one step sets and another reads
-shared_state      the rule that keeps a package in the node
 calls             the entry point for emitted code, which chooses between a worker and a thread
 imports           the imports and their check at the start of a program
 """

@@ -13,7 +13,6 @@ from meshrt.python.awaitables import awaited
 from meshrt.python.name_lookup import run_setup
 from meshrt.python.thread import CallSite, in_thread
 from meshrt.python.workers.protocol import Target
-from meshrt.python.workers.shared_state import stays_in_node
 from meshrt.system.platforms import require_posix
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import WORKERS
@@ -61,11 +60,7 @@ def in_worker(
     is_of_repl = getattr(site.names.get("__loader__"), "is_of_repl", False)
     if not (step or site.target.is_exclusive):
         return _in_node(me, site, arguments, needs_setup=False)
-    if (
-        is_of_repl
-        or not uses_workers()
-        or (not site.option and stays_in_node(site.target.packages))
-    ):
+    if is_of_repl or not uses_workers():
         if site.target.is_exclusive and not (is_of_repl or site.has_warned):
             _warn_of_thread(site)
         return _in_node(me, site, arguments, needs_setup=True)

@@ -20,9 +20,8 @@ from typing import Any, Final, NoReturn
 from meshrt.multicore.protocol import WorkerExited, frame, read_message
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.python.exception_mapping import export_failure, import_failure, text_of
-from meshrt.python.name_lookup import CALLED_NAMES, import_packages, run_setup, setup_name
+from meshrt.python.name_lookup import import_packages, run_setup, setup_name
 from meshrt.python.workers.calls import uses_workers
-from meshrt.python.workers.shared_state import keep_passed_variables, stays_in_node
 from meshrt.system.settings import NODE_ROLES, NODE_ROLES_ONLY
 from meshrt.values.panic import Panic
 
@@ -38,9 +37,7 @@ _Import = tuple[dict[str, Any], str]
 def prepare(
     *,
     in_node: Imports,
-    movable: Imports,
     elsewhere: Imports,
-    steps: tuple[tuple[str, ...], ...],
     names: tuple[str, ...],
     needs_setup: bool,
     by_role: tuple[tuple[str, Imports], ...] = (),
@@ -49,20 +46,14 @@ def prepare(
 
     Args:
         in_node: The declarations that the node calls.
-        movable: Those that steps call in a worker, unless they share state with the node.
         elsewhere: All declarations that are not in `in_node`.
-        steps: For each step, the dotted names in the expressions of its `movable` declarations.
         names: The dotted names in all declarations. Those in the imported packages must exist.
         needs_setup: Whether the node calls a package outside the standard library.
         by_role: For each role, the declarations that its steps call, and no code outside of steps.
     """
     unused = _unused_imports(by_role)
-    in_node, movable, elsewhere = (
-        tuple(entry for entry in imports if entry not in unused)
-        for imports in (in_node, movable, elsewhere)
-    )
-    local = _flatten(in_node)
-    remote = _flatten(elsewhere)
+    local = _flatten(tuple(entry for entry in in_node if entry not in unused))
+    remote = _flatten(tuple(entry for entry in elsewhere if entry not in unused))
     if sys.platform == "win32" or not uses_workers():
         _import_here(local, needs_setup or not TEST_MODE.is_active)
         # A test with stubbed steps needs neither their packages nor the set-up.
@@ -72,13 +63,8 @@ def prepare(
             with suppress(Panic):
                 _import_here(remote, needs_setup=False)
         return
-    CALLED_NAMES.update(name for _, name in local)
-    keep_passed_variables(steps)
-    while kept := tuple(entry for entry in movable if stays_in_node(entry[1])):
-        movable = tuple(entry for entry in movable if entry not in kept)
-        local += _flatten(kept)
-        needs_setup = True
-    if setup_name() or not all(_is_harmless(name) for _, name in remote):
+    local_names = {name for _, name in local}
+    if setup_name() or not all(name in local_names or _is_standard(name) for _, name in remote):
         # The fork precedes the node's own imports, which may start threads.
         with _checking(_with_members(remote, names)):
             _import_here(_with_members(local, names), needs_setup)
@@ -104,9 +90,9 @@ def _with_members(imports: list[_Import], names: tuple[str, ...]) -> list[_Impor
     return imports + [(importer, name) for importer, name in members if importer is not None]
 
 
-def _is_harmless(name: str) -> bool:
-    """Return whether the node can import a name without loading a package of the workers."""
-    return name in CALLED_NAMES or name.partition(".")[0] in sys.stdlib_module_names
+def _is_standard(name: str) -> bool:
+    """Return whether a dotted name belongs to the standard library."""
+    return name.partition(".")[0] in sys.stdlib_module_names
 
 
 def _import_here(imports: list[_Import], needs_setup: bool) -> None:

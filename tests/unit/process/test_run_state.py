@@ -80,8 +80,7 @@ PROCESS_WIDE = {
     "python.django_support": {"_redirected"},
     # The state of Python modules lasts as long as the OS process.
     "python.lost_fields": {"_reported"},
-    "python.name_lookup": {"CALLED_NAMES", "_finished_setups"},
-    "python.workers.shared_state": {"_checked", "_variables"},
+    "python.name_lookup": {"_finished_setups"},
 }
 
 LEAKY_PROGRAM = """
