@@ -11,7 +11,6 @@ import sys
 from meshrt.python.convert import wrong
 from meshrt.python.errors import Mismatch
 from meshrt.python.exception_mapping import text_of
-from meshrt.python.lost_fields import is_distinctive, warn_about_copy
 from meshrt.python.name_lookup import declared_class
 from meshrt.values import TYPES, Panic, Some
 
@@ -54,7 +53,6 @@ class Binding:
         unset_if_none: The names of the fields that the class leaves unset for Mesh's `None`. Each
             maps to whether its type also has a `Some` for Python's `None`.
         extended: By `id`, each instance whose struct has unknown fields, and their constructor.
-        shared: The same for those values in the fields of such instances that identify a copy.
     """
 
     def __init__(self, struct: Any) -> None:
@@ -64,7 +62,6 @@ class Binding:
         self.title = f"`{struct.mesh_bound_class}`"
         self.cls = declared_class(struct.mesh_bound_class, struct.__module__)
         self.extended: dict[int, tuple[Any, Any]] = {}
-        self.shared: dict[int, tuple[Any, Any]] = {}
         self.extended_limit = 0
         unfit = f"struct `{struct.mesh_name}` does not fit {self.title}"
         fields = fields_of_class(self.cls)
@@ -97,28 +94,14 @@ class Binding:
             # Dicts and classes with slots have neither room for this nor weak references.
             if len(self.extended) > self.extended_limit:
                 _drop_unreferenced(self.extended)
-                _drop_unreferenced(self.shared)
-                self.extended_limit = 2 * len(self.extended) + len(self.shared)
+                self.extended_limit = 2 * len(self.extended)
             self.extended[id(instance)] = instance, original.mesh_constructor
-            for value in filter(is_distinctive, values):
-                self.shared[id(value)] = value, original.mesh_constructor
-        elif self.shared:
-            for value in values:
-                self.shared.pop(id(value), None)
         return instance
 
-    def constructor_for(self, instance: Any, values: list[Any]) -> Any:
-        """Return the constructor of the struct that restores the unknown fields of an instance.
-
-        Logs a warning if its fields `values` show that it is a copy of such an instance.
-        """
-        if entry := self.extended.get(id(instance)):
-            return entry[1]
-        if self.shared and (
-            entry := next(filter(None, map(self.shared.get, map(id, values))), None)
-        ):
-            warn_about_copy(entry[1](*values))
-        return self.struct
+    def constructor_for(self, instance: Any) -> Any:
+        """Return the constructor of the struct that restores the unknown fields of an instance."""
+        entry = self.extended.get(id(instance))
+        return self.struct if entry is None else entry[1]
 
     def _instantiate(self, values: list[Any]) -> Any:
         from meshrt.python.class_fields import instantiate

@@ -2,9 +2,6 @@
 
 A copy of a bound struct cannot be told from a new instance. If a call receives a value with unknown
 fields, it may therefore return only those values of the struct that it has received.
-
-Outside of a call, a program keeps what it receives for any time. There, an instance that shares an
-object with such a value is probably its copy. This is uncertain, so it only causes a warning.
 """
 
 from __future__ import annotations
@@ -22,9 +19,6 @@ if TYPE_CHECKING:
     Sent = dict[Any, tuple[str, list[Any]]]
 
 __mesh_preemptible__ = True
-
-# The structs and the keys of the fields that a warning has named.
-_reported: set[tuple[Any, str]] = set()
 
 
 def sent_structs(arguments: tuple[Any, ...]) -> Sent | None:
@@ -57,31 +51,6 @@ def without_loss(sent: Sent | None, result: Any) -> Any:
                 "drop the field, pass a struct literal"
             )
     return result
-
-
-def is_distinctive(value: Any) -> bool:
-    """Return whether two instances that hold this same object are unlikely to be unrelated."""
-    if isinstance(value, str | bytes | tuple):
-        return len(value) > 1
-    # CPython shares the small integers.
-    if isinstance(value, int):
-        return abs(value) > 256
-    return value is not None and not hasattr(value, "mesh_tag")
-
-
-def warn_about_copy(original: Any) -> None:
-    """Log once for each unknown field of the struct value `original` that a copy has lost it."""
-    from meshrt import log
-
-    for key in _keys_in_use(original):
-        if (original.__class__, key) not in _reported:
-            _reported.add((original.__class__, key))
-            text = (
-                f"Python has passed a copy of a `{original.mesh_name}` that had the field "
-                f"`{key.partition('#')[0]}` of another build. The copy lacks that field, so "
-                "storing it resets the field. Upgrade this program, or change the instance in place"
-            )
-            log.report("warning", "mesh.python", text, prefix="Mesh warning: ")
 
 
 def _keys_in_use(value: Any) -> list[str]:

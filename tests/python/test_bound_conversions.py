@@ -167,22 +167,6 @@ def test_copy_that_would_lose_unknown_fields_is_an_error(bound: Any, route: str)
         bound.pass_on(route, copy.deepcopy, usages)
 
 
-def test_copy_that_a_host_passes_is_reported_once(
-    bound: Any, capfd: pytest.CaptureFixture[str]
-) -> None:
-    newer = ExtendedConstructor(sys.modules["mesh.main"].Usage, b"\x81\xa1y\x01")
-    usage = to_python(newer(Some("Chat".lower()), Some(1)))
-    for unrelated in (usage, {"type": "chat", "tokens": 1}):
-        to_mesh(unrelated, ("Type", "Main.Usage"))
-    assert not capfd.readouterr().err
-    usage = {**usage, "tokens": 2}
-    for _ in range(100):
-        newer_usage()
-    for _ in range(2):
-        to_mesh(usage, ("Type", "Main.Usage"))
-    assert capfd.readouterr().err.count("copy of a `Usage` that had the field `y`") == 1
-
-
 def test_copy_may_drop_a_field_that_no_running_build_declares(bound: Any) -> None:
     assert bound.pass_on("result", list, []) == 0
     DISUSED_FIELDS.add(("Main.Usage", "x"))

@@ -79,7 +79,6 @@ PROCESS_WIDE = {
     "python.classes": {"CLASSES"},
     "python.django_support": {"_redirected"},
     # The state of Python modules lasts as long as the OS process.
-    "python.lost_fields": {"_reported"},
     "python.name_lookup": {"_finished_setups"},
 }
 
