@@ -12,7 +12,6 @@ inspector          its entry point
 names              resolves dotted names, and the names in string annotations
 annotations        the normal form of annotations, fields and signatures
 comparison         compares a Mesh type with an annotation
-partial_updates    finds the fields that must keep the state "unset"
 expressions        finds the annotations that apply to a declaration
 generate           generates declarations
 """

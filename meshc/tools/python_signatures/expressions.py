@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ast
 import inspect
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from functools import cached_property
 from types import MethodType
 from typing import Any
@@ -25,17 +25,14 @@ from meshc.tools.python_signatures.annotations import (
 )
 from meshc.tools.python_signatures.comparison import Comparison, best
 from meshc.tools.python_signatures.names import Finder, Missing
-from meshc.tools.python_signatures.partial_updates import PartialUpdates
 from meshc.tools.python_signatures.queries import Declaration, Finding, MeshType
 
 
-def check(
-    declared: Declaration | MeshType, finder: Finder, updates: PartialUpdates
-) -> list[Finding]:
+def check(declared: Declaration | MeshType, finder: Finder) -> list[Finding]:
     """Return the problems of a function, an opaque type or a bound struct."""
     try:
         if isinstance(declared, MeshType):
-            return _check_class(declared, finder, updates)
+            return _check_class(declared, finder)
         return _Expression(declared, finder).check()
     except Missing as missing:
         return [Finding(declared.place, str(missing), is_certain=missing.is_certain)]
@@ -45,7 +42,7 @@ def check(
         return [Finding(declared.place, message, is_certain=False)]
 
 
-def _check_class(mesh: MeshType, finder: Finder, updates: PartialUpdates) -> list[Finding]:
+def _check_class(mesh: MeshType, finder: Finder) -> list[Finding]:
     cls = finder.find(mesh.python)
     if not isinstance(cls, type):
         # `isinstance` also accepts a union or a tuple of classes.
@@ -54,31 +51,7 @@ def _check_class(mesh: MeshType, finder: Finder, updates: PartialUpdates) -> lis
     # A struct may be used in one direction only. Each function checks the direction that it uses.
     sent = Comparison(finder).fields(mesh, cls, to_python=True, is_bound=True)
     received = Comparison(finder).fields(mesh, cls, to_python=False, is_bound=False)
-    findings = [finding for finding in received if any(finding.place == f.place for f in sent)]
-    return findings or [*_merged_states(mesh, cls, updates)]
-
-
-def _merged_states(mesh: MeshType, cls: type, updates: PartialUpdates) -> Iterator[Finding]:
-    """Warn about each field of a bound struct that would change the meaning of a partial update."""
-    slots = fields_of(cls)
-    for key in updates.fields_with_three_states(cls) if mesh.fields else ():
-        names = (key, f"{key}_", key.removesuffix("_"))
-        field = next((mesh.fields[name] for name in names if name in mesh.fields), None)
-        if field is None:
-            continue
-        if updates.has_varying_default(cls, key):
-            message = f"`{cls.__name__}.{key}` has a new default each time, so Mesh always sets it"
-            help_ = "a partial update would overwrite the field; use a model without this default"
-            yield Finding(field.place, message, slots[key].origin, help_, is_certain=False)
-            continue
-        item = field.parts[0] if field.kind == "Option" else field
-        is_cleared = slots[key].default is None
-        if item.kind == "Option" or (is_cleared and item.kind == "Json" and item is not field):
-            continue
-        value = "an explicit `None`" if is_cleared else "its default"
-        message = f"this type cannot tell an unset `{cls.__name__}.{key}` from {value}"
-        help_ = f"a partial update needs both; declare `Option<{item.text}?>`"
-        yield Finding(field.place, message, slots[key].origin, help_, is_certain=False)
+    return [finding for finding in received if any(finding.place == f.place for f in sent)]
 
 
 class _Expression:

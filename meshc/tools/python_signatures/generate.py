@@ -36,7 +36,6 @@ from meshc.tools.python_signatures.annotations import (
     signature_of,
 )
 from meshc.tools.python_signatures.names import Finder, Missing, stub_scope_of
-from meshc.tools.python_signatures.partial_updates import PartialUpdates
 from meshc.types.foreign.marshalling import CONVERTIBLE
 from meshrt.python.class_fields import is_text_class
 
@@ -60,10 +59,10 @@ _EMPTY_VALUES: Final = {"List": "[]", "Map": "Map.new()", "Set": "Set.new()"}
 _ESCAPES: Final = {"\n": "\\n", "\t": "\\t", '"': '\\"', "\\": "\\\\"}
 
 
-def generate(name: str, finder: Finder, updates: PartialUpdates) -> str:
+def generate(name: str, finder: Finder) -> str:
     """Return the declarations for a module, class, function or value. Raises `Missing`."""
     target = finder.find(name)
-    writer = _Writer(finder, updates, "pub " if inspect.ismodule(target) else "")
+    writer = _Writer(finder, "pub " if inspect.ismodule(target) else "")
     for dotted in _exports(name, target, finder) if inspect.ismodule(target) else [name]:
         try:
             writer.declare(dotted)
@@ -93,11 +92,10 @@ def _exports(name: str, module: Any, finder: Finder) -> abc.Iterator[str]:
 class _Writer:
     """Declarations under construction. `visibility` is "pub " or empty."""
 
-    def __init__(self, finder: Finder, updates: PartialUpdates, visibility: str) -> None:
+    def __init__(self, finder: Finder, visibility: str) -> None:
         self.types: list[str] = []
         self.functions: list[str] = []
         self._finder = finder
-        self._updates = updates
         self._visibility = visibility
         self._classes: dict[type, str] = {}
         self._opaque = {"Python"}
@@ -260,14 +258,14 @@ class _Writer:
             self.types.append(f'@python("{dotted}") {self._visibility}type {name}')
             return name
         lines = [f'@python("{dotted}")', f"{self._visibility}struct {name} do"]
-        partial = self._updates.fields_with_three_states(cls)
-        partial = [key for key in partial if not self._updates.has_varying_default(cls, key)]
         for key, slot in fields.items():
             optional = (NONE,) if slot.default is None else ()
             type_ = self._type((*slot.annotation, *optional), "field")
             default = _literal(slot.default, type_)
-            if key in partial and not (type_ == "Json?" and slot.default is None):
-                type_, default = f"Option<{type_.removesuffix('?')}?>", "None"
+            # A key that is missing differs from one that is None. `Json?` has both states already.
+            may_be_missing = issubclass(cls, dict) and slot.default is None
+            if may_be_missing and NONE in slot.annotation and type_ != "Json?":
+                type_, default = f"Option<{type_}>", "None"
             field = f"{key}_" if key in KEYWORDS and key not in FIELDS else key
             lines.append(f"  {field} :: {type_}{default and f' = {default}'}")
         self.types.append("\n".join([*lines, "end"]))

@@ -15,7 +15,6 @@ import sys
 
 from meshc.tools.python_signatures.expressions import check
 from meshc.tools.python_signatures.names import Finder, Missing
-from meshc.tools.python_signatures.partial_updates import PartialUpdates
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.python.django_support import guard_databases, set_up
 from meshrt.python.module_path import add_project
@@ -53,16 +52,15 @@ def main() -> None:
             guard_databases()
 
     finder = Finder(before_import)
-    updates = PartialUpdates(root)
     answer: dict[str, object]
     try:
         if isinstance(query, str):
             from meshc.tools.python_signatures.generate import generate
 
-            answer = {"response": generate(query, finder, updates)}
+            answer = {"response": generate(query, finder)}
         else:
-            findings = [found for declared in query for found in check(declared, finder, updates)]
-            answer = {"response": findings, "files": [*_loaded_files(), *updates.files]}
+            findings = [found for declared in query for found in check(declared, finder)]
+            answer = {"response": findings, "files": _loaded_files()}
     except Missing as missing:
         answer = {"error": str(missing)}
     except Exception as error:

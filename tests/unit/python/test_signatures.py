@@ -234,57 +234,6 @@ def test_argument_with_the_name_of_another_parameter_gets_a_warning(project: Pat
     )
 
 
-def test_nullable_key_that_may_be_missing_needs_three_states(project: Path) -> None:
-    python = """
-import typing
-class Edit(typing.TypedDict, total=False):
-    end: str | None
-    title: str | None
-    count: int
-    extra: typing.Any
-"""
-    declarations = """@python("shop.Edit") struct Edit do
-  end_ :: String?
-  title :: Option<String?>
-  count :: Int?
-  extra :: Json?
-end"""
-    [warning] = findings(project, declarations, python)
-    assert warning.message == "this type cannot tell an unset `Edit.end` from an explicit `None`"
-    assert warning.helps == ["a partial update needs both; declare `Option<String?>`"]
-
-
-@pytest.mark.external
-def test_model_needs_three_states_once_the_project_reads_its_set_fields(project: Path) -> None:
-    python = """
-import pydantic
-class Update(pydantic.BaseModel):
-    id: int
-    email: str | None = None
-    tags: list[str] = []
-"""
-    declarations = """@python("shop.Update") struct Update do
-  id :: Int
-  email :: String?
-  tags :: List<String>
-end"""
-    write_files(project, {"web/__init__.py": ""})
-    assert findings(project, declarations, python) == []
-    write_files(project, {"web/views.py": "def patch(u: Update): u.model_dump(exclude_unset=True)"})
-    assert [found.message for found in findings(project, declarations)] == [
-        "this type cannot tell an unset `Update.email` from an explicit `None`",
-        "this type cannot tell an unset `Update.tags` from its default",
-    ]
-    generated = inspector_client.run_query("shop.Update", str(project))
-    assert "tags :: Option<List<String>?> = None" in generated
-    assert findings(project, generated) == []
-    python += (
-        "    key: str = pydantic.Field(default_factory=lambda: __import__('uuid').uuid4().hex)"
-    )
-    [warning] = findings(project, generated.replace("\nend", "\n  key :: String\nend"), python)
-    assert warning.message == "`Update.key` has a new default each time, so Mesh always sets it"
-
-
 def test_only_certain_mismatches_are_reported(project: Path) -> None:
     assert_marked_errors(project, DECLARATIONS, SHOP)
 
