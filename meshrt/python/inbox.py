@@ -10,7 +10,7 @@ from concurrent.futures import Future, wait
 from contextlib import suppress
 from datetime import timedelta
 from queue import Empty
-from typing import Any, Final
+from typing import Any
 
 import trio
 
@@ -27,10 +27,8 @@ from meshrt.python.exception_mapping import panic_of
 from meshrt.python.inbound_calls import await_future, in_process
 from meshrt.python.marshalling import handle_of
 from meshrt.python.pid_handle import PidHandle
+from meshrt.python.timeouts import to_timeout
 from meshrt.python.trio import by_trio
-
-# The other timeouts are in milliseconds, so a number of this size is probably not meant as seconds.
-_AMBIGUOUS_TIMEOUT: Final = 1000
 
 
 class Inbox:
@@ -46,18 +44,14 @@ class Inbox:
         self.pid.message_types = self._types
         weakref.finalize(self, _end, self.pid.pid).atexit = False
 
-    def get(self, timeout: float | timedelta | None = None) -> Any:
+    def get(self, timeout: int | timedelta | None = None) -> Any:
         """Return the next message as a Python value. An interrupted call consumes no message.
 
-        Raises `queue.Empty` if no message arrives within `timeout` seconds, and `ValueError` for a
-        number of 1,000 or more. Pass a `timedelta` for such a long timeout."""
+        `timeout` is in milliseconds or a `timedelta`, and None waits without limit. Raises
+        `queue.Empty` if no message arrives in time.
+        """
         check_can_wait()
-        if isinstance(timeout, int | float) and timeout >= _AMBIGUOUS_TIMEOUT:
-            raise ValueError(
-                f"the timeout of `Inbox.get` is in seconds, but {timeout} looks like milliseconds: "
-                "pass a `datetime.timedelta`"
-            )
-        seconds = timeout.total_seconds() if isinstance(timeout, timedelta) else timeout
+        seconds = None if timeout is None else to_timeout(timeout) / 1000
         message = self._post.take()
         try:
             if not wait([message], seconds).done:
@@ -97,6 +91,9 @@ class _Post:
 
     def withdraw(self, request: Future[Any]) -> None:
         """Cancel a request of `take`. If it has its message already, put that back."""
+        with self.lock:
+            if request in self.waiting:
+                self.waiting.remove(request)
         if not request.cancel():
             self.put(request.result(), first=True)
 

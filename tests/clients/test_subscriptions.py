@@ -163,11 +163,11 @@ def test_mesh_code_in_a_client_joins_publishes_and_leaves(
     vault.kill(exiting)
     await_members(vault, group, 1)
     vault.announce(group, "first")
-    assert inbox.get(60) == "first"
+    assert inbox.get(60_000) == "first"
     proxy.disconnect()
     await_members(vault, group, 1)
     vault.announce(group, "second")
-    assert inbox.get(60) == "second"
+    assert inbox.get(60_000) == "second"
     assert "has missed messages of" in caplog.text
     vault.stop_listening(group, leaving)
     await_members(vault, group, 0)

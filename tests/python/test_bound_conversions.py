@@ -56,7 +56,7 @@ def test_python_receives_the_real_class(bound: Any, classes: Any) -> None:
 def test_instance_becomes_a_struct_in_an_untyped_message(classes: Any) -> None:
     inbox = Inbox()
     send(inbox.pid, classes.Message(role="user"))
-    assert inbox.get(60).role is classes.Role.USER
+    assert inbox.get(60_000).role is classes.Role.USER
 
 
 def test_changed_instance_in_a_record_is_converted_again(bound: Any, classes: Any) -> None:

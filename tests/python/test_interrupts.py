@@ -108,4 +108,4 @@ def test_an_interrupted_get_loses_no_message(
         patch.setattr(inbox, "wait", interrupted)
         box.get()
     box.pid.send("second")
-    assert box.get(60) == ("first" if has_arrived else "second")
+    assert box.get(60_000) == ("first" if has_arrived else "second")

@@ -37,8 +37,8 @@ class Actor:
             except Mismatch as failure:
                 self._received.put(failure)
 
-    def get(self, timeout: float) -> Any:
-        if isinstance(message := self._received.get(timeout=timeout), Mismatch):
+    def get(self, timeout: int) -> Any:
+        if isinstance(message := self._received.get(timeout=timeout / 1000), Mismatch):
             raise message
         return message
 
@@ -56,78 +56,78 @@ def mailbox(request: pytest.FixtureRequest, messages: Any) -> tuple[Any, Any]:
 def test_message_has_the_type_of_its_send(messages: Any, mailbox: Any) -> None:
     pid, reader = mailbox
     messages.tell_all(pid, AT, [1])
-    at, number, parts, box, json = (reader.get(60) for _ in range(5))
+    at, number, parts, box, json = (reader.get(60_000) for _ in range(5))
     assert (at, number, parts, box.value, json) == (AT, 7, ([1], "1", [AT], {"a": [1]}), AT, [1])
 
 
 def test_actor_that_has_not_started_gets_the_type(messages: Any) -> None:
     actor = Actor()
     messages.tell_new_actor(actor.run, AT)
-    assert actor.get(60) == AT
+    assert actor.get(60_000) == AT
 
 
 def test_message_from_python_keeps_its_values(messages: Any, mailbox: Any) -> None:
     pid, reader = mailbox
     send(pid, [AT, 1, messages.Box(AT)])
-    at, number, box = reader.get(60)
+    at, number, box = reader.get(60_000)
     assert (at, number, box.value) == (AT, 1, AT)
 
 
 def test_typed_handle_supplies_the_type(messages: Any) -> None:
     actor = Actor()
     send(messages.typed(messages.direct(actor.run)), {"a": 1})
-    assert actor.get(60) == {"a": 1}
+    assert actor.get(60_000) == {"a": 1}
 
 
 def test_generic_function_can_send_a_number(messages: Any, mailbox: Any) -> None:
     pid, reader = mailbox
     messages.relay_number(pid)
-    assert reader.get(60) == 1
+    assert reader.get(60_000) == 1
 
 
 def test_generic_function_supplies_the_type_of_its_call(messages: Any, mailbox: Any) -> None:
     pid, reader = mailbox
     messages.relay_all(pid, AT, [1])
-    assert [reader.get(60) for _ in range(6)] == [AT, (1, [1]), (1, "2"), 3, AT, AT]
+    assert [reader.get(60_000) for _ in range(6)] == [AT, (1, [1]), (1, "2"), 3, AT, AT]
     messages.forward(pid, AT)
-    assert reader.get(60) == AT
+    assert reader.get(60_000) == AT
 
 
 def test_forwarder_of_untyped_messages_does_not_guess(messages: Any) -> None:
     inbox = Inbox()
     single, chain = messages.untyped_forwarders(inbox.pid)
     send(single, 1)
-    assert inbox.get(60) == 1
+    assert inbox.get(60_000) == 1
     send(chain, AT)
     messages.forward_in_job(inbox.pid, AT)
     for _ in range(2):
         with pytest.raises(Mismatch, match="could be a DateTime"):
-            inbox.get(60)
+            inbox.get(60_000)
 
 
 def test_closure_of_a_forwarder_does_not_guess(messages: Any) -> None:
     inbox = Inbox()
     messages.delegate(inbox.pid, AT)
     with pytest.raises(Mismatch, match="could be a DateTime"):
-        inbox.get(60)
+        inbox.get(60_000)
 
 
 def test_timer_function_as_a_value_supplies_the_type(messages: Any) -> None:
     inbox = Inbox()
     messages.tell_later(inbox.pid, AT)
-    assert inbox.get(60) == AT
+    assert inbox.get(60_000) == AT
 
 
 def test_actor_with_a_generic_pid_can_forward_numbers_and_strings(messages: Any) -> None:
     inbox = Inbox()
     messages.echo_both(inbox.pid)
-    assert (inbox.get(60), inbox.get(60)) == (1, "2")
+    assert (inbox.get(60_000), inbox.get(60_000)) == (1, "2")
 
 
 def test_generic_handler_supplies_the_type(messages: Any) -> None:
     inbox = Inbox()
     messages.deliver(inbox.pid, AT)
-    assert (inbox.get(60), inbox.get(60)) == (True, AT)
+    assert (inbox.get(60_000), inbox.get(60_000)) == (True, AT)
 
 
 def test_name_supplies_its_type(messages: Any) -> None:
@@ -136,7 +136,7 @@ def test_name_supplies_its_type(messages: Any) -> None:
     assert messages.register(pid)
     send(messages.times_name().pid, AT)
     messages.relay_number(pid)
-    assert (actor.get(60), actor.get(60)) == (AT, 1)
+    assert (actor.get(60_000), actor.get(60_000)) == (AT, 1)
 
 
 @pytest.mark.parametrize("is_boxed", [False, True])
@@ -144,10 +144,10 @@ def test_untyped_send_from_python_loses_no_type(messages: Any, is_boxed: bool) -
     actor = Actor()
     pid = messages.indirect(actor.run)
     send(pid, 1)
-    assert actor.get(60) == 1
+    assert actor.get(60_000) == 1
     send(pid, [messages.Box(AT) if is_boxed else AT])
     with pytest.raises(Mismatch, match="could be a DateTime"):
-        actor.get(60)[0].value  # noqa: B018 - a field is converted when it is read
+        actor.get(60_000)[0].value  # noqa: B018 - a field is converted when it is read
 
 
 @pytest.mark.parametrize(
@@ -176,21 +176,21 @@ def test_value_of_unknown_type_is_an_error(messages: Any, mailbox: Any) -> None:
     pid, reader = mailbox
     messages.publish(pid, AT)
     with pytest.raises(Mismatch, match="could be a DateTime"):
-        reader.get(60)
+        reader.get(60_000)
 
 
 def test_generic_sender_uses_the_type_of_the_mailbox(messages: Any) -> None:
     times, counts = Inbox(), Inbox()
     messages.relay_typed(times.pid, AT)
     messages.relay_count(counts.pid)
-    assert (times.get(60), counts.get(60)) == ((1, AT), 1)
+    assert (times.get(60_000), counts.get(60_000)) == ((1, AT), 1)
 
 
 def test_mailbox_that_mesh_could_also_read_does_not_guess(messages: Any) -> None:
     actor = Actor()
     messages.tell_all(messages.indirect(actor.run), AT, 1)
     with pytest.raises(Mismatch, match="could be a DateTime"):
-        actor.get(60)
+        actor.get(60_000)
     assert messages.to_job(AT) == AT
 
 

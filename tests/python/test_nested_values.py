@@ -45,7 +45,7 @@ def test_optional_field_is_none_or_its_value_on_every_route(nested: Any, consent
     inbox = Inbox()
     nested.tell(inbox.pid, customer)
     send(inbox.pid, customer)
-    seen += [failure.value.error, inbox.get(60)[0], inbox.get(60)]
+    seen += [failure.value.error, inbox.get(60_000)[0], inbox.get(60_000)]
     assert [*map(dataclasses.astuple, seen)] == [(consent, AT, ["new"])] * 11
 
 
@@ -161,7 +161,7 @@ def test_mailbox_converts_by_the_type_of_its_pid(nested: Any) -> None:
     inbox = Inbox()
     for pid in (inbox.pid, start(forward)):
         nested.tell_time(pid, AT)
-    assert inbox.get(60) == received.get(timeout=60) == AT
+    assert inbox.get(60_000) == received.get(timeout=60) == AT
     with pytest.raises(Mismatch, match="cannot receive another type"):
         nested.tell(inbox.pid, nested.Customer(None, AT))
 

@@ -72,7 +72,7 @@ def test_aio_functions_run_under_asyncio_and_trio(shop: Any, mesh: Any) -> None:
         inbox = mesh.Inbox()
         endless = [asyncio.create_task(aio.slow_after_telling(inbox.pid)) for _ in range(10)]
         for _ in endless:
-            assert await asyncio.to_thread(inbox.get, 60) == "begun"
+            assert await asyncio.to_thread(inbox.get, 60_000) == "begun"
         return await asyncio.gather(*(aio.slow(n) for n in range(10)))
 
     assert asyncio.run(together()) == list(range(10))
@@ -93,7 +93,7 @@ def test_cancelling_the_caller_stops_the_process(shop: Any, mesh: Any) -> None:
         return scope.cancelled_caught
 
     assert trio.run(cancel_call)
-    assert inbox.get(60) == "ended"
+    assert inbox.get(60_000) == "ended"
 
 
 @pytest.mark.external

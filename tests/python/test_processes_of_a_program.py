@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import gc
 import signal
 import subprocess
 import sys
+from concurrent.futures import Future, wait
 from datetime import timedelta
 from pathlib import Path
+from queue import Empty
+from typing import Any
 
 import pytest
+import trio
 
 HERE = Path(__file__).parent
 
@@ -106,8 +111,6 @@ def test_project_without_processes_imports_no_event_loop() -> None:
 
 
 def test_async_python_function_runs_as_a_process(mesh: object) -> None:
-    from queue import Empty
-
     from meshrt.python import Inbox, receive, send, start
 
     async def doubler(name: str) -> None:
@@ -118,10 +121,43 @@ def test_async_python_function_runs_as_a_process(mesh: object) -> None:
     inbox = Inbox()
     pid = start(doubler, "worker")
     send(pid, (inbox.pid, 4))
-    assert inbox.get(60) == "worker: 8"
-    with pytest.raises(Empty):
-        inbox.get(0)
-    send(inbox.pid, "unread")
-    with pytest.raises(ValueError, match="is in seconds, but 5000 looks like milliseconds"):
-        inbox.get(5000)
-    assert inbox.get(timedelta(hours=1)) == "unread"
+    assert inbox.get(60_000) == "worker: 8"
+
+
+def test_inbox_timeout_is_in_milliseconds_or_a_timedelta(
+    mesh: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    waits = []
+
+    def recording_wait(requests: list[Future[Any]], seconds: float | None) -> Any:
+        waits.append(seconds)
+        return wait(requests, 0)
+
+    inbox = mesh.Inbox()
+    monkeypatch.setattr("meshrt.python.inbox.wait", recording_wait)
+    for timeout in (0, 2, 5000, timedelta(hours=1), None):
+        with pytest.raises(Empty):
+            inbox.get(timeout)
+    assert waits == [0, 0.002, 5, 3600, None]
+    with pytest.raises(mesh.Mismatch, match="whole milliseconds"):
+        inbox.get(0.5)
+
+
+def test_inbox_frees_the_request_of_a_timed_out_or_cancelled_read(mesh: Any) -> None:
+    def count_futures() -> int:
+        gc.collect()
+        return sum(type(value) is Future for value in gc.get_objects())
+
+    async def cancel_read() -> None:
+        with trio.move_on_after(0):
+            await inbox.aget()
+
+    inbox = mesh.Inbox()
+    before = count_futures()
+    for _ in range(10):
+        with pytest.raises(Empty):
+            inbox.get(0)
+        trio.run(cancel_read)
+    assert count_futures() <= before
+    inbox.pid.send("late")
+    assert inbox.get(60_000) == "late"

@@ -60,7 +60,7 @@ def test_cluster(mesh, mesh_cluster):
     assert mesh_cluster.nodes() == [first, second]
     inbox = mesh.Inbox()
     shop.far(second).send((inbox.pid, 4))
-    assert inbox.get(60) == 5
+    assert inbox.get(60_000) == 5
     mesh_cluster.kill(first)
     assert mesh_cluster.nodes() == [second]
     mesh_cluster.cut(second)
