@@ -27,7 +27,6 @@ from meshrt.node.wire.statuses import UNAVAILABLE
 from meshrt.process.core.run_state import per_run
 from meshrt.store.interface import Message
 from meshrt.store.shards import shard_of
-from meshrt.system.settings import CLUSTER_RETENTION_MS
 from meshrt.terms.stored import encode_term
 from meshrt.values import entity_error
 from meshrt.workflows import client
@@ -38,6 +37,9 @@ from meshrt.workflows.rules.requests import ForgetCrashes, Request, StartRun
 if TYPE_CHECKING:
     from meshrt.entities.interface.runtime import Driver
     from meshrt.process.core.process import Process
+
+RETENTION: Final = 86_400_000
+"""The time for which a finished record is kept, or a key is held, in milliseconds."""
 
 CHECK_INTERVAL: Final = 2500
 """The longest time between two checks of a held key, in milliseconds."""
@@ -207,7 +209,7 @@ def _check(_me: object, state: Term) -> Term:
         checked = record if _is_hosted(record) else rules.abandon(record)
     else:
         members = current_driver().membership.members
-        checked = rules.check_member(record, members, _now(), CLUSTER_RETENTION_MS.get())
+        checked = rules.check_member(record, members, _now(), RETENTION)
     _schedule(checked)
     return _store(state, checked)
 
@@ -261,9 +263,9 @@ def _schedule(record: Record) -> None:
         turn.cancel("check")
         return
     if record.is_finished:
-        delay = CLUSTER_RETENTION_MS.get()
+        delay = RETENTION
     elif record.runs:
-        delay = max(CLUSTER_RETENTION_MS.get(), CHECK_INTERVAL)
+        delay = max(RETENTION, CHECK_INTERVAL)
     elif record.phase == LOST:
         # The wait began with the eviction, which is usually earlier than this check.
         waited = max(monotonic() - _gone_at.get(record.member, inf), 0)

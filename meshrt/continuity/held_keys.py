@@ -6,22 +6,20 @@ from math import inf
 from time import monotonic
 from typing import Any
 
-from meshrt.continuity.entity import Records
+from meshrt.continuity.entity import RETENTION, Records
 from meshrt.continuity.runs import error_of
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import when_quiescent
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
-from meshrt.system.settings import CLUSTER_RETENTION_MS
 
 
 class HeldKeys:
-    """The keys that the processes of this node hold. Raises `InvalidSetting`."""
+    """The keys that the processes of this node hold."""
 
     def __init__(self, records: Records) -> None:
         self._records = records
-        self._retention = CLUSTER_RETENTION_MS.seconds()
         # For each process, the attempts that it holds, each with its key and its expiry.
         self._held: dict[object, dict[str, tuple[str, float]]] = {}
         DECLARED.handler_panicked = lambda: self._fail(scheduler.running, "panic: HTTP handler")
@@ -33,7 +31,7 @@ class HeldKeys:
             self._held[process] = {}
             when_quiescent(process, self._on_exit)
         held, now = self._held[process], monotonic()
-        held[attempt] = key, now + self._retention
+        held[attempt] = key, now + RETENTION / 1000
         # This process never learns that another has completed one of its attempts.
         while held[oldest := next(iter(held))][1] < now:
             del held[oldest]

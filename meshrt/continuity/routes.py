@@ -27,7 +27,6 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import FUNCTIONS, spawn
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.process.core.trio_call import exit_of
-from meshrt.system.settings import CLUSTER_ANSWER_MS
 from meshrt.values import Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Response
@@ -44,6 +43,9 @@ _LOST: Final = (NOCONNECTION.text, f"exit: {PROGRAM_END.text}")
 
 # The delay in milliseconds before a name registration is retried.
 _PAUSE: Final = 100
+
+# The seconds for which a route waits for the response of a node.
+_RESPONSE_TIMEOUT: Final = 5.0
 
 # The seconds for which a shutdown waits until the peers have confirmed the withdrawals.
 _WITHDRAWAL_TIMEOUT: Final = 2.0
@@ -95,7 +97,7 @@ def _forward(
     """Run the handler on the nodes in their order for the request. Respond with 503 on failure."""
     key = f"http-route::{handler}::{next(_numbers)}"
     local_node, values = api.self_name(), http_codec.request_to_wire(request)
-    deadline = monotonic() + CLUSTER_ANSWER_MS.seconds()
+    deadline = monotonic() + _RESPONSE_TIMEOUT
     for node in rank_nodes(key, [local_node, *_peers(handler)]):
         if node != local_node and not _is_offered(handler, node):
             # The node has begun to stop while an earlier one was being tried.

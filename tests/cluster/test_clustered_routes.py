@@ -23,8 +23,10 @@ class Worker(Program):
 
     def __init__(self, name: str, peers: list[str], directory: Path) -> None:
         # Use a long timeout, because the machine may be slow.
-        environment = {"MESH_CLUSTER_ANSWER_MS": "60000", "MESH_STORE": f"sqlite:{directory}/db"}
-        super().__init__(PROGRAM, name, ",".join(peers), str(directory), **environment)
+        constants = {"meshrt.continuity.routes._RESPONSE_TIMEOUT": 60.0}
+        arguments = name, ",".join(peers), str(directory)
+        store = f"sqlite:{directory}/db"
+        super().__init__(PROGRAM, *arguments, constants=constants, MESH_STORE=store)
         self.name = name
 
     def who(self, key: str, text: str = "") -> str:

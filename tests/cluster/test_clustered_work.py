@@ -55,13 +55,18 @@ def start(tmp_path: Path) -> Iterator[Start]:
     """Provide a function that starts a node, and returns it when it has joined the store."""
     builds: dict[str, Path] = {}
 
-    def start(source: str = SOURCE, lease: str = PATIENT, **environment: str) -> Worker:
+    def start(
+        source: str = SOURCE,
+        lease: str = PATIENT,
+        constants: dict[str, int] | None = None,
+        **environment: str,
+    ) -> Worker:
         if source not in builds:
             builds[source] = tmp_path / f"work{len(builds)}.mpl"
             builds[source].write_text(source)
         environment.setdefault("MESH_STORE", f"sqlite:{tmp_path}/store.db")
         environment["MESH_LEASE_MS"] = lease
-        worker = Worker(builds[source], str(tmp_path), **environment)
+        worker = Worker(builds[source], str(tmp_path), constants=constants, **environment)
         worker.name = worker.match("started (.*)")[1]
         until(lambda: worker.tell("ask", "nothing") == ["error", "unknown key"])
         return worker
@@ -150,7 +155,7 @@ def test_rolling_restart_drops_no_accepted_work(start: Start, tmp_path: Path) ->
 def test_shutdown_waits_for_work_that_runs_at_most_once(
     start: Start, tmp_path: Path, how: str
 ) -> None:
-    a = start(AT_MOST_ONCE, MESH_CLUSTER_DRAIN_MS="600000")
+    a = start(AT_MOST_ONCE, MESH_WORKFLOW_DRAIN_MS="600000")
     attempt = a.tell("do", "photo", "wait")[1]
     a.expect("begin wait")
     b = start(AT_MOST_ONCE)
@@ -167,7 +172,7 @@ def test_shutdown_waits_for_work_that_runs_at_most_once(
 
 @pytest.mark.slow
 def test_work_that_outlasts_the_drain_time_is_rejected_and_logged(start: Start) -> None:
-    a = start(AT_MOST_ONCE, MESH_CLUSTER_DRAIN_MS="0")
+    a = start(AT_MOST_ONCE, MESH_WORKFLOW_DRAIN_MS="0")
     attempt = a.tell("do", "photo", "wait")[1]
     a.expect("begin wait")
     assert "`photo` was rejected: it did not finish within 0 ms" in a.end(signal.SIGTERM)[2]
@@ -210,7 +215,7 @@ def test_key_is_released_if_its_submitter_fails(start: Start) -> None:
 
 @pytest.mark.slow
 def test_finished_record_is_deleted_after_the_retention_time(start: Start) -> None:
-    a = start(MESH_CLUSTER_RETENTION_MS="1")
+    a = start(constants={"meshrt.continuity.entity.RETENTION": 1})
     for _ in range(2):
         assert a.tell("do", "photo", "cat")[0] == "accepted"
         a.expect("begin cat")

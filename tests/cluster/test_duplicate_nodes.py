@@ -66,7 +66,9 @@ def test_duplicate_is_rejected_while_the_original_is_alive(member: type[Member])
 
 
 def test_superseded_dial_does_not_reopen_a_closed_session(member: type[Member]) -> None:
-    a, b = Node("a@127.0.0.1:0", COOKIE), member("b", MESH_NET_HEAL="0")
+    # A redial would open a new session.
+    no_redial = {"meshrt.node.state.membership.FIRST_PAUSE": 3600.0}
+    a, b = Node("a@127.0.0.1:0", COOKIE), member("b", constants=no_redial)
     b.tell("main", "connect", a.name.text)
     # The dial waits in the accept queue, while a session in the other direction opens and closes.
     assert wait(a.listener._sockets, TIMEOUT)

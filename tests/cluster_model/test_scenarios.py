@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import replace
 from functools import partial
 from itertools import pairwise, permutations
 
@@ -13,7 +12,7 @@ from meshrt.node.wire.messages import WireReason
 from meshrt.terms.primitives import PidTriple
 from tests.cluster_model.breakage import Breakage
 from tests.cluster_model.random_story import Story
-from tests.cluster_model.simulated_cluster import SETTINGS, TICKTIME, SimulatedCluster
+from tests.cluster_model.simulated_cluster import TICKTIME, SimulatedCluster
 from tests.support.tiers import sampled, sampled_seeds
 
 
@@ -135,19 +134,14 @@ def test_dropped_node_discovers_the_successor_of_the_node_that_dropped_it() -> N
     cluster.settle(1.0)
 
 
-@pytest.mark.parametrize("heal", [True, False])
-def test_store_does_not_undo_a_disconnect_or_disabled_healing(heal: bool) -> None:
-    cluster = SimulatedCluster(1, settings=replace(SETTINGS, heal=heal))
+def test_store_does_not_undo_a_disconnect() -> None:
+    cluster = SimulatedCluster(1)
     a, _ = cluster.start("a@h", "b@h")
     cluster.share_store()
     cluster.settle(60.0)
-    if heal:
-        a.cluster.disconnect("b@h", a.now)
-        a.flush()
-    else:
-        cluster.network.cut("a@h", "b@h")
+    a.cluster.disconnect("b@h", a.now)
+    a.flush()
     cluster.run(2 * TICKTIME)
-    cluster.network.heal()
     assert cluster.lasting_groups(30.0) == [["a@h"], ["b@h"]]
 
 
@@ -339,17 +333,15 @@ def test_simultaneous_discovery_connects_each_pair_once(seed: int) -> None:
         assert not [line for line in node.reports if line.startswith("lost")]
 
 
-@pytest.mark.parametrize("disjoint", [True, False])
-def test_permanently_broken_connection_causes_bounded_traffic(disjoint: bool) -> None:
-    """This also holds if a third node stays connected to both sides (`disjoint=False`)."""
-    cluster = SimulatedCluster(1, 0.001, replace(SETTINGS, disjoint=disjoint))
+def test_permanently_broken_connection_causes_bounded_traffic() -> None:
+    cluster = SimulatedCluster(1, 0.001)
     a, b, c = cluster.start("a@h", "b@h", "c@h")
     cluster.network.cut("b@h", "c@h")
     for node in (b, c):
         node.connect("a@h")
         cluster.run(1.0)
     cluster.run(600.0)
-    assert a.cluster.nodes() == (["b@h"] if disjoint else ["b@h", "c@h"])
+    assert a.cluster.nodes() == ["b@h"]
     # The count excludes heartbeats.
     assert cluster.network.messages < 200
     cluster.network.heal()

@@ -199,8 +199,8 @@ class Cluster:
         """Dial a node that another source, such as the store of entities, lists as a member.
 
         The call does nothing if `name` is invalid, or if the nodes are disconnected on purpose: by
-        `Node.disconnect`, to keep the groups of a partition disjoint, or because healing is
-        disabled. A failed dial is not retried, so the caller may repeat the call at intervals.
+        `Node.disconnect`, or to keep the groups of a partition disjoint. A failed dial is not
+        retried, so the caller may repeat the call at intervals.
         """
         if self.is_started and name != self.name:
             self._membership.introduce(name, now)

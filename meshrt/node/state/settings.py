@@ -1,4 +1,4 @@
-"""Node settings: timeouts, in seconds, and feature switches.
+"""Node settings: timeouts, in seconds, and roles.
 
 `ticktime` corresponds to Erlang's `net_ticktime`. A peer that sends nothing for that long is
 considered lost.
@@ -8,13 +8,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from meshrt.system.settings import (
-    JOIN_TIMEOUT_MS,
-    NET_DISJOINT,
-    NET_HEAL,
-    NET_TICKTIME_MS,
-    NODE_ROLES,
-)
+from meshrt.system.settings import JOIN_TIMEOUT_MS, NET_TICKTIME_MS, NODE_ROLES
 
 
 @dataclass(frozen=True, slots=True)
@@ -23,9 +17,6 @@ class Settings:
 
     Attributes:
         join_time: The time for which `Node.start_from_env` waits for the node's peers.
-        disjoint: Whether to drop connections so that a partial partition becomes a set of disjoint
-            full meshes (see `membership`).
-        heal: Whether to redial nodes that were lost or have stopped.
         roles: The roles of this node, sorted.
     """
 
@@ -35,8 +26,6 @@ class Settings:
     call_time: float = 10.0
     register_time: float = 5.0
     join_time: float = JOIN_TIMEOUT_MS.default / 1000
-    disjoint: bool = True
-    heal: bool = True
     roles: tuple[str, ...] = ()
 
     @staticmethod
@@ -45,7 +34,5 @@ class Settings:
         return Settings(
             ticktime=NET_TICKTIME_MS.seconds(),
             join_time=JOIN_TIMEOUT_MS.seconds(),
-            disjoint=NET_DISJOINT.is_enabled(),
-            heal=NET_HEAL.is_enabled(),
             roles=NODE_ROLES.get(),
         )

@@ -65,8 +65,6 @@ def test_nodes_divide_the_cores_and_have_their_own_admin_ports() -> None:
         ({}, "20000"),
         ({"MESH_SHUTDOWN_TIMEOUT_MS": "90000"}, "30000"),
         ({"MESH_WORKFLOW_DRAIN_MS": "60000"}, "60000"),
-        ({"MESH_CLUSTER_DRAIN_MS": "50000"}, "50000"),
-        ({"MESH_CLUSTER_DRAIN_MS": "50000", "MESH_WORKFLOW_DRAIN_MS": "0"}, "0"),
     ],
 )
 def test_default_wait_for_steps_is_over_before_the_launcher_kills_the_node(

@@ -19,9 +19,7 @@ M = TypeVar("M", bound=Message)
 
 NAME = "m@h"
 CREATION = 100
-SETTINGS = Settings(
-    ticktime=8.0, connect_time=10.0, spawn_time=10.0, register_time=5.0, disjoint=True, heal=True
-)
+SETTINGS = Settings(ticktime=8.0, connect_time=10.0, spawn_time=10.0, register_time=5.0)
 
 
 class FakeConnection:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from itertools import pairwise
 
 import pytest
@@ -125,14 +124,6 @@ def test_return_of_a_stopped_node_is_announced() -> None:
     assert lab.sent(LostPeer) == []
     lab.connection("z@h", 8)
     assert lab.sent(PeerList, peer) == [PeerList(("z@h",))]
-
-
-def test_reconnection_can_be_disabled() -> None:
-    lab = Lab(replace(SETTINGS, heal=False))
-    lab.lose(lab.peer("z@h"))
-    lab.take()
-    lab.wait(100.0)
-    assert lab.every(do.Dial) == []
 
 
 def test_disconnect_cancels_reconnection() -> None:
@@ -287,12 +278,6 @@ def test_loss_report_about_an_older_incarnation_is_ignored() -> None:
     assert keep_alive(lab, 5 * GRACE, low, high) == []
 
 
-def test_disjoint_groups_can_be_disabled() -> None:
-    lab = Lab(replace(SETTINGS, disjoint=False))
-    low, high = broken(lab)
-    assert keep_alive(lab, 5 * GRACE, low, high) == []
-
-
 def test_dropping_a_node_is_announced_to_the_other_peers() -> None:
     lab = Lab()
     low, high = broken(lab)
@@ -422,10 +407,10 @@ def test_unreachable_node_receives_the_name_of_the_peer_that_dialled_it() -> Non
 def test_settings_are_read_from_environment_variables() -> None:
     with only_variables():
         assert Settings.from_environment() == Settings()
-    with only_variables(MESH_NET_TICKTIME_MS="1500", MESH_NET_HEAL="false"):
-        assert Settings.from_environment() == Settings(ticktime=1.5, heal=False)
-    with only_variables(MESH_JOIN_TIMEOUT_MS="0", MESH_NET_DISJOINT="0"):
-        assert Settings.from_environment() == Settings(join_time=0.0, disjoint=False)
+    with only_variables(MESH_NET_TICKTIME_MS="1500"):
+        assert Settings.from_environment() == Settings(ticktime=1.5)
+    with only_variables(MESH_JOIN_TIMEOUT_MS="0"):
+        assert Settings.from_environment() == Settings(join_time=0.0)
 
 
 @pytest.mark.parametrize("roles", ["web gpu", "web,", "GPU", "x" * 65])

@@ -64,7 +64,7 @@ def test_bounds_are_inclusive_and_nothing_is_clamped(setting: Bounded) -> None:
     [
         ("MESH_LEASE_MS", "5s", "an integer number of milliseconds from 100 to 999999999999"),
         ("MESH_CORES", "two", "an integer from 1 to 4096"),
-        ("MESH_NET_HEAL", "off", "`0`, `1`, `false` or `true`"),
+        ("MESH_NODE_ROLES_ONLY", "off", "`0`, `1`, `false` or `true`"),
         ("MESH_REPL", "yes", "`allow` or unset"),
         ("MESH_NODES", "many", "`auto` or a number from 1 to 128"),
     ],
@@ -95,9 +95,9 @@ def test_surrounding_whitespace_is_ignored_except_in_paths_and_secrets() -> None
 
 
 def test_switch_accepts_digits_and_words() -> None:
-    for text, expected in {"": True, "1": True, "true": True, "0": False, "false": False}.items():
-        with only_variables(MESH_NET_HEAL=text):
-            assert settings.NET_HEAL.is_enabled() is expected
+    for text, expected in {"": False, "1": True, "true": True, "0": False, "false": False}.items():
+        with only_variables(MESH_NODE_ROLES_ONLY=text):
+            assert settings.NODE_ROLES_ONLY.is_enabled() is expected
 
 
 @pytest.mark.parametrize(

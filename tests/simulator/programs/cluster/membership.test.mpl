@@ -107,7 +107,7 @@ end
 
 test("the conflicts of a split brain are resolved on reconnect") do
   Sim.run(fn ->
-    three(%{"MESH_NET_HEAL" => "0", "MESH_NET_DISJOINT" => "0"})
+    three(%{})
     assert_eq(register("b", "before"), 0)
     Sim.partition(["c"])
     for machine in ["a", "b"] do
@@ -120,11 +120,8 @@ test("the conflicts of a split brain are resolved on reconnect") do
     assert_eq([register("c", "svc"), register("c", "before")], [0, 0])
     assert_eq(owner("b", "svc"), "a")
     Sim.heal()
-    Timer.sleep(120000)
-    assert_eq(peers("c"), [])
-    assert_eq(connect("c", "a"), 0)
     for text in ["conflict svc", "conflict before", "nodeup ${node("a")}", "nodeup ${node("b")}"] do
-      await_event("c", text, 1000)
+      await_event("c", text, 60000)
     end
     Timer.sleep(1000)
     for machine in ["a", "b", "c"] do
