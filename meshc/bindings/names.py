@@ -26,8 +26,8 @@ _BUILTINS = frozenset(dir(builtins))
 
 
 def public_name(name: str) -> str:
-    """Return the Python identifier for a Mesh name. Dots from inline modules become `_`."""
-    return slot_name(name.replace(".", "_"))
+    """Return the Python identifier for a Mesh name."""
+    return slot_name(name)
 
 
 def module_path(relative: str) -> str:

@@ -23,11 +23,8 @@ def stored_name_collisions(modules: Sequence[ProjectModule]) -> list[Diagnostic]
                 continue
             name = stored_name_of(module.name, item)
             other, first = owners.setdefault((namespace, name), (module, item))
-            other_name = f"{other.name}.{first.name}"
-            # Two definitions with one full name in the source have another error, except for
-            # functions in different modules.
-            is_duplicate = other_name == f"{module.name}.{item.name}"
-            if is_duplicate and (other is module or namespace != "functions"):
+            if other is module and first.name == item.name:
+                # The type checker reports a duplicate definition.
                 continue
             diagnostics.append(
                 Diagnostic(
@@ -35,7 +32,7 @@ def stored_name_collisions(modules: Sequence[ProjectModule]) -> list[Diagnostic]
                     f"two {namespace} have the stored name `{name}`",
                     module.source,
                     item.name_span,
-                    f"stored and sent data would confuse this with `{other_name}`",
+                    f"stored and sent data would confuse this with `{other.name}.{first.name}`",
                     [Label(first.name_span, "first definition", other.source)],
                     helps=[f'give the newer one another stored name: `@stored("{name}2")`'],
                 )

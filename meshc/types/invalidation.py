@@ -62,8 +62,7 @@ def changed_names(before: Declared, now: Declared) -> set[str]:
     while size < len(names):
         size = len(names)
         names |= {name for name, used_words in mentioned if not used_words.isdisjoint(names)}
-    # A local type is prefixed with its function's name, so add the unqualified name too.
-    return names | {name.rpartition(".")[2] for name in names}
+    return names
 
 
 def words(text: str) -> set[str]:

@@ -12,11 +12,9 @@ from tests.lsp.requests import apply_action, renamed
 pytestmark = pytest.mark.slow
 
 PROGRAM = """\
-module Money do
-  ## An amount.
-  pub struct Price do
-    cents :: Int
-  end
+## An amount.
+pub struct Price do
+  cents :: Int
 end
 
 type Status do
@@ -50,8 +48,8 @@ def with_cursor(text: str, word: str) -> str:
 @pytest.mark.parametrize(
     ("old", "new", "definition"),
     [
-        ("Price", "Cost", '## An amount.\n  @stored("Main.Money.Price")\n  pub struct Cost do'),
-        ("cents", "units", '    @stored("cents") units :: Int'),
+        ("Price", "Cost", '## An amount.\n@stored("Main.Price")\npub struct Cost do'),
+        ("cents", "units", '  @stored("cents") units :: Int'),
         ("Status", "Phase", '@stored("Main.Status")\ntype Phase do'),
         ("Paid", "Done", '  @stored("Paid") Done(Price)'),
         ("Pay", "Settle", '  @stored("Pay") cast Settle(n :: Int)'),

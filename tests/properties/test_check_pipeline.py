@@ -134,7 +134,7 @@ def test_mutated_programs(path: Path, choose: random.Random) -> None:
 def test_programs_nested_in_modules_and_functions(
     outer: Path, inner: Path, choose: random.Random
 ) -> None:
-    """Wrap a whole program in an inline module or a function to exercise declaration lifting."""
+    """Wrap a whole program in an inline module or a function to misplace its definitions."""
     kind, lines = choose.choice(("module M do", "fn f() do")), text_of(inner).splitlines()[:90]
     check("inside", "\n".join([kind, *lines, "end", *text_of(outer).splitlines()[:90]]))
 

@@ -26,8 +26,7 @@ def struct(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
     facts: Statements = [
         _slots(module, slots),
         *_type_names(module, definition.definition),
-        # Structs from inline modules and blocks print without their qualifier.
-        py.assign("mesh_name", py.constant(ref.name.rpartition(".")[2])),
+        py.assign("mesh_name", py.constant(ref.name)),
         _derives(module, definition.derives),
     ]
     if slots != list(ref.fields):

@@ -49,5 +49,5 @@ def _name_for_pattern(f: Lowerer, pattern: tree.Pattern) -> str | None:
 
 
 def _lower_case(name: str) -> str:
-    """Convert the last component of a dotted name to snake case: `UserInfo` becomes `user_info`."""
-    return re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", name.rpartition(".")[2]).lower()
+    """Convert a name to snake case: `UserInfo` becomes `user_info`."""
+    return re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", name).lower()

@@ -27,7 +27,7 @@ def mangle(name: str) -> str:
         # Python mangles names with two leading underscores in classes, and the compiler uses them
         # too.
         return "u" + name
-    # Definitions of inline modules have dots in their names.
+    # The name of a method or client function has a dot after its type or service.
     return _identifier(name.replace(".", "_"))
 
 

@@ -91,7 +91,7 @@ def _import(cx: TreeBuilder, n: Node) -> Import:
     elif not alias[:1].isupper():
         message = f"`{alias}` cannot name a module: module names begin with a capital letter"
         cx.problem_at(at + 1, message, help=f"write `{alias.lstrip('_').capitalize() or 'Name'}`")
-    return Import(cx.span(n), cx.path(path), cx.span(path), None, "", alias, cx.token_span(at + 1))
+    return Import(cx.span(n), cx.path(path), cx.span(path), None, alias, cx.token_span(at + 1))
 
 
 @rule("from_import")

@@ -3,6 +3,9 @@
 The AST of a file with syntax errors is incomplete. An error from a later pass is suppressed if it
 is in the same statement or line as a syntax error, or in a line that uses a name which that
 statement defines. All warnings in the file are suppressed. Other errors are still shown.
+
+An inline module or a definition in a block (E0092) is missing from the AST too. Any code may depend
+on its types, variants or impls without naming it, so it suppresses all later errors of its file.
 """
 
 from __future__ import annotations
@@ -26,6 +29,8 @@ def without_cascading_errors(
     if not syntax_errors:
         return list(diagnostics)
     source = syntax_errors[0].source
+    if any(error.code == "E0092" for error in syntax_errors):
+        return [diagnostic for diagnostic in diagnostics if diagnostic.source is not source]
     affected_code = _AffectedCode(
         source, module, [diagnostic.span.start for diagnostic in syntax_errors]
     )
@@ -89,7 +94,7 @@ def _defined_names(statement: tree.Node) -> list[str]:
         parts = [statement.pattern, *descendants(statement.pattern)]
         return [part.name for part in parts if isinstance(part, tree.PName)]
     if isinstance(statement, tree.FunctionDef | tree.ActorDef | tree.StructDef):
-        return [statement.name.rpartition(".")[2]]
+        return [statement.name]
     return []
 
 

@@ -36,7 +36,7 @@ def members_of_module(analysis: Analysis, name: str) -> list[Member] | None:
     if module is not None:
         is_known = True
         for function, overloads in meanings.modules[module].functions.items():
-            if public_functions(overloads) is not None and "." not in function:
+            if public_functions(overloads) is not None:
                 members += _members(analysis, Symbol("function", module, function), "function")
         imported = meanings.modules[module]
         exports = {
@@ -47,9 +47,7 @@ def members_of_module(analysis: Analysis, name: str) -> list[Member] | None:
             "variant": [variant.ref.name for variant in imported.constructors()],
         }
         for kind, names in exports.items():
-            members += [
-                Member(member, kind, f"{kind} {member}") for member in names if "." not in member
-            ]
+            members += [Member(member, kind, f"{kind} {member}") for member in names]
     service = meanings.service(name)
     if service is not None:
         is_known = True

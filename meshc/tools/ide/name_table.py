@@ -131,7 +131,7 @@ class _Walk:
         self.meanings = meanings
         self.paths = paths
         self.aliases = {
-            item.prefix + item.qualifier: item.alias_span
+            item.qualifier: item.alias_span
             for item in typed.tree.items
             if isinstance(item, tree.Import) and item.alias_span is not None
         }
@@ -177,7 +177,7 @@ class _Walk:
         library = module is None
         self.add(node.path_span, Symbol("module", module or "", module or dotted), IMPORT)
         if node.alias_span is not None and module is not None:
-            self.add(node.alias_span, self.module_named(node.prefix + node.qualifier), DEFINITION)
+            self.add(node.alias_span, self.module_named(node.qualifier), DEFINITION)
         for name, span in node.names or ():
             symbol = Symbol("function", "", f"{dotted}.{name}")
             if not library:
@@ -389,7 +389,7 @@ class _Walk:
         alias = self.aliases.get(qualifier)
         if alias is None:
             return Symbol("module", module, module)
-        return Symbol("module", module, qualifier.rpartition(".")[2], place=alias.start)
+        return Symbol("module", module, qualifier, place=alias.start)
 
     def type_name(self, node: tree.TypeName, scope: Scope) -> None:
         parameter = scope.get(f"<{node.path[0]}>")
@@ -446,7 +446,7 @@ class _Walk:
             self.qualifier(spans[0], qualifier, len(spans) - 2 if len(spans) > 2 else 0)
             if len(spans) > 1 and symbol is not None:
                 is_type = qualifier not in self.aliases and (
-                    qualifier.rpartition(".")[2] == symbol.owner.rpartition(".")[2]
+                    qualifier.rpartition(".")[2] == symbol.owner
                 )
                 sum_ = Symbol("sum", symbol.module, symbol.owner)
                 self.add(spans[-2], sum_ if is_type else self.module_named(qualifier) or sum_)
@@ -506,19 +506,13 @@ class _Walk:
 
     def expression_name(self, node: tree.Name, scope: Scope) -> None:
         ref = self.typed.refs.get(node)
-        span = node.span
         if isinstance(ref, LocalRef):
-            self.add(span, scope.get(ref.name.partition("/")[0]), USE, node)
+            self.add(node.span, scope.get(ref.name.partition("/")[0]), USE, node)
             return
-        if "." in self.words.text[span.start : span.end]:
-            # The type checker treats `Shapes.area` from an inline module as a single name.
-            spans = self.words.path(span.start)
-            if len(spans) > 1 and spans[-1].end == span.end:
-                span = spans[-1]
         symbol = self.meanings.of_ref(ref) or self.resolve_qualifier(node.name)
         if symbol is None and node.name in scope:
             symbol = scope[node.name]
-        self.add(span, symbol, USE, node)
+        self.add(node.span, symbol, USE, node)
 
     def resolve_qualifier(self, name: str) -> Symbol | None:
         """Resolve a qualifier before a dot, for which the type checker records no reference."""

@@ -32,8 +32,7 @@ def keep_stored_name(
     if isinstance(node, _Member):
         before, after = node.name, new
     else:
-        # The name of a definition in an inline module begins with that module.
-        renamed = replace(node, name=node.name[: node.name.rfind(".") + 1] + new)
+        renamed = replace(node, name=new)
         before, after = (default_stored_name(symbol.module, item) for item in (node, renamed))
     if before == after:
         return []

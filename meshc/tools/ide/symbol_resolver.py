@@ -95,8 +95,7 @@ class SymbolResolver:
             return local_symbol
         modules = list(scope.visible)
         if name in scope.names:
-            module, name = scope.names[name]
-            modules.append(module)
+            modules.append(scope.names[name])
         elif "." in name:
             return self.type_named(tuple(name.rsplit(".", 1)))
         for module in reversed([*scope.reachable(self.modules), *modules]):
@@ -131,9 +130,9 @@ class SymbolResolver:
         if name in self.modules[self.scope.name].services:
             return Symbol("service", self.scope.name, name)
         if name in self.scope.names:
-            module, original = self.scope.names[name]
-            if original in self.modules[module].services:
-                return Symbol("service", module, original)
+            module = self.scope.names[name]
+            if name in self.modules[module].services:
+                return Symbol("service", module, name)
         for module in self.scope.qualified:
             if name in self.modules[module].services:
                 return Symbol("service", module, name)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from meshc.diagnostics.diagnostic import Diagnostic
+from meshc.modules.nested_definitions import reject_nested_definitions
 from meshc.source import Source
 from meshc.syntax import parse, tree
 from meshc.syntax.error_collector import SyntaxErrors
@@ -17,7 +18,7 @@ DISPLAY_PATH = "<repl>"
 
 NAMED = (
     *(tree.FunctionDef, tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef),
-    *(tree.ActorDef, tree.ServiceDef, tree.SupervisorDef, tree.ModuleDef),
+    *(tree.ActorDef, tree.ServiceDef, tree.SupervisorDef),
 )
 DEFINITIONS = (*NAMED, tree.ImplDef)
 
@@ -83,10 +84,11 @@ def parts_of(source: Source) -> tuple[list[tuple[tree.Statement, ...]], list[Dia
     Consecutive definitions form one part. Every other statement is a separate part.
     """
     module, errors = parse(source)
+    module, misplaced = reject_nested_definitions(source, module, is_repaired=bool(errors))
     parts: list[tuple[tree.Statement, ...]] = []
     for item in module.items:
         if isinstance(item, DEFINITIONS) and parts and isinstance(parts[-1][0], DEFINITIONS):
             parts[-1] = (*parts[-1], item)
         else:
             parts.append((item,))
-    return parts, errors
+    return parts, errors + misplaced

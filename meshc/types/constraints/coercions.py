@@ -434,8 +434,7 @@ _PENDING: Coercion = ("pending",)
 def _fields(info: StructInfo | SumInfo) -> Iterator[tuple[str, int, Type]]:
     """Yield the printed name of the constructor, the position and the type of each field."""
     if isinstance(info, StructInfo):
-        name = info.name.rpartition(".")[2]
-        yield from ((name, at, type_) for at, type_ in enumerate(info.fields.values()))
+        yield from ((info.name, at, type_) for at, type_ in enumerate(info.fields.values()))
     else:
         for name, variant in info.variants.items():
             yield from ((name, at, type_) for at, type_ in enumerate(variant.payload))

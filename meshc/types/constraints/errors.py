@@ -54,10 +54,8 @@ def hiding_note(module: str, name: str) -> str:
 def hiding_notes(type_: Type, *built_in_names: str) -> list[str]:
     """Return a note if `type_` is a project's type with the name of one of these built-in types."""
     con = prune(type_)
-    if isinstance(con, TCon) and con.module is not None:
-        name = con.name.rpartition(".")[2]
-        if name in built_in_names:
-            return [hiding_note(con.module, name)]
+    if isinstance(con, TCon) and con.module is not None and con.name in built_in_names:
+        return [hiding_note(con.module, con.name)]
     return []
 
 

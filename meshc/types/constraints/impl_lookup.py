@@ -56,8 +56,7 @@ def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
     others = () if name in RESERVED_KEYS else cx.scope.reachable(world.others)
     modules = [*others, *cx.scope.visible]
     if imported is not None:
-        module, name = imported
-        modules.append(module)
+        modules.append(imported)
     elif name.rpartition(".")[0] in cx.scope.qualifiers:
         return find_trait(cx, name.rsplit(".", 1))
     for module in reversed(modules):

@@ -66,13 +66,12 @@ def _check_imports(cx: Context, values: dict[str, Span]) -> None:
         if not isinstance(item, tree.Import) or item.names is None:
             continue
         for name, span in item.names:
-            lifted = item.prefix + name
-            if lifted in values and (lifted in cx.scope.names or lifted in cx.scope.library_names):
+            if name in values and (name in cx.scope.names or name in cx.scope.library_names):
                 owner = ".".join(item.path)
                 cx.error(
                     "E0023",
                     f"`{name}` is defined here and imported from `{owner}`",
-                    values[lifted],
+                    values[name],
                     label="defined here",
                     labels=[Label(span, "imported here")],
                     helps=[

@@ -18,8 +18,7 @@ _TIMESTAMPS = ("inserted_at", "updated_at")
 def schema_constants(info: StructInfo) -> dict[str, Constant]:
     """Return the value of each schema function of a struct, keyed by function name."""
     definition = info.definition
-    # Strip the prefix of an enclosing inline module or block.
-    table_stem = info.name.rpartition(".")[2].lower()
+    table_stem = info.name.lower()
     values = {option.word: option.value for option in definition.options}
     columns = {name: column_type(type_) for name, type_ in info.fields.items()}
     if values.get("timestamps") is True:

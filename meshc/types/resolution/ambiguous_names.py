@@ -11,7 +11,6 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterator
 
-from meshc.modules.ambiguity import alias_advice, ambiguous_name
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.syntax.walk import descendants
@@ -24,8 +23,8 @@ from meshc.types.resolution.derived_functions import static_member
 from meshc.types.terms.print import show_scheme
 from meshc.types.terms.term import TCon, prune
 
-_Namespace = Callable[[Context, str], tuple[str, list[str]]]
-"""A function that returns the original name and the modules that a name could come from."""
+_Namespace = Callable[[Context, str], list[str]]
+"""A function that returns the modules that a name could come from."""
 
 
 def check_ambiguous_names(cx: Context) -> None:
@@ -52,15 +51,24 @@ def qualified_spelling(cx: Context, module: str, name: str) -> str:
         providers = scope.shared_qualifiers.get(qualifier, {}).get(name, ())
         if (
             not _is_own_member(cx, qualifier, name)
-            and "." not in qualifier
             and scope.module_of(qualifier, name) == module
             and not providers[1:]
         ):
             return f"write `{qualifier}.{name}`"
     last = module.rpartition(".")[2]
     if last in scope.qualifiers:
-        return f"write {alias_advice(module)}, and qualify `{name}` with that name"
+        parts = module.split(".")[-2:] if "." in module else ["Other", module]
+        alias = "".join(part[:1].upper() + part[1:] for part in parts)
+        return f"write `import {module} as {alias}`, and qualify `{name}` with that name"
     return f"add `import {module}` and write `{last}.{name}`"
+
+
+def report_ambiguous_name(
+    cx: Context, span: Span, name: str, meanings: list[str], advice: str
+) -> None:
+    """Report E0071 for a use of `name`. `meanings` are the full names that it could refer to."""
+    label = "this could be " + " or ".join(f"`{meaning}`" for meaning in meanings)
+    cx.error("E0071", f"`{name}` is ambiguous", span, label=label, helps=[advice])
 
 
 def _report(cx: Context, span: Span, qualifier: str, name: str, modules: list[str]) -> None:
@@ -71,8 +79,8 @@ def _report(cx: Context, span: Span, qualifier: str, name: str, modules: list[st
         advice = f"rename this module's `{name}`, or remove it from the import and {advice}"
     elif all(module in cx.world.others for module in modules):
         advice = ", or ".join(spellings)
-    spelling = f"{qualifier.rpartition('.')[2]}.{name}" if qualifier else name
-    cx.report(ambiguous_name(cx.source, span, spelling, meanings, advice))
+    spelling = f"{qualifier}.{name}" if qualifier else name
+    report_ambiguous_name(cx, span, spelling, meanings, advice)
 
 
 def _has_clashes(cx: Context) -> bool:
@@ -98,13 +106,12 @@ def _uses(cx: Context, item: tree.Node) -> Iterator[tuple[Span, str, str, list[s
 
     def path(span: Span, dotted: str, *spaces: _Namespace) -> tuple[Span, str, str, list[str]]:
         qualifier, _, member = dotted.rpartition(".")
-        if qualifier in cx.scope.qualifiers and dotted not in cx.scope.names:
+        if qualifier in cx.scope.qualifiers:
             providers = cx.scope.shared_qualifiers.get(qualifier, {})
             return span, qualifier, member, list(providers.get(member, ()))
         for space in spaces if dotted not in parameters else ():
-            name, modules = space(cx, dotted)
-            if modules:
-                return span, "", name, modules
+            if modules := space(cx, dotted):
+                return span, "", dotted, modules
         return span, "", dotted, []
 
     # A node precedes its children, so a qualifier is recognized before it is visited.
@@ -123,7 +130,7 @@ def _uses(cx: Context, item: tree.Node) -> Iterator[tuple[Span, str, str, list[s
             case tree.PStruct():
                 yield path(node.span, ".".join(node.path), _types)
             case tree.PConstructor(qualifier=str(qualifier)):
-                is_type = "." in qualifier or _types(cx, qualifier)[1]
+                is_type = "." in qualifier or _types(cx, qualifier)
                 if qualifier in cx.scope.qualifiers and not is_type:
                     qualifier = f"{qualifier}.{node.name}"
                 yield path(node.span, qualifier, _types)
@@ -154,7 +161,7 @@ def _is_module_member(cx: Context, qualifier: str, name: str) -> bool:
     if exported_value(cx, module, name) or name in {*interface.services, *interface.traits}:
         return True
     is_variant = any(variant.ref.name == name for variant in interface.constructors())
-    return not _types(cx, qualifier)[1] if is_variant else name in interface.types
+    return not _types(cx, qualifier) if is_variant else name in interface.types
 
 
 def _is_own_member(cx: Context, qualifier: str, name: str) -> bool:
@@ -165,18 +172,18 @@ def _is_own_member(cx: Context, qualifier: str, name: str) -> bool:
     return qualifier in cx.world.current.types and static_member(cx, qualifier, name) is not None
 
 
-def _values(cx: Context, name: str) -> tuple[str, list[str]]:
+def _values(cx: Context, name: str) -> list[str]:
     # A function that is both defined and imported is a duplicate (`declarations.duplicates`).
-    return name.rpartition(".")[2], list(cx.scope.shared_names.get(name, ()))
+    return list(cx.scope.shared_names.get(name, ()))
 
 
-def _types(cx: Context, name: str) -> tuple[str, list[str]]:
-    def identity(module: Interface, original: str) -> Hashable:
-        info = module.types.get(original)
+def _types(cx: Context, name: str) -> list[str]:
+    def identity(module: Interface) -> Hashable:
+        info = module.types.get(name)
         if info is None or not (info.public or module is cx.world.current):
             return None
         if not isinstance(info, AliasInfo) or info.target is None:
-            return module.name, original
+            return module.name, name
         # An alias that re-exports a type, or that equals another alias, adds no meaning.
         target = prune(info.target)
         if isinstance(target, TCon) and [*map(prune, target.args)] == [*info.variables]:
@@ -186,16 +193,16 @@ def _types(cx: Context, name: str) -> tuple[str, list[str]]:
     return _owners(cx, name, identity, cx.scope.visible)
 
 
-def _services(cx: Context, name: str) -> tuple[str, list[str]]:
-    def identity(module: Interface, original: str) -> Hashable:
-        return module.name if original in module.services else None
+def _services(cx: Context, name: str) -> list[str]:
+    def identity(module: Interface) -> Hashable:
+        return module.name if name in module.services else None
 
     return _owners(cx, name, identity, cx.scope.qualified)
 
 
-def _traits(cx: Context, name: str) -> tuple[str, list[str]]:
-    def identity(module: Interface, original: str) -> Hashable:
-        return module.name if original in module.traits else None
+def _traits(cx: Context, name: str) -> list[str]:
+    def identity(module: Interface) -> Hashable:
+        return module.name if name in module.traits else None
 
     # An interface is also visible without an import, in which case the nearest package wins.
     modules, distances = cx.world.others, cx.scope.distances
@@ -204,33 +211,27 @@ def _traits(cx: Context, name: str) -> tuple[str, list[str]]:
 
 
 def _owners(
-    cx: Context,
-    name: str,
-    identity: Callable[[Interface, str], Hashable],
-    *implicit: tuple[str, ...],
-) -> tuple[str, list[str]]:
-    """Return the original name, and the modules with different definitions of top priority.
+    cx: Context, name: str, identity: Callable[[Interface], Hashable], *implicit: tuple[str, ...]
+) -> list[str]:
+    """Return the modules with different definitions of `name` that have top priority.
 
     Args:
-        identity: Identifies the definition of a name in a module, or returns None.
+        identity: Identifies the definition of the name in a module, or returns None.
         implicit: The groups of modules that provide names without listing them, by priority.
     """
     scope, world = cx.scope, cx.world
-    module, original = scope.names.get(name, ("", name))
-    listed = scope.shared_names.get(name, (module,))
-    explicit = [(world.others[module], original) for module in listed if module in world.others]
-    defined = [identity(*pair) is not None for pair in explicit]
+    listed = scope.shared_names.get(name, (scope.names.get(name, ""),))
+    explicit = [world.others[module] for module in listed if module in world.others]
+    defined = [identity(interface) is not None for interface in explicit]
     if any(defined) and not all(defined):
         # The imports provide different kinds of definition, and lookup knows only the last one.
-        return original, list(scope.shared_names[name])
-    groups = [[(world.current, name)], explicit]
+        return list(scope.shared_names[name])
+    groups = [[world.current], explicit]
     if not scope.is_repl_input:
         groups = [groups[0] + explicit]
-    for group in (*groups, *([(world.others[m], name) for m in modules] for modules in implicit)):
-        owners = {
-            identity(interface, declared_name): interface.name for interface, declared_name in group
-        }
+    for group in (*groups, *([world.others[m] for m in modules] for modules in implicit)):
+        owners = {identity(interface): interface.name for interface in group}
         owners.pop(None, None)
         if owners:
-            return original, list(owners.values())
-    return original, []
+            return list(owners.values())
+    return []

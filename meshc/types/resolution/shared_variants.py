@@ -9,14 +9,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from meshc.modules.ambiguity import ambiguous_name
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.declarations.declarations import expected_variant, qualified_variant
 from meshc.types.environment.declarations import SHARED_VARIANTS, SumInfo, VariantInfo
 from meshc.types.matching.system_messages import alternatives
-from meshc.types.resolution.ambiguous_names import qualified_spelling
+from meshc.types.resolution.ambiguous_names import qualified_spelling, report_ambiguous_name
 from meshc.types.terms.term import ERROR, TCon, TFun, TVar, Type, prune
 
 
@@ -45,28 +44,22 @@ def _rivals(cx: Context, default: VariantInfo) -> list[VariantInfo]:
     if cx.scope.is_repl_input:
         return []
 
-    def priority(variant: VariantInfo) -> tuple[bool, ...]:
+    def priority(variant: VariantInfo) -> tuple[bool, bool]:
         sum_ = variant.of
-        return sum_.module is None, sum_.module == cx.scope.name, "." in sum_.name
+        return sum_.module is None, sum_.module == cx.scope.name
 
     rivals = [v for v in cx.shared_variants[default.ref.name] if priority(v) == priority(default)]
-    owners = {(variant.of.module, variant.of.name.rpartition(".")[0]) for variant in rivals}
+    owners = {variant.of.module for variant in rivals}
     return rivals if len(owners) > 1 else []
 
 
 def report_ambiguous_variant(cx: Context, span: Span, default: VariantInfo) -> None:
     """Report a variant name for which `variant_for` has returned None."""
     name = default.ref.name
-    meanings = [
-        f"{sum_.name}.{name}"
-        if sum_.module == cx.scope.name
-        else f"{sum_.module}.{sum_.name}.{name}"
-        for sum_ in (variant.of for variant in _rivals(cx, default))
-    ]
-    advice = f"write `{default.of.name.rpartition('.')[0]}.{name}`"
-    if default.of.module not in (None, cx.scope.name):
-        advice = qualified_spelling(cx, str(default.of.module), name)
-    cx.report(ambiguous_name(cx.source, span, name, meanings, f"annotate the type, or {advice}"))
+    sums = [variant.of for variant in _rivals(cx, default)]
+    meanings = [f"{sum_.module}.{sum_.name}.{name}" for sum_ in sums]
+    advice = qualified_spelling(cx, str(default.of.module), name)
+    report_ambiguous_name(cx, span, name, meanings, f"annotate the type, or {advice}")
 
 
 def defer_variant(

@@ -1,8 +1,6 @@
 # `let (a, b) = …` in every position where it is allowed.
-module M do
-  let (lo, hi) = (1, 10)
-  pub fn range() = (lo, hi)
-end
+let (lo, hi) = (1, 10)
+fn range() = (lo, hi)
 
 let (x, (y, _)) = (1, ("two", 3.0))
 
@@ -47,7 +45,7 @@ fn generic(p) do
 end
 
 fn main() do
-  println("${M.range()} ${x} ${y} ${single} ${f(1)} ${g(4)}")
+  println("${range()} ${x} ${y} ${single} ${f(1)} ${g(4)}")
   let till = Till.start((1, 2))
   println("${Till.both(till, 4)}")
   println("${last()} ${swap((1, 2))} ${generic((1, "a"))} ${generic(("b", true))}")

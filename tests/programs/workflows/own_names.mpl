@@ -29,18 +29,14 @@ struct Stream do
   width :: Int
 end
 
-module Stream do
-  pub fn of(width :: Int) -> Stream = Stream { width }
-end
+fn of(width :: Int) -> Stream = Stream { width }
 
 type Change do
   Reset
   Emitted(String, Int)
 end
 
-module Workflow do
-  pub fn start(n :: Int) = n + 1
-end
+fn start(n :: Int) = n + 1
 
 fn step(workflow) = workflow
 
@@ -48,7 +44,7 @@ fn total(run :: Pid<Run>, signal :: Pid<Signal>) = Run.get(run) + Signal.of(sign
 
 fn main() do
   let Completed = Running { count: 1 }
-  println("${Completed.count} ${NotFound("a")} ${Cancelled == Red} ${step(Workflow.start(1))}")
+  println("${Completed.count} ${NotFound("a")} ${Cancelled == Red} ${step(start(1))}")
   println("${total(Run.start(), Signal.start())}")
-  println("${Stream.of(3).width} ${Reset} ${Emitted("a", 1)}")
+  println("${of(3).width} ${Reset} ${Emitted("a", 1)}")
 end

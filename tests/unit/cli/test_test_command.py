@@ -862,31 +862,18 @@ def test_invalid_job_count_or_seed_is_a_usage_error(project: Path, arguments: li
 
 
 @pytest.mark.slow
-def test_setup_and_test_bodies_may_contain_definitions(project: Path) -> None:
+def test_setup_and_test_bodies_may_contain_functions(project: Path) -> None:
     text = """
 describe("all") do
   setup do
-    struct Point do
-      x :: Int
-    end
-    let point = Point { x: 1 }
+    fn twice(n) = 2 * n
+    let step = 1
   end
   test("one") do
-    import Ledger
-    type Answer do
-      Yes(Int)
-      No
-    end
-    actor echo(asker :: Pid<Answer>) do
-      receive do
-        n -> send(asker, Yes(n))
-      end
-    end
-    send(spawn(echo, self()), Ledger.total([point.x, 2]))
-    assert_receive Yes(3)
+    assert_eq(twice(step), 2)
   end
   test("two") do
-    fn next(n) = n + point.x
+    fn next(n) = n + step
     assert_eq(next(1), 2)
   end
 end

@@ -1,4 +1,4 @@
-"""A name with two meanings is an error where it is used (E0071, E0072)."""
+"""A name with two meanings is an error where it is used (E0071)."""
 
 from __future__ import annotations
 
@@ -42,7 +42,6 @@ FILES = f"\n@ api/user.mpl{API}{PROCESSES}@ db/user.mpl{DB}{PROCESSES}"
 WITHOUT_PROCESSES = FILES.replace(PROCESSES, "")
 BOTH = "import Api.User\nimport Db.User\n"
 ALIASED = "import Api.User as Api\nimport Db.User as Db\n"
-INLINE = f"module Api do{API}end\nmodule Db do{DB}end\n"
 
 # In each program, `«` and `»` mark the ambiguous uses.
 AMBIGUOUS = {
@@ -80,11 +79,6 @@ from Api.User import name, Row, worker, Till
 from Db.User import name, Row, worker, Till
 fn a(row :: «Row») = («name»(), spawn(«worker»), «Till».start())
 fn b(name) = name
-module Inner do
-  from Api.User import only_api, name
-  from Db.User import name
-  fn c() = only_api() <> «name»()
-end
 """,
     "listed and defined": """
 from Api.User import Row, Till
@@ -105,42 +99,6 @@ service Cache do
   end
 end
 fn a() = «Cache.name»(Cache.start())
-""",
-    "inline modules": INLINE
-    + """
-from Api import name, only_api
-from Db import name
-fn only_api() = ""
-fn a(row :: «Row») = («name»(), «only_api»(), «Open»)
-""",
-    "inline modules in a module": f"""
-module Outer do
-{INLINE}
-  fn a() = «Open»
-end
-fn b(row :: «Outer.Row») = 1
-""",
-    "inline module and import": """
-import Api.User
-from Db.User import only_db
-from Tools import only_db
-module User do
-  pub fn name() = ""
-end
-module Tools do
-  pub fn only_db() = ""
-end
-fn a() = «User».name() <> «only_db»()
-""",
-    "name on other nodes": """
-module Db do
-  module User do
-    actor worker() do
-      ()
-    end
-  end
-end
-fn a() = (spawn(Db.User.worker), Node.spawn("a@b:1", «Db.User.worker»))
 """,
 }
 
@@ -163,7 +121,6 @@ def test_each_use_of_an_ambiguous_name_is_reported(
         (BOTH + "fn f() = User.name()", "write `import Db.User as DbUser`"),
         (ALIASED + "fn f(row :: Row) = 1", "write `Db.Row`"),
         (ALIASED + "fn f() = Open", "annotate the type, or write `Db.Open`"),
-        (INLINE + "fn f() = Open", "annotate the type, or write `Db.Open`"),
     ],
 )
 def test_help_suggests_an_unambiguous_spelling(
@@ -173,8 +130,7 @@ def test_help_suggests_an_unambiguous_spelling(
     assert advice in error.helps[0]
 
 
-@pytest.mark.parametrize("modules", [ALIASED, INLINE], ids=["files", "inline modules"])
-def test_expected_type_selects_a_variant(result_of: Callable[[str], object], modules: str) -> None:
+def test_expected_type_selects_a_variant(result_of: Callable[[str], object]) -> None:
     text = """
 fn api(state :: Api.State) = case state do
   Open -> 1
@@ -200,7 +156,7 @@ pub fn result() do
 end
 """
     assert (
-        result_of(f"@ main.mpl\n{modules}{text}{WITHOUT_PROCESSES}")
+        result_of(f"@ main.mpl\n{ALIASED}{text}{WITHOUT_PROCESSES}")
         == "[1, 2, 3, 4, 5, 6] true 7 8"
     )
 
@@ -231,37 +187,16 @@ from Again import Row
 type State do
   Open
 end
-module Local do
-  pub fn name() = "outer"
-end
 fn first<Named>(id :: Id, x :: Named) = id
-fn inner() do
-  import Db.User as Local
-  Local.name()
-end
 pub fn result() do
   let row :: Row = Row { id: first(1, 2) }
-  "${User.only_api()} ${User.only_db()} ${row.id} ${Open == State.Open} ${length("ab")} ${inner()}"
+  "${User.only_api()} ${User.only_db()} ${row.id} ${Open == State.Open} ${length("ab")}"
 end
 @ again.mpl
 import Api.User
 pub type Row = User.Row
 """
-    assert result_of(f"@ main.mpl\n{BOTH}{text}{WITHOUT_PROCESSES}") == "api db 1 true 2 db"
-
-
-@pytest.mark.parametrize(
-    ("text", "code"),
-    [
-        ("@ main.mpl\nimport Db.User\nmodule Db do\nmodule User do\nend\nend", "E0072"),
-        ("@ main.mpl\n@ db.mpl\nmodule User do\nstruct Row do\nend\nend", "E0023"),
-        ("@ main.mpl\nmodule A do\nfrom Db.User import name\nfn name() = 1\nend", "E0023"),
-    ],
-)
-def test_inline_module_cannot_take_the_names_of_a_file(
-    errors_of: Callable[[str], list[Diagnostic]], text: str, code: str
-) -> None:
-    assert [error.code for error in errors_of(text + FILES)] == [code]
+    assert result_of(f"@ main.mpl\n{BOTH}{text}{WITHOUT_PROCESSES}") == "api db 1 true 2"
 
 
 def test_later_input_of_the_repl_shadows_an_earlier_one() -> None:

@@ -181,7 +181,7 @@ def test_a_qualified_import_uses_the_last_segment(tmp_path: Path) -> None:
 def test_from_import_binds_the_listed_names(tmp_path: Path) -> None:
     text = "from Shelf import dust, Book, Colour, Name, reader"
     scope = scope_of(write_files(tmp_path, {"main.mpl": text, "shelf.mpl": SHELF}))
-    assert scope.names == {n: ("Shelf", n) for n in ("dust", "Book", "Colour", "Name", "reader")}
+    assert scope.names == dict.fromkeys(("dust", "Book", "Colour", "Name", "reader"), "Shelf")
     assert scope.qualifiers == {}
     assert scope.visible == ("Shelf",)
 
@@ -197,7 +197,7 @@ def test_stdlib_imports_are_resolved(tmp_path: Path) -> None:
 
 def test_project_module_shadows_a_stdlib_module(tmp_path: Path) -> None:
     files = {"main.mpl": "from String import twist", "string.mpl": "pub fn twist() = 1"}
-    assert scope_of(write_files(tmp_path, files)).names == {"twist": ("String", "twist")}
+    assert scope_of(write_files(tmp_path, files)).names == {"twist": "String"}
 
 
 def test_later_import_shadows_an_earlier_one(tmp_path: Path) -> None:
@@ -208,7 +208,7 @@ def test_later_import_shadows_an_earlier_one(tmp_path: Path) -> None:
     }
     scope = scope_of(write_files(tmp_path, files))
     assert scope.qualifiers == {"Util": "B.Util"}
-    assert scope.names == {"f": ("B.Util", "f")}
+    assert scope.names == {"f": "B.Util"}
     assert scope.visible == ("A.Util", "B.Util")
 
 

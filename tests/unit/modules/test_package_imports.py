@@ -151,7 +151,7 @@ def test_new_file_in_an_editor_does_not_replace_a_module_of_a_package(
     workspace.analyses()
     workspace.change("tax.mpl", str(root / "tax.mpl"), "")
     analyses = workspace.analyses()
-    assert analyses["more.mpl"].scope.names == {"owner": ("tax.Tax", "owner")}
+    assert analyses["more.mpl"].scope.names == {"owner": "tax.Tax"}
     assert not any(analysis.diagnostics for analysis in analyses.values())
 
 

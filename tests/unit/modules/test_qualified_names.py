@@ -40,18 +40,6 @@ def test_alias_qualifies_functions_types_variants_and_interfaces(
 @ main.mpl
 import Api.User
 import Db.User as Db
-from Inner import inside
-module Inner do
-  import Db.User as Local
-  import Inner.Deep as D
-  module Deep do
-    pub fn one() = 1
-  end
-  pub fn inside(state :: Local.State) = case state do
-    Local.Open(n) -> n + D.one()
-    Local.State.Closed -> 0
-  end
-end
 fn size(state :: Db.State) = case state do
   Db.State.Open(n) -> n
   Db.Closed -> 0
@@ -60,10 +48,10 @@ fn labelled<T>(value :: T) where T: Db.Named = Db.Named.label(value)
 pub fn result() do
   let sizes = List.map([Db.Open(2), Db.State.Open(3), Db.Closed, 4 |> Db.State.Open], size)
   let decoded = Db.Row.from_json("{\\"id\\": 7}").unwrap().id
-  "${User.name()} ${Db.name()} ${sizes} ${decoded} ${labelled(Db.row())} ${inside(Db.Open(1))}"
+  "${User.name()} ${Db.name()} ${sizes} ${decoded} ${labelled(Db.row())}"
 end
 """
-    assert result_of(main + USER) == "api db [2, 3, 0, 4] 7 row 2"
+    assert result_of(main + USER) == "api db [2, 3, 0, 4] 7 row"
 
 
 @pytest.mark.parametrize(

@@ -113,7 +113,6 @@ def test_invalid_entity_has_one_error(check: Check, text: str, code: str, expect
         entity(PUT) + 'fn arm() = A.put("k", 1, after: 1, timer: "t")\nfn drop() = Entity.delete()',
         "type Entity do\nPlayer\nOverloaded\nend\nfn f() = [Entity.Player, Overloaded]",
         "type Kind do\nEntity\nLease\nUnavailable(Int)\nend\nfn f() = [Entity, Unavailable(1)]",
-        "module Entity do\npub fn key() = 1\nend\nfn main() = println(Entity.key().to_string())",
         "fn f() do\nlet Available = 1\nAvailable\nend",
         "struct Panicked do\nn :: Int\nend\nfn f() = Panicked { n: 1 }",
         "fn f() do\nlet Unknown = 1\nlet Overloaded = 2\nUnknown + Overloaded\nend",

@@ -23,10 +23,7 @@ HANDLER = "do |n| n end"
         ('@stored("Cards.charge") @workflow fn pay() = 1', "functions `Cards.charge`"),
         ('@stored("Main.b") @step fn a() = 1\n@step fn b() = 1', "functions `Main.b`"),
         ('@stored("Cards.Card") type Chip do A end', "types `Cards.Card`"),
-        (
-            '@stored("Main.M.A") struct B do end\nmodule M do struct A do end end',
-            "types `Main.M.A`",
-        ),
+        ('@stored("Main.A") struct B do end\nstruct A do end', "types `Main.A`"),
         ('@stored("Cards.Reader") service Till do end', "services `Cards.Reader`"),
         ('@stored("Cards.Bank") @entity service Vault do end', "entities `Cards.Bank`"),
         ('struct S do\n  @stored("b") a :: Int\n  b :: Int\nend', "fields `b`"),

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import HealthCheck, example, given, settings
 from hypothesis import strategies as st
 
-from meshc.modules.lifting import lift_definitions
+from meshc.modules.nested_definitions import reject_nested_definitions
 from meshc.modules.scope import ModuleScope
 from meshc.source import Source
 from meshc.syntax import parse
@@ -149,8 +149,8 @@ def mutated_programs(draw: st.DrawFn) -> str:
 def test_mutated_programs_get_well_formed_diagnostics(text: str) -> None:
     source = Source("main.mpl", text)
     module, problems = parse(source)
-    module, misnamed = lift_definitions(source, module, has_errors=bool(problems))
-    problems += misnamed
+    module, misplaced = reject_nested_definitions(source, module, is_repaired=bool(problems))
+    problems += misplaced
     _, diagnostics = infer(ModuleScope("Main", source, module, entry=True), {})
     for diagnostic in [*problems, *diagnostics]:
         assert diagnostic.message

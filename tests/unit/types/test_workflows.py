@@ -9,7 +9,7 @@ import pytest
 
 from meshc.build.incremental import Build
 from meshc.build.module_store import ModuleStore
-from meshc.build.pipeline import CompilationFailed, analyse_program
+from meshc.build.pipeline import CompilationFailed
 from meshc.discovery import InputFile, Inputs
 from meshc.source import Source
 from meshc.tools.ide.unused_names import unused_names
@@ -215,15 +215,4 @@ def test_repl_accepts_a_step_and_rejects_a_workflow() -> None:
     enter("act() + 1")
     with pytest.raises(CompilationFailed) as failure:
         enter("@workflow fn flow() = act()")
-    assert [error.code for error in failure.value.diagnostics] == ["E0074"]
-
-
-def test_inline_module_and_file_cannot_share_a_stored_name() -> None:
-    files = {
-        "main.mpl": "fn main() = ()",
-        "shop.mpl": "module Cart do\n@workflow pub fn pay(n :: Int) = n\nend",
-        "shop/cart.mpl": "@workflow pub fn pay() = 1",
-    }
-    with pytest.raises(CompilationFailed) as failure:
-        analyse_program(inputs_of(files))
     assert [error.code for error in failure.value.diagnostics] == ["E0074"]

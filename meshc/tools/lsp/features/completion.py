@@ -305,12 +305,11 @@ def _module(view: View) -> Iterator[dict[str, Any]]:
     interface = analysis.typed.interface
     name = interface.name
     for function in interface.functions:
-        if "." not in function:
-            yield _symbol_item(view, function, Symbol("function", name, function), 1)
+        yield _symbol_item(view, function, Symbol("function", name, function), 1)
     for actor in interface.actors:
         yield _symbol_item(view, actor, Symbol("actor", name, actor), 1)
-    for label, (module, original) in analysis.scope.names.items():
-        yield _symbol_item(view, label, analysis.meanings.resolve_import(module, original), 1)
+    for label, module in analysis.scope.names.items():
+        yield _symbol_item(view, label, analysis.meanings.resolve_import(module, label), 1)
     for service in interface.services:
         yield _item(service, _MODULE, 2)
     for qualifier in analysis.scope.qualifiers:

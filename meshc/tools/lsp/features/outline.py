@@ -16,7 +16,6 @@ _NAMED: dict[type, int] = {
     tree.StructDef: 23,
     tree.SumDef: 10,
     tree.AliasDef: 26,
-    tree.ModuleDef: 2,
     tree.InterfaceDef: 11,
     tree.ActorDef: 5,
     tree.ServiceDef: 5,
@@ -89,8 +88,6 @@ def _members(node: tree.Node) -> Iterable[tree.Node]:
             return node.children
         case tree.InterfaceDef() | tree.ImplDef():
             return node.methods
-        case tree.ModuleDef():
-            return node.body.statements
         case tree.TestBlock() if node.word == "describe":
             return node.body.statements
     return ()

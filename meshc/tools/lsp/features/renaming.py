@@ -48,7 +48,7 @@ def rename(view: View, offset: int, new: str) -> dict[str, Any]:
         if symbol.kind == "client":
             text = _pascal(new) if spelling[:1].isupper() else client_name(new)
         elif spelling != old:
-            # Skip other spellings: `self`, or the qualified name of an inline module's member.
+            # Skip other spellings, such as `self`.
             continue
         text = analysis.names.replacement(place, text)
         positions = view.projects.positions(analysis.source)

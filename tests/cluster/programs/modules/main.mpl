@@ -1,12 +1,9 @@
 # Remote calls and spawns of functions and actors that are defined outside the entry module.
 # Without arguments, this program is the server.
+import Inner
 import Jobs
 import Parts.Steps
 from Jobs import twice, worker
-
-module Inner do
-  pub fn thrice(n :: Int) -> Int = n * 3
-end
 
 fn main() do
   case Env.args() do

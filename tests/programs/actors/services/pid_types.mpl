@@ -15,19 +15,17 @@ service Clock do
   end
 end
 
-module Inner do
-  service Bell do
-    call Ring() :: Int do |n|
-      (n, 7)
-    end
+service Bell do
+  call Ring() :: Int do |n|
+    (n, 7)
   end
-
-  pub fn ring(bell :: Pid<Bell>) = Bell.ring(bell)
 end
+
+fn ring(bell :: Pid<Bell>) = Bell.ring(bell)
 
 struct Shop do
   till :: Pid<Till>
-  bell :: Pid<Inner.Bell>
+  bell :: Pid<Bell>
   spare :: Pid<()>
 end
 
@@ -43,10 +41,10 @@ fn main() do
   let (till, clock) = (Till.start(), Clock.start())
   let shop = Shop {
     till: till,
-    bell: Inner.Bell.start(),
+    bell: Bell.start(),
     spare: clock
   }
-  println("${Till.total(shop.till)} ${Clock.now(shop.spare)} ${Inner.ring(shop.bell)}")
+  println("${Till.total(shop.till)} ${Clock.now(shop.spare)} ${ring(shop.bell)}")
   let all :: List<Pid> = [till, clock]
   let named :: Map<String, Pid<()>> = Map.put(%{"till" => till}, "clock", clock)
   println("${Clock.now(all[1])} ${Clock.now(named.find("clock").unwrap())}")

@@ -14,17 +14,15 @@ supervisor Inner(label, me :: Pid, _) do
   end
 end
 
-module Tree do
-  fn size() = 0
+fn size() = 0
 
-  supervisor Outer(size :: Int, boss :: Pid) do
-    child inner do
-      start: fn -> spawn(Inner, size + 1, boss, ()) end
-    end
+supervisor Outer(size :: Int, boss :: Pid) do
+  child inner do
+    start: fn -> spawn(Inner, size + 1, boss, ()) end
   end
-
-  pub fn start(boss :: Pid) = spawn_link(Outer, 1, boss)
 end
+
+fn start(boss :: Pid) = spawn_link(Outer, 1, boss)
 
 supervisor Pool do
   strategy: simple_one_for_one
@@ -40,7 +38,7 @@ fn main() do
       line -> println(line)
     end
   end
-  let inner = Supervisor.child(Tree.start(boss), "inner")
+  let inner = Supervisor.child(start(boss), "inner")
   show_next()
   send(Supervisor.child(inner, "worker"), :stop)
   show_next()

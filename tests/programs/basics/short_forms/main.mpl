@@ -1,10 +1,5 @@
+import Solid
 import Shapes
-
-module Inline do
-  pub struct Point do
-    z :: Int
-  end
-end
 
 struct Point do
   name :: String
@@ -88,7 +83,7 @@ fn main() do
   let (x, y, z, value) = (1, 2, 3, "text")
   let point = Shapes.Point { y, x }
   let Shapes.Spot { x: left, y } = %{point | x: 7}
-  let Inline.Point { z } = Inline.Point { z }
+  let Solid.Point { z } = Solid.Point { z }
   println("${point} ${left} ${y} ${z} ${Point { name: "own" }} ${Shapes.Box { value }}")
   let x = 9
   case %{point | x} do

@@ -2,15 +2,13 @@ from Numbers import Fraction, Share, Deque, fraction, deque, pop
 
 type Ratio = Fraction
 
-module Text do
-  @python("textwrap.shorten(text, width)", :here)
-  pub fn short(text :: String, width :: Int) -> String
+@python("textwrap.shorten(text, width)", :here)
+fn short(text :: String, width :: Int) -> String
 
-  @python("string.Template") pub type Template
-  @python("string.Template", :here) pub fn template(text :: String) -> Template
-  @python("template.substitute(values)", :here)
-  pub fn fill(template :: Template, values :: Map<String, String>) -> String ! String
-end
+@python("string.Template") type Template
+@python("string.Template", :here) fn template(text :: String) -> Template
+@python("template.substitute(values)", :here)
+fn fill(template :: Template, values :: Map<String, String>) -> String ! String
 
 @python("a.numerator", :here) fn numerator(a :: Ratio) -> Int
 @python("{'owner': name, 'part': part}", :here) fn share(name :: String, part :: Fraction) -> Share
@@ -29,9 +27,9 @@ fn main() do
   let half = fraction(2, 4)
   println("${half} ${numerator(half)} ${kind(half)} ${apply(numerator, half)}")
   println("${share("Ada", half)} ${doubled(share("Ada", half))} ${twice(share("Bo", half))}")
-  println(Text.short("one two three", 10))
-  println("${Text.fill(Text.template("$a tea"), %{"a" => "green"})}")
-  println("${Text.fill(Text.template("$b tea"), %{})}")
+  println(short("one two three", 10))
+  println("${fill(template("$a tea"), %{"a" => "green"})}")
+  println("${fill(template("$b tea"), %{})}")
   println("${pop(deque(["first", "second"]))} ${pop(deque([Some(1)]))}")
   for n in [2, 3] do
     @python("n ** 2", :here) fn square(n :: Int) -> Int

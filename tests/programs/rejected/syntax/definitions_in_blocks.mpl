@@ -1,14 +1,26 @@
+# Only the misplaced definitions are reported, and not the code that uses them.
+module PriceList do
+  pub struct Price do
+    cents :: Int
+  end
+
+  pub fn free() = Price { cents: 0 }
+end
+
 fn main() do
-  let local = 3
-  actor w() do
-    println("${local}")
+  from String import length
+  type Answer do
+    Yes
   end
-  spawn(w)
-  if true do
-    struct Inner do
-      x :: Int
+  impl Display for Answer do
+    fn to_string(self) -> String = "yes"
+  end
+  fn local() do
+    actor idle() do
+      ()
     end
+    spawn(idle)
   end
-  let i = Inner { x: 1 }
-  println("x")
+  local()
+  println("${PriceList.free().cents} ${Yes} ${length("a")}")
 end

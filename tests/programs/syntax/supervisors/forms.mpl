@@ -5,17 +5,18 @@ actor worker(parent :: Pid, name :: String) do
   end
 end
 
-actor boss(parent :: Pid) do
-  supervisor Crew do
-    strategy: one_for_one
-    max_restarts: 4; max_seconds: 30
-    child north do
-      start: fn -> spawn(idle) end
-      restart: transient
-      shutdown: brutal_kill
-    end
-    child south do start: fn -> spawn(idle) end restart: permanent shutdown: 100 end
+supervisor Crew do
+  strategy: one_for_one
+  max_restarts: 4; max_seconds: 30
+  child north do
+    start: fn -> spawn(idle) end
+    restart: transient
+    shutdown: brutal_kill
   end
+  child south do start: fn -> spawn(idle) end restart: permanent shutdown: 100 end
+end
+
+actor boss(parent :: Pid) do
   send(parent, "crew")
 end
 

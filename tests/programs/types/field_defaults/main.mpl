@@ -9,15 +9,13 @@ struct Chain do
   next :: Chain? = Some(Chain { next: None })
 end
 
-module Inner do
-  pub type Mode do
-    Fast
-    Safe
-  end
+type Mode do
+  Fast
+  Safe
+end
 
-  pub struct Options do
-    mode :: Mode = Safe
-  end
+struct Options do
+  mode :: Mode = Safe
 end
 
 fn grow(profile :: Profile, 0) -> Profile = profile
@@ -28,7 +26,7 @@ fn main() do
   println("${grow(Profile { name: "a" }, 3).seen}")
   println("${Profile { name: "b", language: "de" }}")
   println("${Bag { last: Some(1) }} ${Set.add(Bag {}.items, "x")}")
-  println("${Chain {}} ${Inner.Options {}.mode}")
+  println("${Chain {}} ${Options {}.mode}")
   println("${Profile.from_json("{\"name\":\"c\",\"nick\":null,\"limits\":{}}")}")
   println("${Profile.from_json("{\"name\":\"c\",\"language\":null}")}")
   println("${Profile.from_json("{}")}")

@@ -1,12 +1,10 @@
 from Model import Item, Phase, Register, Sheet, Toll
 
-module Carts do
-  @stored("Main.Cart")
-  pub struct Basket do
-    @stored("page") sheet :: Sheet<Item>
-    @stored("statuses") phases :: List<Phase>
-    @stored("fee") toll :: Toll?
-  end
+@stored("Main.Cart")
+struct Basket do
+  @stored("page") sheet :: Sheet<Item>
+  @stored("statuses") phases :: List<Phase>
+  @stored("fee") toll :: Toll?
 end
 
 # This reuses the name of a type that has moved.

@@ -18,7 +18,7 @@ pub type Phase do
   @stored("Void") Nothing
 end
 
-@stored("Main.Fees.Fee")
+@stored("Fees.Fee")
 pub struct Toll do
   @stored("cents") amount :: Int
 end

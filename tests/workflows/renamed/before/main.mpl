@@ -1,3 +1,5 @@
+import Fees
+
 struct Line do
   low :: Int
   high :: Int
@@ -12,12 +14,6 @@ type Status do
   Open(Line)
   Closed(Line)
   Void
-end
-
-module Fees do
-  pub struct Fee do
-    cents :: Int
-  end
 end
 
 struct Cart do

@@ -1,21 +1,19 @@
 # A service pid is typed by its messages, like an actor pid. A service that matches only exit
 # notifications accepts any type. An untyped pid accepts messages that match no arm.
-module Watching do
-  pub fn more(n) = n + 1
+fn more(n) = n + 1
 
-  service Ends do
-    fn init(n) do
-      Process.monitor(spawn(fn -> () end))
-      n
-    end
+service Ends do
+  fn init(n) do
+    Process.monitor(spawn(fn -> () end))
+    n
+  end
 
-    call Count() do |n|
-      (n, n)
-    end
+  call Count() do |n|
+    (n, n)
+  end
 
-    receive do |n|
-      (:down, _, _, "normal") -> more(n)
-    end
+  receive do |n|
+    (:down, _, _, "normal") -> more(n)
   end
 end
 
@@ -58,7 +56,7 @@ fn later(service_ :: Pid<Int>) do
 end
 
 fn count(ends) do
-  let n = Watching.Ends.count(ends)
+  let n = Ends.count(ends)
   if n > 10 do
     n
   else
@@ -67,9 +65,9 @@ fn count(ends) do
 end
 
 fn main() do
-  let all = List.map([10, 10], Watching.Ends.start)
+  let all = List.map([10, 10], Ends.start)
   println("${List.map(all, count)}")
-  let ends = Watching.Ends.start(10)
+  let ends = Ends.start(10)
   send(ends, 1)
   send(ends, "text")
   println("${count(ends)}")

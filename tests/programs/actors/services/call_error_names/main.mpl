@@ -1,4 +1,6 @@
 # A program's own names take priority over `Service`, `CallError` and its variants.
+import Service
+
 type CallError do
   Timeout
   Crashed(Int)
@@ -6,10 +8,6 @@ end deriving(Display, Eq, Ord, Json)
 
 struct NoProcess do
   name :: String
-end
-
-module Service do
-  pub fn stop(n :: Int) -> Int = n + 1
 end
 
 fn code(error :: CallError) -> Int do

@@ -1,8 +1,6 @@
 # A program's own definitions take priority over `Name`, `Group` and `NameError`.
 
-module Name do
-  pub fn of(text :: String) = text.length()
-end
+import Name
 
 struct Group do
   size :: Int

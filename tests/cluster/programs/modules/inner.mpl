@@ -1,0 +1,1 @@
+pub fn thrice(n :: Int) -> Int = n * 3

@@ -1,0 +1,1 @@
+pub fn of(text :: String) = text.length()

@@ -1,0 +1,1 @@
+pub fn stop(n :: Int) -> Int = n + 1

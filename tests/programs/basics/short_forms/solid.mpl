@@ -1,0 +1,3 @@
+pub struct Point do
+  z :: Int
+end

@@ -1,1 +1,0 @@
-pub fn area(n) = n * 3

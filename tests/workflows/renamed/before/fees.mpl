@@ -1,0 +1,3 @@
+pub struct Fee do
+  cents :: Int
+end
