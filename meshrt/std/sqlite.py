@@ -35,8 +35,10 @@ def open_(me: Process, path: str) -> Generator[Any, Any, Variant]:
     The path `":memory:"` opens a private in-memory database. The connection closes on
     `Sqlite.close`, or when no process refers to it. Processes may share a connection. Its
     statements run one at a time, and wait up to 5 seconds for the transaction of another process.
-    Foreign keys are enforced. If one has an action such as `ON DELETE CASCADE`, writes return an
-    `Err` until the connection has set `PRAGMA foreign_keys` to `ON` or `OFF`.
+
+    Unlike a pool, the connection has SQLite's default and ignores foreign keys. To check them, and
+    to run actions such as `ON DELETE CASCADE`, execute `PRAGMA foreign_keys = ON` outside a
+    transaction.
 
     Example: Sqlite.query(Sqlite.open(":memory:")?, "SELECT 1 + 1 AS n", [])? == [%{"n" => "2"}]
     """

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import sqlite3
-from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -92,64 +91,27 @@ def test_execute_returns_the_number_of_affected_rows(database: Database) -> None
     assert [database.execute(sql, ()) for sql, _ in COUNTS] == [Ok(count) for _, count in COUNTS]
 
 
-def test_foreign_keys_are_enforced(database: Database) -> None:
+def create_family(database: Database) -> None:
+    """Create a row in `parent`, and a row in `child` that references it with a cascade."""
     database.execute("CREATE TABLE parent (id INTEGER PRIMARY KEY)", ())
-    database.execute("CREATE TABLE child (id REFERENCES parent ON DELETE RESTRICT)", ())
-    assert "FOREIGN KEY constraint failed" in shown(database, "INSERT INTO child VALUES (1)")
+    database.execute("CREATE TABLE child (id REFERENCES parent ON DELETE CASCADE)", ())
     assert database.execute("INSERT INTO parent VALUES (1)", ()) == Ok(1)
     assert database.execute("INSERT INTO child VALUES (1)", ()) == Ok(1)
 
 
-def create_family(path: Path, action: str) -> None:
-    """Create a row in `parent`, and a row in `child` that references it with `action`."""
-    with closing(sqlite3.connect(path)) as connection:
-        connection.executescript(f"""
-            CREATE TABLE parent (id INTEGER PRIMARY KEY ON CONFLICT REPLACE);
-            CREATE TABLE child (id REFERENCES parent {action});
-            CREATE TABLE inbox (id);
-            CREATE TRIGGER copy AFTER INSERT ON inbox BEGIN REPLACE INTO parent VALUES (1); END;
-            INSERT INTO parent VALUES (1);
-            INSERT INTO child VALUES (1);
-        """)
+def test_foreign_keys_are_ignored_by_default(database: Database) -> None:
+    create_family(database)
+    assert database.execute("INSERT INTO child VALUES (2)", ()) == Ok(1)
+    assert database.execute("DELETE FROM parent", ()) == Ok(1)
+    assert shown(database, "SELECT id FROM child") == "[%{id => 1}, %{id => 2}]"
 
 
-@pytest.mark.parametrize(("choice", "rows"), [("ON", "[]"), ("OFF", "[%{id => 1}]")])
-@pytest.mark.parametrize(
-    ("action", "sql"),
-    [
-        ("ON DELETE CASCADE", "DROP TABLE parent"),
-        ("ON DELETE CASCADE", "INSERT INTO parent VALUES (1)"),
-        ("ON DELETE CASCADE", "INSERT INTO inbox VALUES (1)"),
-        ("ON DELETE SET NULL", "; /* the row */ replace INTO parent VALUES (1)"),
-        ("ON DELETE SET DEFAULT", "DELETE FROM parent RETURNING id"),
-        ("ON DELETE CASCADE", "WITH ids AS (SELECT 1) DELETE FROM parent WHERE id IN ids"),
-        ("ON UPDATE CASCADE", "\ufeffUPDATE parent SET id = 2"),
-    ],
-)
-def test_foreign_key_action_needs_a_choice(
-    tmp_path: Path, action: str, sql: str, choice: str, rows: str
-) -> None:
-    with closing(Database(str(tmp_path / "family.db"))) as database:
-        for ignored in ("PRAGMA foreign_keys", "BEGIN", "PRAGMA foreign_keys = OFF", "COMMIT"):
-            assert isinstance(database.execute(ignored, ()), Ok)
-        assert isinstance(database.execute("PRAGMA foreign_keys = ?", ("OFF",)), Err)
-        assert isinstance(database.execute("PRAGMA user_version -- foreign_keys = ON", ()), Ok)
-        create_family(tmp_path / "family.db", action)
-        assert "the table child has an ON DELETE or ON UPDATE action" in shown(database, sql)
-        assert shown(database, "SELECT id FROM child") == "[%{id => 1}]"
-        database.execute(f'PRAGMA "Foreign_Keys" = {choice}', ())
-        assert isinstance(database.execute(sql, ()), Ok)
-        assert shown(database, "SELECT id FROM child WHERE id = 1") == rows
-
-
-def test_foreign_key_action_in_an_attached_database_needs_a_choice(
-    database: Database, tmp_path: Path
-) -> None:
-    create_family(tmp_path / "family.db", "ON DELETE CASCADE")
-    database.execute("CREATE TABLE child (id)", ())
-    assert database.execute("INSERT INTO child VALUES (1)", ()) == Ok(1)
-    database.execute("ATTACH ? AS family", (str(tmp_path / "family.db"),))
-    assert "the table child has an ON DELETE" in shown(database, "DELETE FROM family.parent")
+def test_pragma_enables_foreign_keys_and_cascades(database: Database) -> None:
+    database.execute("PRAGMA foreign_keys = ON", ())
+    create_family(database)
+    assert shown(database, "INSERT INTO child VALUES (2)") == "Err(FOREIGN KEY constraint failed)"
+    assert database.execute("DELETE FROM parent", ()) == Ok(1)
+    assert shown(database, "SELECT id FROM child") == "[]"
 
 
 def test_returning_clause_produces_rows(database: Database) -> None:

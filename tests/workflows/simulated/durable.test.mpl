@@ -119,7 +119,6 @@ end
 # Replaces the contents of tables in one transaction. `statements` receives each table's name.
 fn on_tables(statements :: Fun(String) -> List<String>) do
   let db = Sqlite.open(Sim.shared("store.db")).unwrap()
-  Sqlite.execute(db, "PRAGMA foreign_keys = OFF", []).unwrap()
   Sqlite.execute(db, "BEGIN IMMEDIATE", []).unwrap()
   let sql = "SELECT name FROM sqlite_master WHERE type = 'table' AND name GLOB '_mesh_store*'"
   for row in Sqlite.query(db, sql, []).unwrap() do
