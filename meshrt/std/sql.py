@@ -80,7 +80,7 @@ def from_datetime(instant: Instant) -> str:
     """Return the parameter for a timestamp, in UTC.
 
     Unlike `DateTime.to_iso8601`, it writes the years before 1 and after 9999 in the form that
-    PostgreSQL accepts.
+    PostgreSQL accepts. SQLite receives the parameter as `1970-01-01 00:00:00`, like a DateTime.
 
     Example: Sql.from_datetime(DateTime.from_unix_ms(0)?) == "1970-01-01T00:00:00.000Z"
     """

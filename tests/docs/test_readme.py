@@ -261,7 +261,7 @@ EXECUTED = {
         *("docs/how-to/django.md", "docs/how-to/python-steps.md"),
         *("docs/how-to/transactions.md", "docs/how-to/streams.md"),
     },
-    "sql": {"docs/how-to/transactions.md"},
+    "sql": {"docs/how-to/transactions.md", "docs/how-to/databases.md", "docs/CHANGELOG.md"},
     "elixir": {"docs/guide/from-elixir.md"},
     "go": {"docs/guide/from-go.md"},
     "gleam": {"docs/guide/from-gleam.md"},

@@ -10,8 +10,10 @@ from collections.abc import Callable
 from decimal import Decimal as PythonDecimal
 from typing import Any
 
+from meshrt.calendar.civil import from_microseconds
 from meshrt.sql.parameters import to_parameter
 from meshrt.sql.row_decoding import row_bool, row_bytes, row_datetime
+from meshrt.sql.timestamps import sqlite_timestamp
 from meshrt.std import expr, query, repo
 from meshrt.values import Atom, List, Map, Ok
 from meshrt.values.decimal import parsed_decimal
@@ -24,7 +26,7 @@ VALUES: dict[str, list[Any]] = {
     "String": ["007", "7", "7.0", "10", "9", "1e2", "-3", "true", "false", "", "a", "it's"],
     "Bool": [True, False],
     "Decimal": [parsed_decimal(text) for text in ("0.10", "1.5", "9.99", "10", "100.00")],
-    "DateTime": [0, 1500, 86_400_000, 1_700_000_000_000],
+    "DateTime": [0, 1000, 1500, from_microseconds(1_500_001), 86_400_000, 1_700_000_000_000],
     "Bytes": [b"", b"7", b"\x00\xff"],
 }
 COLUMNS = dict(zip("nmrsbdtx", ("Int", *VALUES), strict=True))
@@ -103,7 +105,10 @@ class Statements:
         if self._random.random() < nulls:
             return NULL
         value: str = to_parameter(self._random.choice(VALUES[type_]), type_)
-        return str(value) if self._style == "strings" and isinstance(value, Typed) else value
+        if self._style != "strings" or not isinstance(value, Typed):
+            return value
+        # SQLite compares a time in a String as text, so it needs a form that sorts by time.
+        return f"{sqlite_timestamp(value)}+00:00" if type_ == "DateTime" else str(value)
 
     def _column(self, type_: str) -> str:
         return self._random.choice([name for name, other in COLUMNS.items() if other == type_])

@@ -113,7 +113,6 @@ class Uses:
     `column BETWEEN ? AND ?` and `CAST(? AS type)`.
 
     Attributes:
-        names: The words of the statement, in lower case.
         column_storages: The storage of each column name, in all tables that the statement may use.
         is_plain: Whether the parameters are only inserted, or only listed in `column IN (?, ?)`.
             Such statements can be very long, and need no further analysis.
@@ -122,7 +121,7 @@ class Uses:
     def __init__(self, tables: Tables, sql: str) -> None:
         self.sql = sql
         self._words, self._places = tokens(sql)
-        self.tables = tables
+        self._tables = tables
         self._inserted = self._insert_targets()
         self._assignments = self._assigned_places()
         self._list_starts: dict[int, int] = {}
@@ -130,8 +129,7 @@ class Uses:
             if self._words[at - 2 : at] == ["?", ","]:
                 self._list_starts[at] = self._list_starts.get(at - 2, at - 2)
         self.column_storages: dict[str, set[Storage]] = {}
-        self.names = dict.fromkeys(self._words)
-        for word in self.names:
+        for word in dict.fromkeys(self._words):
             for name, storage in tables.get(word, {}).items():
                 self.column_storages.setdefault(name, set()).add(storage)
         self.is_plain = self._words.count("?") == len(self._inserted) + self._searched_count()
@@ -195,7 +193,7 @@ class Uses:
         head = words[start:stop]
         if not head or "select" in head:
             return {}
-        columns = self.tables.get(head[2] if head[1:2] == ["."] and head[2:] else head[0], {})
+        columns = self._tables.get(head[2] if head[1:2] == ["."] and head[2:] else head[0], {})
         names = head[head.index("(") + 1 :: 2] if "(" in head else list(columns)
         targets, depth, position = {}, 0, 0
         for at in range(stop + 1, len(words)):

@@ -146,7 +146,7 @@ class Rewriter:
         # A parameter before IN or BETWEEN has a branch for each value, because some may be NULL.
         branches: dict[int, list[str]] = {}
         searches: list[tuple[int, int, str]] = []
-        for operator, left, right, is_item, is_part, _ in comparisons:
+        for operator, left, right, is_item, is_part in comparisons:
             for parameter, other in ((left, right), (right, left)):
                 if (kind := self._kind(parameter)) is None:
                     continue

@@ -76,7 +76,6 @@ def test_database_errors_become_changeset_errors() -> None:
         "CREATE TABLE teams (id INTEGER PRIMARY KEY)",
         "CREATE TABLE users (id INTEGER PRIMARY KEY, email TEXT NOT NULL UNIQUE, "
         "team_id INTEGER REFERENCES teams)",
-        "PRAGMA foreign_keys = on",
     )
     assert save(pool, changeset(email="a@b")) == Ok(row(id="1", email="a@b", team_id=""))
     errors = {
@@ -102,3 +101,24 @@ def test_booleans_are_stored_as_integers_in_sqlite() -> None:
     made = cast(Map(), row(a="0", b=""), "ab", types)
     updated = finished(repo.update_changeset(None, pool, "t", "1", made))
     assert updated == Ok(row(id="1", a="0", b="", c="true"))
+
+
+@pytest.mark.parametrize(
+    ("text", "stored"),
+    [
+        ("2026-01-03T01:00:00+02:00", "2026-01-02 23:00:00"),
+        ("2026-01-02T23:00:00.25Z", "2026-01-02 23:00:00.250000"),
+        ("2026-01-02", "2026-01-02 00:00:00"),
+    ],
+)
+def test_timestamp_is_stored_like_a_datetime_in_sqlite(text: str, stored: str) -> None:
+    pool = SqlitePool("CREATE TABLE users (id INTEGER PRIMARY KEY, a DATETIME, b DATETIME, c TEXT)")
+    types = ["a:TIMESTAMPTZ", "b:TIMESTAMPTZ NULL", "c:TEXT"]
+    made = cast(Map(), row(a=text, b="", c=text), "abc", types)
+    assert made.changes == row(a=text, b="", c=text)
+    assert save(pool, made) == Ok(row(id="1", a=stored, b="", c=text))
+    made = cast(Map(), row(b=text), "b", types)
+    assert save(pool, made, "1") == Ok(row(id="1", a=stored, b=stored, c=text))
+    postgres = RecordingPool()
+    save(postgres, made)
+    assert postgres.recorded[0][1] == [text]

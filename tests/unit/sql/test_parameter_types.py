@@ -254,3 +254,26 @@ def test_changes_of_the_schema_take_effect(tmp_path: Path) -> None:
     assert small_rows(first, "ROLLBACK TO s") == []
     first.close()
     second.close()
+
+
+def test_transaction_sees_a_schema_change_that_precedes_its_lock(tmp_path: Path) -> None:
+    def change_schema(sql: str) -> None:
+        if sql == "BEGIN IMMEDIATE":
+            second.execute("CREATE TABLE t AS SELECT 70 + 0 AS v")
+
+    first, second = (sqlite3.connect(tmp_path / "db", isolation_level=None) for _ in range(2))
+    with closing(first), closing(second):
+        binder = Binder(first, True)
+        first.set_trace_callback(change_schema)
+        binder.run(statement("BEGIN IMMEDIATE"), [], list)
+        assert binder.run(statement("SELECT v FROM t WHERE v < ?"), ["7"], list) == []
+
+
+def test_schema_check_does_not_start_the_snapshot_of_a_deferred_transaction(tmp_path: Path) -> None:
+    first, second = (Database(str(tmp_path / "db")) for _ in range(2))
+    with closing(first), closing(second):
+        for sql in ("PRAGMA journal_mode = WAL", "CREATE TABLE t (v)", "BEGIN DEFERRED"):
+            assert isinstance(first.execute(sql, []), Ok)
+        assert selected(first, "SELECT ?", "a") == [("a",)]
+        assert second.execute("INSERT INTO t VALUES (1)", []) == Ok(1)
+        assert first.execute("INSERT INTO t VALUES (?)", ["2"]) == Ok(1)
