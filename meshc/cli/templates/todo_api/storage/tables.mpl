@@ -5,7 +5,7 @@ pub fn create_tables(db :: PoolHandle) -> Int ! String do
     "title:TEXT:NOT NULL CHECK (length(title) > 0)",
     "done:BOOLEAN:NOT NULL DEFAULT FALSE",
     "due:TEXT",
-    "created_at:TEXT:NOT NULL"
+    "created_at:TIMESTAMPTZ:NOT NULL"
   ])?
   Migration.create_table(db, "tags", [
     "todo_id:BIGINT:NOT NULL REFERENCES todos ON DELETE CASCADE",

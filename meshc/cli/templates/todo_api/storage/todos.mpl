@@ -33,7 +33,7 @@ pub fn find_todo(db :: PoolHandle, id :: Int) -> Todo ! TodoError do
 end
 
 pub fn add_todo(db :: PoolHandle, title :: String, due :: String) -> Todo ! TodoError do
-  let now = DateTime.to_iso8601(DateTime.utc_now())
+  let now = Sql.value(DateTime.utc_now())
   let sql = "INSERT INTO todos (title, due, created_at) VALUES ($1, NULLIF($2, ''), $3) RETURNING *"
   one(db, 0, sql, [title, due, now])
 end

@@ -3,7 +3,7 @@ pub struct Todo do
   title :: String
   done :: Bool
   due :: String?
-  created_at :: String
+  created_at :: DateTime
 end deriving(Json, Row)
 
 pub type TodoError do
