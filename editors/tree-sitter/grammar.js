@@ -4,7 +4,7 @@
 // `words.json` is generated from the lexer tables by meshc.tools.highlighting.treesitter.
 const words = require("./words.json");
 
-const DEFINES = ["actor", "impl", "interface", "module", "service", "struct", "supervisor", "type"];
+const DEFINES = words.definitions;
 const OPENS = ["do", "end", "fn", "def"];
 const plain = words.keywords.filter((word) => !DEFINES.includes(word) && !OPENS.includes(word));
 

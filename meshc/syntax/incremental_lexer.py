@@ -12,12 +12,10 @@ from bisect import bisect_left
 from meshc.source import Source
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan, scan
-from meshc.syntax.token_kinds import CODE, kind_set
+from meshc.syntax.token_kinds import CODE, ITEM_KEYWORDS, kind_set
 
 _NL, _SSTART, _SEND = CODE["NL"], CODE["SSTART"], CODE["SEND"]
-_ITEM = kind_set(
-    "fn def pub struct type interface impl actor service supervisor module import @ FROM"
-)
+_ITEM = kind_set(*ITEM_KEYWORDS, "@ FROM")
 
 
 def rescan(old: str, old_scan: Scan, text: str, problems: SyntaxErrors) -> Scan:

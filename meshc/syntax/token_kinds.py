@@ -13,15 +13,44 @@ from __future__ import annotations
 
 from typing import Final
 
+# The layout pass, error recovery and the tools derive their lists from these groups of keywords.
+
+CONDITIONAL_KEYWORDS: Final = ("if",)
+"""The keywords whose block may have an `else`, or an `else if` that needs no `end` of its own."""
+
+LOOP_KEYWORDS: Final = ("while", "for")
+
+CONTROL_KEYWORDS: Final = (*CONDITIONAL_KEYWORDS, "case", "match", *LOOP_KEYWORDS)
+"""The keywords that are followed by an expression and then by `do`."""
+
 # fmt: off
-KEYWORDS: Final = (
-    "actor", "after", "alias", "and", "break", "call", "case", "cast", "cond", "continue", "def",
-    "do", "else", "end", "false", "fn", "for", "if", "impl", "import", "in", "interface", "json",
-    "let", "link", "match", "module", "monitor", "nil", "not", "or", "pub", "receive", "return",
-    "self", "send", "service", "spawn", "struct", "supervisor", "terminate", "trait", "trap",
-    "true", "type", "when", "where", "while", "with",
+DEFINITION_KEYWORDS: Final = (
+    "struct", "type", "actor", "interface", "impl", "service", "supervisor", "module",
+)
+"""The keywords that are followed by a name and then by `do`, except for those of functions."""
+
+HEADER_KEYWORDS: Final = (*CONTROL_KEYWORDS, "receive", "fn", "def", *DEFINITION_KEYWORDS)
+"""The keywords that start the header of a block in a statement."""
+
+ITEM_KEYWORDS: Final = ("fn", "def", "pub", "import", *DEFINITION_KEYWORDS)
+"""The keywords that start a definition or an import."""
+
+CONSTANT_KEYWORDS: Final = ("true", "false", "nil")
+
+UNUSED_KEYWORDS: Final = ("alias", "cond", "monitor", "trait", "trap", "with")
+"""The words that are reserved although the grammar does not use them."""
+
+_OTHER_KEYWORDS: Final = (
+    "after", "and", "break", "call", "cast", "continue", "do", "else", "end", "in", "json", "let",
+    "link", "not", "or", "return", "self", "send", "spawn", "terminate", "when", "where",
 )
 # fmt: on
+
+KEYWORDS: Final = tuple(
+    sorted(
+        {*HEADER_KEYWORDS, *ITEM_KEYWORDS, *CONSTANT_KEYWORDS, *UNUSED_KEYWORDS, *_OTHER_KEYWORDS}
+    )
+)
 
 NAMES_AFTER_DOT: Final = frozenset(
     ("self", "monitor", "spawn", "link", "send", "where", "call", "cast", "not", "from", "json")
@@ -129,9 +158,9 @@ _PRETTY: Final = {
 }
 
 
-def kind_set(names: str) -> frozenset[str]:
-    """Return the kind characters for a space-separated list of kind names."""
-    return frozenset(CODE[name] for name in names.split())
+def kind_set(*names: str) -> frozenset[str]:
+    """Return the kind characters for kind names. An argument may hold several, between spaces."""
+    return frozenset(CODE[name] for name in " ".join(names).split())
 
 
 def pretty(kind: str) -> str:

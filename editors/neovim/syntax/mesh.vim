@@ -6,7 +6,7 @@ syntax case match
 syntax match meshType +\<\u\w*\>+
 syntax match meshBuiltIn +\<\%(Int\|Float\|String\|Bool\|Unit\|Pid\|Option\|Result\|List\|Map\|Set\|Queue\|Json\)\>+
 syntax match meshVariant +\<\%(Some\|None\|Ok\|Err\)\>+
-syntax match meshControl +\<\%(if\|else\|case\|match\|when\|do\|end\|return\|import\|for\|while\|cond\|break\|continue\)\>+
+syntax match meshControl +\<\%(if\|case\|match\|while\|for\|else\|when\|do\|end\|return\|import\|cond\|break\|continue\)\>+
 syntax match meshDeclaration +\<\%(actor\|alias\|call\|cast\|def\|fn\|impl\|interface\|json\|let\|module\|pub\|service\|struct\|supervisor\|trait\|type\)\>+
 syntax match meshOperator +\<\%(and\|or\|not\|in\|where\|with\|spawn\|send\|receive\|self\|link\|monitor\|terminate\|trap\|after\)\>+
 syntax match meshConstant +\<\%(true\|false\|nil\)\>+

@@ -16,7 +16,7 @@
 (escape) @string.escape
 (interpolation) @embedded
 (interpolation ["${" "#{" "}"] @punctuation.special)
-["if" "else" "case" "match" "when" "do" "end" "return" "import" "for" "while" "cond" "break" "continue" "actor" "alias" "call" "cast" "def" "fn" "impl" "interface" "json" "let" "module" "pub" "service" "struct" "supervisor" "trait" "type"] @keyword
+["if" "case" "match" "while" "for" "else" "when" "do" "end" "return" "import" "cond" "break" "continue" "actor" "alias" "call" "cast" "def" "fn" "impl" "interface" "json" "let" "module" "pub" "service" "struct" "supervisor" "trait" "type"] @keyword
 ["and" "or" "not" "in" "where" "with" "spawn" "send" "receive" "self" "link" "monitor" "terminate" "trap" "after"] @keyword.operator
 ["true" "false" "nil"] @constant.builtin
 ((identifier) @keyword . (parentheses) . (block) (#any-of? @keyword "test" "describe" "setup" "teardown"))

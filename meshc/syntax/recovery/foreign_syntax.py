@@ -11,7 +11,7 @@ import re
 
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan
-from meshc.syntax.token_kinds import CODE, kind_set
+from meshc.syntax.token_kinds import CODE, HEADER_KEYWORDS, kind_set
 
 _C = CODE
 _ID, _NL, _COLON, _EQ = (_C[n] for n in ("ID", "NL", ":", "="))
@@ -21,10 +21,7 @@ _COMMA, _OPEN, _CLOSE = (_C[n] for n in ",()")
 _OPENING_BRACES, _CLOSING_BRACES = kind_set("{ %{ IOPEN"), kind_set("} ICLOSE")
 _BRACES = "blocks are written `do … end`, not with braces"
 # In a line that starts with one of these tokens, a brace may be meant to open a block.
-_HEADERS = kind_set(
-    """fn def pub if while for case match receive else struct type interface impl actor service
-    supervisor module terminate }"""
-)
+_HEADERS = kind_set(*HEADER_KEYWORDS, "pub else terminate }")
 _CHAINED_IF = frozenset({"elif", "elsif", "elseif"})
 _ENDS_OPERAND = kind_set("ID INT FLOAT STR ATOM true false nil ) ] }")
 # The tokens that may need correction.

@@ -6,7 +6,14 @@ from collections.abc import Callable
 
 from meshc.syntax.builder.decorators import DECORATED, OPTION_EXAMPLES
 from meshc.syntax.recovery.expected_tokens import Expected
-from meshc.syntax.token_kinds import CODE, KEYWORDS, NAME, kind_set
+from meshc.syntax.token_kinds import (
+    CODE,
+    CONDITIONAL_KEYWORDS,
+    KEYWORDS,
+    LOOP_KEYWORDS,
+    NAME,
+    kind_set,
+)
 
 _C = CODE
 _NL, _ID, _EQ, _COLON, _ATOM, _BAR, _COMMA, _SEMI, _LET = (
@@ -15,7 +22,8 @@ _NL, _ID, _EQ, _COLON, _ATOM, _BAR, _COMMA, _SEMI, _LET = (
 _ARROWS = kind_set("-> ARROW_NL")
 _LINE_START = kind_set("NL ; do DO_TC else ARROW_NL")
 _OPENS_BLOCK = kind_set("do DO_TC")
-_REPEATS = kind_set("for while fn DO_TC")
+_REPEATS = kind_set(*LOOP_KEYWORDS, "fn DO_TC")
+_BEFORE_BOOL = " ".join((*CONDITIONAL_KEYWORDS, "while"))
 _COMPARISONS = kind_set("== !=")
 _ARITHMETIC = kind_set("+ - * / % <> ++")
 _KEYWORD_KINDS = frozenset(_C[word] for word in KEYWORDS)
@@ -216,7 +224,7 @@ def _assignment_hint(p: _ErrorContext) -> str | None:
         return "write a name before the `=`: `let name = …`"
     if p.starts_with("for") and p.expects("in"):
         return "a loop is written `for x in items do … end`"
-    if p.starts_with("if while") and p.expects("do"):
+    if p.starts_with(_BEFORE_BOOL) and p.expects("do"):
         return "use `==` to compare values"
     end = p.at - (p.before in _ARITHMETIC)
     if p.kinds[p.start : end] == _ID + _C["."] + _ID:
@@ -270,7 +278,7 @@ def _colon_hint(p: _ErrorContext) -> str | None:
 
 
 def _arm_hint(p: _ErrorContext) -> str | None:
-    if p.actual_kind == _LET and p.before in kind_set("if while"):
+    if p.actual_kind == _LET and p.before in kind_set(_BEFORE_BOOL):
         return "match a pattern with `case`: `Some(x) -> …` and `None -> …`"
     if p.name == "=>" and p.expects("->"):
         return "write `->`; `=>` is only for map entries"

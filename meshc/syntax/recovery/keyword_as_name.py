@@ -13,16 +13,27 @@ from bisect import bisect_right
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.grammar import BINARY_OPERATORS
 from meshc.syntax.lexer import RESERVED_LABEL, Scan
-from meshc.syntax.token_kinds import CODE, FIELDS, KEYWORDS, NAME, kind_set
+from meshc.syntax.token_kinds import (
+    CODE,
+    CONSTANT_KEYWORDS,
+    CONTROL_KEYWORDS,
+    DEFINITION_KEYWORDS,
+    FIELDS,
+    ITEM_KEYWORDS,
+    KEYWORDS,
+    NAME,
+    UNUSED_KEYWORDS,
+    kind_set,
+)
 
 _ID, _ERROR, _NL, _STRUCT = (CODE[name] for name in ("ID", "ERROR", "NL", "struct"))
 _KEYWORDS = frozenset(CODE[word] for word in KEYWORDS)
-_CONSTANTS = kind_set("true false nil self")
-# These words are reserved, but the grammar does not use them.
-_UNUSED = kind_set("alias cond trait trap with monitor")
-_DEFINITIONS = kind_set("fn def struct type interface actor service supervisor module")
-_STARTS_ITEM = _DEFINITIONS | kind_set("pub impl let import FROM @")
-_CONDITIONS = kind_set("if while case match for")
+_CONSTANTS = kind_set(*CONSTANT_KEYWORDS, "self")
+_UNUSED = kind_set(*UNUSED_KEYWORDS)
+# These keywords are followed by the name that they define.
+_DEFINITIONS = kind_set(*DEFINITION_KEYWORDS, "fn def") - kind_set("impl")
+_STARTS_ITEM = kind_set(*ITEM_KEYWORDS, "let FROM @")
+_CONDITIONS = kind_set(*CONTROL_KEYWORDS)
 _OPERATORS = kind_set(BINARY_OPERATORS)
 _ENDS_OPERAND = kind_set("ID INT FLOAT STR SEND ATOM REGEX ERROR true false nil self ) ] } ? end")
 _NEEDS_OPERAND = _OPERATORS | _CONDITIONS | kind_set("= => ( [ %{ , : IOPEN in when not !")

@@ -10,7 +10,13 @@ from __future__ import annotations
 from meshc.diagnostics.other_language_names import keyword_for, misspelt_keyword
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan
-from meshc.syntax.token_kinds import CODE, kind_set
+from meshc.syntax.token_kinds import (
+    CODE,
+    CONTROL_KEYWORDS,
+    DEFINITION_KEYWORDS,
+    HEADER_KEYWORDS,
+    kind_set,
+)
 
 _C = CODE
 _ID, _NL, _DO, _EQ, _IN, _PAREN = (_C[n] for n in ("ID", "NL", "do", "=", "in", "("))
@@ -19,10 +25,8 @@ _OPERANDS = kind_set("ID INT FLOAT STR SSTART ATOM true false nil not ( [ self f
 _LINE_END = kind_set("NL ;")
 _ENDS_OPERAND = kind_set("ID INT FLOAT STR SEND ATOM true false nil ) ]")
 _BEFORE_KEYWORD = _BEFORE_STATEMENT | _ENDS_OPERAND
+_HEADERS = kind_set(*HEADER_KEYWORDS, "pub")
 
-# The keywords that start a block: those followed by a name, and those followed by a value.
-_DEFINITIONS = ("struct", "type", "actor", "interface", "impl", "service", "supervisor", "module")
-_CONTROL = ("if", "case", "match", "while", "for")
 # `meshc.syntax.recovery.foreign_syntax` handles these.
 _CHAINED_IF = frozenset({"elif", "elsif", "elseif"})
 # Soft keywords, which must not be treated as typos.
@@ -97,14 +101,14 @@ def _block(line: list[str], word: str) -> str | None:
     if _IN in line:
         return "for" if other == "for" or misspelt_keyword(word, ("for",)) else None
     if line[1] == _ID and len(line) > 2 and line[2] in (_DO, _C["<"], _C["for"]):
-        if other in _DEFINITIONS:
+        if other in DEFINITION_KEYWORDS:
             return other
-        definition = misspelt_keyword(word, _DEFINITIONS)
+        definition = misspelt_keyword(word, DEFINITION_KEYWORDS)
         if definition is not None:
             return definition
     if line[1] == _PAREN and line[-1] != _DO:
         return None
-    return _with_value(other) or misspelt_keyword(word, _CONTROL)
+    return _with_value(other) or misspelt_keyword(word, CONTROL_KEYWORDS)
 
 
 def _function(word: str) -> str | None:
@@ -115,7 +119,7 @@ def _function(word: str) -> str | None:
 
 def _with_value(meant: str | None) -> str | None:
     """Return `meant` if it is a control-flow keyword, otherwise None."""
-    return meant if meant is not None and meant.split()[0] in _CONTROL else None
+    return meant if meant is not None and meant.split()[0] in CONTROL_KEYWORDS else None
 
 
 def _inside_line(kinds: list[str], at: int, word: str, before: str, after: str) -> str | None:
@@ -125,12 +129,6 @@ def _inside_line(kinds: list[str], at: int, word: str, before: str, after: str) 
     if word in _WHENS and before in _ENDS_OPERAND and after in _OPERANDS:
         return "when"
     return None
-
-
-_HEADERS = kind_set(
-    """fn def pub if while for case match receive struct type interface impl actor service
-    supervisor module"""
-)
 
 
 def _line_start(kinds: list[str], at: int) -> int:

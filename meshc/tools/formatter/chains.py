@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from parsimonious.nodes import Node
 
-from meshc.syntax.token_kinds import CODE, PRECEDENCE, kind_set
+from meshc.syntax.token_kinds import CODE, CONTROL_KEYWORDS, PRECEDENCE, kind_set
 from meshc.tools.formatter.context import Formatter, rule
 from meshc.tools.formatter.document import (
     COMMENT,
@@ -32,7 +32,7 @@ _PIPE, _RANGE, _ID = CODE["|>"], CODE[".."], CODE["ID"]
 _LOGICAL = kind_set("and && or ||")
 # These cannot start a continuation line, so the line breaks after them.
 _TRAILING = kind_set("- ::")
-_BEFORE_HEADER = kind_set("if while case match in when")
+_BEFORE_HEADER = kind_set(*CONTROL_KEYWORDS, "in when")
 # The tokens that can follow the expression of a header, with the columns that they need.
 _AFTER_HEADER = {CODE[name]: 3 for name in ("do", "->", "ARROW_NL")} | {
     CODE["="]: 2,

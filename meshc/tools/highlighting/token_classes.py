@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import Final
 
-from meshc.syntax.token_kinds import FIELDS, KEYWORDS
+from meshc.syntax.token_kinds import CONSTANT_KEYWORDS, CONTROL_KEYWORDS, FIELDS, KEYWORDS
 
-CONSTANTS: Final = ("true", "false", "nil")
+CONSTANTS: Final = CONSTANT_KEYWORDS
 CONTROL: Final = (
-    *("if", "else", "case", "match", "when", "do", "end", "return", "import", "for", "while"),
-    *("cond", "break", "continue"),
+    *CONTROL_KEYWORDS,
+    *("else", "when", "do", "end", "return", "import", "cond", "break", "continue"),
 )
 OPERATORS: Final = (
     *("and", "or", "not", "in", "where", "with", "spawn", "send", "receive", "self", "link"),

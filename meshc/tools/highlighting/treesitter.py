@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from meshc.syntax.token_kinds import KEYWORDS, OPERATORS
+from meshc.syntax.token_kinds import DEFINITION_KEYWORDS, KEYWORDS, OPERATORS
 from meshc.tools.highlighting import token_classes
 
 _STRUCTURE: Final = frozenset(("(", ")", "[", "]", "{", "}", "%{", "@", ":", ".", "=", "->"))
@@ -25,6 +25,7 @@ def tables() -> dict[str, list[str]]:
     """Return the contents of `words.json`, which `grammar.js` reads."""
     return {
         "keywords": list(KEYWORDS),
+        "definitions": sorted(DEFINITION_KEYWORDS),
         "fields": list(token_classes.KEYS),
         "operators": [operator for operator in OPERATORS if operator not in _STRUCTURE],
     }

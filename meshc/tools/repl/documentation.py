@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import re
 
+from meshc.syntax.token_kinds import DEFINITION_KEYWORDS
 from meshc.tools.ide.doc_items import documented_items
 from meshc.tools.repl.session import Session
 
-_DEFINED = rb"\b(?:fn|def|struct|type|interface|actor|service|supervisor)\s+%s\b"
+# The name after `impl` is defined elsewhere.
+_DEFINING = "|".join(word for word in ("fn", "def", *DEFINITION_KEYWORDS) if word != "impl")
+_DEFINED = rf"\b(?:{_DEFINING})\s+%s\b".encode()
 
 
 def documentation(session: Session, name: str) -> str:

@@ -8,12 +8,11 @@ from typing import Any
 from meshc.source import Source
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import scan
-from meshc.syntax.token_kinds import NAME
+from meshc.syntax.token_kinds import CONTROL_KEYWORDS, NAME
 from meshc.tools.lsp.projects import View
 
 CLOSING = ("end", "else")
 """The words to re-indent. `meshc.tools.lsp.protocol` registers their last letters as triggers."""
-_BEFORE_CONDITION = ("if", "while", "case", "match", "for")
 
 
 def reindent_edits(view: View, offset: int) -> list[dict[str, Any]] | None:
@@ -49,7 +48,7 @@ def _open_block(text: str) -> int | None:
     blocks: list[int] = []
     values: list[int] = []
     for at, name in enumerate(names):
-        if name in _BEFORE_CONDITION or (name == "fn" and not _is_named(text, names, starts, at)):
+        if name in CONTROL_KEYWORDS or (name == "fn" and not _is_named(text, names, starts, at)):
             values.append(starts[at])
         elif name in ("->", "ARROW_NL") and values:
             blocks.append(values.pop())
