@@ -116,7 +116,6 @@ SLOW = {
     "actors/preemption_in_callbacks.mpl",
     "entities/client_functions.mpl",
     "lowering/message_flood_order.mpl",
-    "patterns/many_literals.mpl",
     "python/processes/with_busy_processes.mpl",
     "recursion/closures.mpl",
     "recursion/cycles.mpl",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 from typing import Any
 
@@ -11,6 +12,7 @@ from meshc.build.pipeline import compile_program
 from meshc.cli.commands.check import check
 from meshc.discovery import discover
 from meshc.reporting.reporter import Reporter
+from tests.support import forking
 from tests.support.tiers import sampled
 
 
@@ -98,3 +100,63 @@ def test_check_reports_code_that_python_cannot_compile(
     for _ in ("cold", "cached"):
         assert check(discover(str(tmp_path)), Reporter(no_color=True)) == 1
         assert "nested too deeply" in capsys.readouterr().err
+
+
+def _many_literals(count: int) -> str:
+    """Return a program that matches `count` Ints, Strings, Atoms and clauses."""
+
+    def lines(template: str) -> str:
+        return "\n".join(template.format(n=n, triple=3 * n) for n in range(count))
+
+    return f"""
+fn number(n :: Int) -> Int do
+  case n do
+{lines("    {triple} -> {n}")}
+    n when n > 4000 -> -2
+    _ -> -1
+  end
+end
+
+fn word(s :: String) -> String do
+  let found = case s do
+{lines('    "w{n}" -> s <> " is {n}"')}
+    _ -> "unknown"
+  end
+  found
+end
+
+fn atom(a :: Atom) -> Int do
+  case a do
+{lines("    :a{n} -> {n}")}
+    _ -> -1
+  end
+end
+
+{lines('fn clause({n}) = "{n}!"')}
+fn clause(n) when n < 0 = "negative"
+fn clause(_) = "more"
+"""
+
+
+_PRINT_MATCHES = """
+fn main() do
+  println("${number(0)} ${number(3597)} ${number(1)} ${number(5000)} ${number(-3)}")
+  println("${word("w0")}, ${word("w1199")}, ${word("w1200")}")
+  println("${atom(:a7)} ${atom(:a1199)} ${atom(:b)}")
+  println("${clause(0)} ${clause(1199)} ${clause(-1)} ${clause(1200)}")
+end
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("options", [[], ["--checked"]], ids=["optimized", "checked"])
+def test_match_with_1200_literals_selects_the_right_arm(options: list[str], tmp_path: Path) -> None:
+    (tmp_path / "many.mpl").write_text(_many_literals(1200) + _PRINT_MATCHES)
+    result = forking.meshc(["run", *options, "many.mpl"], tmp_path, os.environ | forking.NO_CACHE)
+    assert (result.returncode, result.stderr) == (0, "")
+    assert result.stdout.splitlines() == [
+        "0 1199 -1 -2 -1",
+        "w0 is 0, w1199 is 1199, unknown",
+        "7 1199 -1",
+        "0! 1199! negative more",
+    ]
