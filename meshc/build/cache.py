@@ -108,7 +108,7 @@ def source_files(*folders: str) -> list[tuple[str, int, int]]:
         with os.scandir(pending.pop()) as entries:
             for entry in entries:
                 name = entry.name
-                if name.endswith((".py", ".peg", ".pickle")):
+                if name.endswith((".py", ".peg")):
                     status = entry.stat()
                     files.append((entry.path, status.st_size, status.st_mtime_ns))
                 elif "." not in name and name not in NO_CODE and entry.is_dir():

@@ -57,22 +57,19 @@ def replacing(path: str, scratch: str | None = None) -> Iterator[str]:
         raise
 
 
-def write_atomically(path: str, data: bytes, mode: int = 0o666, *, use_umask: bool = True) -> None:
+def write_atomically(path: str, data: bytes, mode: int = 0o666) -> None:
     """Create or replace a file with `data`, as described for `replacing`.
 
     Args:
         path: The file. Its directory must exist.
         data: The new contents.
-        mode: The permissions of the new file.
-        use_umask: Whether the umask restricts `mode`, as it does for any new file.
+        mode: The permissions of the new file, before the umask.
 
     Raises:
         OSError: The file cannot be written.
     """
     with replacing(path) as temporary, _create(temporary, mode) as file:
         file.write(data)
-        if sys.platform != "win32" and not use_umask:
-            os.fchmod(file.fileno(), mode)
 
 
 @contextmanager

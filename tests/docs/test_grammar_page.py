@@ -87,7 +87,7 @@ def rules_of_the_page() -> dict[str, str]:
 @cache
 def grammar() -> Any:
     text = "\n".join(f"{name} = {body}" for name, body in rules_of_the_page().items())
-    return Grammar(translate(text, detailed=True))
+    return Grammar(translate(text))
 
 
 def items(path: str, text: str) -> list[tuple[str, str]]:

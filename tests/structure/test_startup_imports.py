@@ -51,8 +51,8 @@ end
 """
 
 
-def loaded_by_warm_run(program: str, directory: Path) -> set[str]:
-    """Run a program twice in subprocesses and return the modules that the second run imports.
+def loaded_by_warm_run(program: str, directory: Path, command: str = "run") -> set[str]:
+    """Run a command on a program twice, and return the modules that the second subprocess imports.
 
     Python starts with -S to exclude the modules that `site` imports for other packages.
     """
@@ -63,7 +63,7 @@ def loaded_by_warm_run(program: str, directory: Path) -> set[str]:
         f"sys.path.insert(0, {str(ROOT)!r})\n"
         "atexit.register(lambda: sys.stderr.write(' '.join(sys.modules)))\n"
         "from meshc.cli import main\n"
-        "sys.exit(main(['run', 'p.mpl']))\n"
+        f"sys.exit(main([{command!r}, 'p.mpl']))\n"
     )
     for _ in range(2):
         done = subprocess.run(
@@ -92,6 +92,11 @@ def test_warm_start_without_actors_imports_no_heavy_modules(tmp_path: Path) -> N
         == set()
     )
     assert "meshrt.values.collections.custom_keys" not in loaded
+
+
+@pytest.mark.slow
+def test_check_of_an_unchanged_program_does_not_build_the_grammar(tmp_path: Path) -> None:
+    assert "parsimonious" not in loaded_by_warm_run(PLAIN, tmp_path, "check")
 
 
 @pytest.mark.slow

@@ -252,7 +252,10 @@ def _server() -> socket.socket:
 
 
 def _preload() -> None:
-    """Import the compiler and the runtime, and fill the caches that a first compilation fills."""
+    """Import the compiler and the runtime, and fill the caches that a first compilation fills.
+
+    These include the grammar and its variant for syntax errors, which no fork then builds again.
+    """
     # Python destroys only the modules in `sys.modules`. This handler runs last, and it executes no
     # bytecode, so no daemon thread can run after it and miss a module.
     atexit.register(deque, map(sys.modules.pop, _KEPT_MODULES, repeat(None)), 0)
@@ -260,8 +263,11 @@ def _preload() -> None:
         import_module(name)
     from meshc.build.pipeline import compile_program
     from meshc.discovery import discover
+    from meshc.source import Source
+    from meshc.syntax import parse
 
     compile_program(discover(str(ROOT / "samples" / "arguments.mpl")))
+    parse(Source("broken.mpl", "let = 1"))
     # A frozen cycle is never freed, so it keeps the modules alive.
     cycle: list[object] = [*sys.modules.values()]
     cycle.append(cycle)

@@ -2,7 +2,7 @@
 
 Each grammar rule that produces an AST node has a function registered with `@rule`. One dictionary
 lookup by rule name replaces parsimonious' `NodeVisitor`. A choice in the grammar has no parse node
-of its own (see `meshc.syntax.peg_engine`), so a rule receives the chosen alternative directly.
+of its own (see `meshc.syntax.grammar.match`), so a rule receives the chosen alternative directly.
 The positions of parse nodes are token indices.
 
 The grammar deliberately accepts some invalid programs. The rules reject them with a more specific

@@ -2,7 +2,7 @@
 
 Each grammar rule that produces a parse node has either an entry in `spacing.SPACING` or a function
 registered with `@rule`. The formatter reads parse nodes because the AST drops the original
-spelling. A choice in the grammar has no parse node of its own (see `meshc.syntax.peg_engine`).
+spelling. A choice in the grammar has no parse node of its own (see `meshc.syntax.grammar.match`).
 """
 
 from __future__ import annotations
