@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Awaitable, Callable, Generator, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import timedelta
-from types import FrameType
 from typing import Any, Final, TypeVar
 
 from meshrt.library.run_options import number_problem
 from meshrt.process.behaviours.running_step import step_of
 from meshrt.process.behaviours.step_key import StepKey
 from meshrt.process.core.process import Process
-from meshrt.process.core.run_state import per_run
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.callers import Caller, acting_for
 from meshrt.python.convert import to_str, wrong
@@ -26,11 +23,6 @@ from meshrt.values.panic import Panic, RetryRequested
 from meshrt.values.structs.workflows import Stream
 
 T = TypeVar("T")
-
-# The recent reads of keys without a name, by attempt and place. A worker does not learn when an
-# attempt is over, so they are forgotten together.
-_READS: Final[set[tuple[StepKey, object, int]]] = per_run(set())
-_MAX_READS: Final = 4096
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,11 +46,9 @@ class Step:
         A step that another step has called has no key. This method then raises an exception and
         blocks the run, even if the caller catches that exception.
 
-        In an attempt of a workflow's step, each place in the code can read the key without a name
-        only once. Otherwise a loop would pass one key with all of its effects.
+        Each read in a step returns the same key. Another system ignores a second effect with that
+        key, so a step with several effects must pass a `name` for each.
         """
-        if name is None and self._key.attempt:
-            _reject_repeated_read(self._key, sys._getframe(1))
         try:
             return self._key.read(None if name is None else to_str(name))
         except Panic as refusal:
@@ -137,19 +127,6 @@ class Step:
     def emitted(self) -> list[tuple[StreamHandle[Any], Any]]:
         """The streams and the values that a `fake_step` has emitted. A real step keeps none."""
         return self._caller.emitted or []
-
-
-def _reject_repeated_read(key: StepKey, frame: FrameType) -> None:
-    read = key, frame.f_code, frame.f_lasti
-    if read in _READS:
-        raise Panic(
-            f"`{frame.f_code.co_name}` reads the same idempotency key a second time, so another "
-            "system would ignore every effect except the first. Use `idempotency_key(name)` with "
-            "a name for each effect. If the loop retries one effect, read the key before the loop"
-        )
-    if len(_READS) >= _MAX_READS:
-        _READS.clear()
-    _READS.add(read)
 
 
 def _emit(me: Process, stream: Stream, value: object) -> Generator[Any, Any, None]:

@@ -157,14 +157,11 @@ def test_one_key_for_different_calls_of_an_entity_is_refused_with_advice(program
     assert program.effects.count("add") == 2 and "idempotency_key(name)" in run.record.error
 
 
-def test_python_loop_cannot_reuse_the_key_without_a_name(program: Program) -> None:
-    def charge(name: str | None) -> None:
-        program.effects.append(current_step().idempotency_key(name)[-2:])
+def test_python_code_that_retries_an_effect_reads_the_same_key(program: Program) -> None:
+    def charge() -> None:
+        for _ in range(2):
+            program.effects.append(current_step().idempotency_key())
 
-    once = program.step("once", lambda: [*map(charge, ["a", "a", None])] and api.retry("busy"))
-    program.run(once, name="retried")
-    program.advance(1000)
-    assert program.effects.count("-1") == 2
-    loop = program.step("loop", lambda: [*map(charge, [None, None])], retries=0)
-    assert "reads the same idempotency key a second time" in program.run(loop).record.error
-    assert program.effects.count("-1") == 3
+    assert program.run(program.step("pay", charge, retries=0)).state == "completed"
+    first, second = (effect for effect in program.effects if effect != "pay")
+    assert first == second
