@@ -143,7 +143,6 @@ class _Expression:
                     self._findings.append(Finding(place, message, origin, is_certain=is_certain))
             else:
                 attempts.append((signature.result, self._arguments(signature, bound)))
-                self._findings += [] if overloads else self._misplaced(node, signature)
         if not attempts:
             return None
         findings = best([found for _, found in attempts])
@@ -164,23 +163,6 @@ class _Expression:
                     slot = signature.parameters[name]
                     findings += self._comparison.compare(each, slot, to_python=True)
         return findings
-
-    def _misplaced(self, node: ast.Call, signature: Signature) -> list[Finding]:
-        """Warn about the positional arguments that have the name of another Python parameter."""
-        parameters = signature.python.parameters.values()
-        named = [p.name for p in parameters if p.kind in (p.POSITIONAL_OR_KEYWORD, p.KEYWORD_ONLY)]
-        return [
-            Finding(
-                self._declaration.parameters[argument.id].place,
-                f"`{argument.id}` is passed as Python's parameter `{parameter.name}`",
-                signature.parameters[argument.id].origin,
-                f"use a keyword, as in `{ast.unparse(node.func)}({argument.id}={argument.id})`",
-                is_certain=False,
-            )
-            for argument, parameter in zip(node.args, parameters, strict=False)
-            if isinstance(argument, ast.Name) and argument.id in self._declaration.parameters
-            if parameter.name != argument.id and {parameter.name, argument.id} <= set(named)
-        ]
 
 
 def _trusted_signature(function: Any) -> list[Signature]:

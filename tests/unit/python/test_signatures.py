@@ -221,19 +221,6 @@ def assert_marked_errors(project: Path, declarations: str, python: str) -> None:
     }
 
 
-def test_argument_with_the_name_of_another_parameter_gets_a_warning(project: Path) -> None:
-    declarations = """
-@python("shop.pay") fn a(payer :: String, fee :: Int)
-@python("shop.pay") fn b(name :: String, cents :: Int)
-@python("shop.pay(payer, fee=fee)") fn c(fee :: Int, payer :: String)
-"""
-    [warning] = findings(project, declarations, "def pay(payer, cents=0, fee=0): ...")
-    assert (warning.code, warning.message) == (
-        "W0006",
-        "`fee` is passed as Python's parameter `cents`",
-    )
-
-
 def test_only_certain_mismatches_are_reported(project: Path) -> None:
     assert_marked_errors(project, DECLARATIONS, SHOP)
 
