@@ -16,7 +16,7 @@ from meshrt.entities.schemas.tasks import complete
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.schema.model import Schema
-from meshrt.schema.versions import Version
+from meshrt.schema.versions import ADD_PATCH, Version
 from meshrt.store.queries import run_index, run_lists
 from meshrt.terms.stored import encode_term
 from meshrt.values import NONE, Err, Ok, Some
@@ -316,6 +316,12 @@ async def obstacles(program: Program) -> list[int]:
     return [patch.runs for patch in checker.patches()]
 
 
+async def remedies(program: Program) -> list[str]:
+    """Return the advice that `meshc workflows check` prints for each problem."""
+    verdicts = Checker(program.store, {}, 60).verdicts()
+    return [problem.advice async for verdict in verdicts for problem in verdict.problems]
+
+
 def test_check_counts_the_runs_that_delay_each_stage(program: Program, deploy: Deployer) -> None:
     run = program.start(deploy_stage(deploy, "old"))
     for stage, following, advice in [
@@ -339,8 +345,13 @@ def test_belated_patch_finishes_the_runs_of_both_paths(
 ) -> None:
     screen, ship, close = map(program.step, ["screen", "ship", "close"])
     rest = ship, receive, receive, close
-    runs = [program.start(deploy("1", *rest), "old")]
-    runs.append(program.start(deploy("2", screen, *rest, is_forced=True, newest="2"), "new"))
+    # No check refuses the change, because the old build starts its run after the new one's check.
+    deploy("1", *rest)
+    new = program.start(deploy("2", screen, *rest, newest="2"), "new")
+    old = program.start(deploy("1", *rest), "old")
+    deploy("2", screen, *rest, newest="2")
+    old.signal()
+    assert (old.state, program.call(in_trio, remedies, program)) == ("blocked", [ADD_PATCH])
     paths = {"patches": ["p"], "effective": ["p"], "newest": "2" if is_new_path else "other"}
     repair = partial(deploy, "3", lambda: patched("p") and screen(), *rest, **paths)
     if not is_new_path:
@@ -348,11 +359,10 @@ def test_belated_patch_finishes_the_runs_of_both_paths(
             repair()
         return
     repair()
-    for _ in range(2):
+    for run in (new, new, old):
         assert program.call(in_trio, obstacles, program) == [1]
-        for run in runs:
-            run.signal()
-    assert program.effects == ["ship", "screen", "ship", "close", "close"]
+        run.signal()
+    assert program.effects == ["screen", "ship", "ship", "close", "close"]
 
 
 def test_belated_patch_keeps_the_path_of_a_failed_step(program: Program, deploy: Deployer) -> None:
