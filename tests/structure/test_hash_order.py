@@ -24,7 +24,6 @@ ALLOWED = {
     "entities/schemas/search.py: row_facts": "sorted by texts that all differ",
     "web/http/routes.py: router.routes": "a tuple with the name of a set",
     "web/http/routes.py: self.routes": "a tuple with the name of a set",
-    "python/bound_classes.py: id(value)": "the key of a dict",
     "schema/defaults.py: id(first)": "a member of a set that is never iterated",
     "schema/defaults.py: id(second)": "a member of a set that is never iterated",
     "sockets/sharing.py: self._open[key]": "a pair that contains a set",
