@@ -53,7 +53,7 @@ class Sender:
         """Send a message from the running process, which is parked while the connection is full."""
         triple = pid.triple
         fields = triple.number, triple.creation, without_type(message)
-        if isinstance(message, TypedMessage) and pid.accepts_types:
+        if isinstance(message, TypedMessage):
             self._send(pid, TypedSend(*fields, portable(message.type)))
         else:
             self._send(pid, Send(*fields))

@@ -100,7 +100,7 @@ def deliver(
     def attempt(pid: Pid) -> _Attempt:
         if isinstance(pid, Process):
             return None, _enqueue(pid, handler, arguments, _context_of(me))
-        omits_type = handler is None and not (isinstance(pid, RemotePid) and pid.accepts_types)
+        omits_type = handler is None and not isinstance(pid, RemotePid)
         fields = handler, arguments[:1] if omits_type else arguments
         return (yield from pid.call(me, DELIVERY, fields, _ms_until(end)))
 

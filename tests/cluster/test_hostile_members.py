@@ -23,6 +23,7 @@ from meshrt.node.wire.messages import (
     Entry,
     Exit,
     Link,
+    Meshed,
     Message,
     Monitor,
     MonitorExit,
@@ -106,7 +107,7 @@ def against(
             async with trio.open_nursery() as nursery:
                 nursery.start_soon(hostile.connection.run, hostile)
                 if not flags:
-                    hostile.send(PeerList(()), RegistrySync((), True))
+                    hostile.send(PeerList(()), RegistrySync((), True), Meshed())
                     await hostile.receive(RegistrySync)
                 await test(hostile)
                 nursery.cancel_scope.cancel()

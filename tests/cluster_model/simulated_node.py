@@ -21,7 +21,6 @@ from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.session import Outcome, Session
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.connection import EXTENDED
 from meshrt.node.wire.handshake import Established, Identity
 from meshrt.node.wire.messages import Call, Message, Request, Send, Spawn, WireReason
 from meshrt.terms.codec import TermCodec
@@ -66,7 +65,7 @@ class SimulatedNode:
         self.met: set[tuple[str, int]] = set()
         self._find = find
         self._log = log
-        self.identity = Identity(name, creation, COOKIE, EXTENDED)
+        self.identity = Identity(name, creation, COOKIE)
         self.certificate = hashlib.sha256(f"{name} {creation}".encode()).digest()
         self._numbers = 0
         self._references = 0

@@ -13,7 +13,7 @@ from typing import Any
 
 import msgpack
 
-from meshrt.node.wire.connection import EXTENDED, PeerInfo
+from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.framing import LAST, MANY, MAX_PAYLOAD, ONE, PIECE, FrameReader, FrameWriter
 from meshrt.node.wire.handshake import (
     Acceptor,
@@ -139,7 +139,7 @@ def check_stream(parts: list[bytes]) -> bool:
 
 
 def _check_proofs(message: CookieProofs) -> None:
-    acceptor = Reauthentication(PeerInfo(ALICE.name, 1, EXTENDED), bytes(32), "old")
+    acceptor = Reauthentication(PeerInfo(ALICE.name, 1), bytes(32), "old")
     try:
         acceptor.receive(message)
     except ProtocolError:

@@ -20,6 +20,7 @@ from meshrt.node.wire.framing import FrameReader
 from meshrt.node.wire.messages import (
     Call,
     HomeReply,
+    Meshed,
     Message,
     RegistrySync,
     Request,
@@ -189,6 +190,7 @@ class World:
         self.cluster.connection_up(connection, self.now)
         if self.rng.random() < 0.7:
             self.cluster.receive(connection, RegistrySync((), True), self.now)
+            self.cluster.receive(connection, Meshed(), self.now)
 
     def deliver_message(self) -> None:
         """Deliver a random message from a peer. Some messages are corrupted first."""

@@ -16,7 +16,7 @@ import trio
 from meshrt.node.wire import names
 from meshrt.node.wire.ca_certificates import BadCertificate, configured_authority
 from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.connection import CLIENT, EXTENDED, SERVES_CLIENTS, TOOL
+from meshrt.node.wire.connection import CLIENT, TOOL
 from meshrt.node.wire.cookie_watcher import CookieWatcher
 from meshrt.node.wire.cookies import (
     CookieFiles,
@@ -171,7 +171,7 @@ def _transport(target: Target, address: names.NodeName) -> TransportConfig:
     try:
         cookie = _cookie(target, address)
         # A node from before clients would take a peer without `TOOL` for a member.
-        flags = TOOL | CLIENT | EXTENDED
+        flags = TOOL | CLIENT
         identity = Identity(
             _client_name(), secrets.randbits(32) or 1, cookie, flags, cluster=CLUSTER_NAME.get()
         )
@@ -246,10 +246,6 @@ class Dialler:
             if is_token(wire.identity.cookie) and (refusal := _token_error(failure, address)):
                 raise refusal from None
             raise _explain(failure, address, has_worked=address.text in self._proven) from None
-        if not connection.peer.flags & SERVES_CLIENTS:
-            connection.abort("the node does not serve clients")
-            text = f"the node at {address} is too old to serve clients. Upgrade Mesh on the nodes"
-            raise ConnectFailed(INCOMPATIBLE, text)
         self._proven.add(address.text)
         self.cookie_watcher = wire.cookie_watcher
         return connection
@@ -300,8 +296,7 @@ def _explain(failure: DialFailed, address: names.NodeName, *, has_worked: bool) 
             "files from its certificate authority",
         )
     if failure.rejection == Rejection.BAD_VERSION:
-        text = f"the node at {address} {reason}. Install the same version of Mesh as on the nodes"
-        return ConnectFailed(INCOMPATIBLE, text)
+        return ConnectFailed(INCOMPATIBLE, f"the node at {address} {reason}")
     if failure.rejection is not None:
         return ConnectFailed(UNAVAILABLE, f"the node at {address} {reason}")
     if has_worked:

@@ -150,7 +150,7 @@ class Cluster:
         if self.is_started and not self.is_leaving:
             self.is_leaving = True
             for session in self.sessions.all():
-                self.sessions.send_extended(session, Leaving())
+                self._emit(Transmit(session.connection, Leaving()))
 
     def stop(self, reason: str, now: float) -> None:
         """Send `Goodbye` to all peers and stop the node."""
@@ -335,7 +335,7 @@ class Cluster:
         self._joins.on_session_opened(session)
         self._membership.on_session_opened(session)
         if self.is_leaving:
-            self.sessions.send_extended(session, Leaving())
+            self._emit(Transmit(session.connection, Leaving()))
         self._names.on_session_opened(session)
 
     def session_synced(self, session: Session, now: float) -> None:

@@ -214,6 +214,8 @@ async def _initiate(
                         return _connection(wire, stream, event)
                     if isinstance(event, Refused):
                         text = f"refused: {event.text}"
+                        if event.reason == Rejection.BAD_VERSION:
+                            text += ". Install the same version of Mesh on all nodes and clients"
                         raise DialFailed(f"{name} {text}", reason=text, rejection=event.reason)
         except (StreamBroken, HandshakeFailed) as failure:
             raise DialFailed(

@@ -37,8 +37,7 @@ MATCH_BUILDS: Final = (
 )
 """The advice for a definition that differs between a client and the nodes."""
 
-# The endings of the reasons of `REFUSED` by which a caller recognizes a reused id. A status of its
-# own would be unknown to the older nodes of a rolling upgrade.
+# The endings of the reasons of `REFUSED` by which a caller recognizes a reused id.
 REUSED_REQUEST_ID: Final = "the id was used with another handler or other arguments"
 REUSED_RUN_ID: Final = "was started with other arguments"
 

@@ -11,7 +11,7 @@ from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.session import Rejection
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire.connection import Connection, PeerInfo
-from meshrt.node.wire.messages import Call, Entry, Message, RegistrySync, Request
+from meshrt.node.wire.messages import Call, Entry, Meshed, Message, RegistrySync, Request
 from meshrt.terms.primitives import PidTriple
 
 E = TypeVar("E", bound=do.Effect)
@@ -157,7 +157,7 @@ class Lab:
     ) -> FakeConnection:
         """Add a fully connected peer that owns the global names `entries`."""
         connection = self.connection(name, creation, dialled=dialled)
-        self.hear(connection, RegistrySync(entries, True))
+        self.hear(connection, RegistrySync(entries, True), Meshed())
         self.take()
         return connection
 

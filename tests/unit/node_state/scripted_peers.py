@@ -11,7 +11,7 @@ import trio
 from meshrt.node import api
 from meshrt.node.driver import Node
 from meshrt.node.wire.connection import PeerInfo
-from meshrt.node.wire.messages import Message, RegistrySync, Send
+from meshrt.node.wire.messages import Meshed, Message, RegistrySync, Send
 from meshrt.node.wire.outbox import NO_OUTBOX
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -67,6 +67,7 @@ def with_peers(test: Callable[[Process, Node, Line, Line], Steps]) -> None:
         for line in lines:
             cluster.connection_up(line, node.now)
             cluster.receive(line, RegistrySync((), True), node.now)
+            cluster.receive(line, Meshed(), node.now)
         node.flush()
         # Each peer has registered every name that ends with its own.
         cluster.whereis = lambda name: PidTriple(name.rpartition(" ")[2], 7, 5)

@@ -9,7 +9,6 @@ import pytest
 from meshrt.node import responsiveness
 from meshrt.node.driver import Node
 from meshrt.node.receiving import receive
-from meshrt.node.wire.connection import EXTENDED, PeerInfo
 from meshrt.node.wire.messages import GroupChange, GroupSubscribe, GroupUnsubscribe
 from meshrt.process.behaviours.subscriptions import FEEDS
 from meshrt.process.core.process import PROCESSES, Process
@@ -21,8 +20,7 @@ KEY = ("news", "Int")
 NEWS = group.of(*KEY)
 
 
-def connect(node: Node, line: Any, flags: int = EXTENDED) -> None:
-    line.peer = PeerInfo(line.peer.name, 7, flags=flags)
+def connect(node: Node, line: Any) -> None:
     line.sent.clear()
     node.group_events.connection_opened(line)
 
@@ -99,15 +97,3 @@ def test_peer_that_does_not_read_its_events_is_disconnected() -> None:
         yield from ()
 
     with_peers(test)
-
-
-def test_older_peer_is_not_asked_and_causes_a_warning(capfd: pytest.CaptureFixture[str]) -> None:
-    def test(me: Process, node: Node, _other: Line, peer: Line) -> Steps:
-        connect(node, peer, flags=0)
-        subscribe()
-        group.unsubscribe(NEWS)
-        assert not peer.sent
-        yield from ()
-
-    with_peers(test)
-    assert "b@h:1 runs an older Mesh" in capfd.readouterr().err

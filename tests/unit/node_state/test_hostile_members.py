@@ -20,6 +20,7 @@ from meshrt.node.state.session import Outcome
 from meshrt.node.wire.messages import (
     HomeReply,
     LostPeer,
+    Meshed,
     PeerList,
     Ping,
     Pong,
@@ -102,7 +103,7 @@ def test_concurrent_dials_from_a_peer_list_are_limited() -> None:
     for dial in first[10:20]:
         connection = FakeConnection(dial.name, 1, lab.now, dialled=True)
         lab.cluster.connection_up(connection, lab.now)
-        lab.hear(connection, RegistrySync((), True))
+        lab.hear(connection, RegistrySync((), True), Meshed())
     assert len(dials(lab)) == 10
 
 

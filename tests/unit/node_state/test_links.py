@@ -12,6 +12,7 @@ from meshrt.node.wire.messages import (
     Demonitor,
     Exit,
     Link,
+    Meshed,
     Message,
     Monitor,
     MonitorExit,
@@ -287,7 +288,7 @@ def test_each_subscriber_receives_one_event_per_transition(lab: Lab, peer: FakeC
         assert kinds(lab) == [(1, "nodedown"), (2, "nodedown")]
         peer = lab.connection(PEER)
         assert kinds(lab) == []
-        lab.hear(peer, RegistrySync((), True))
+        lab.hear(peer, RegistrySync((), True), Meshed())
         assert kinds(lab) == [(1, "nodeup"), (2, "nodeup")]
     assert lab.cluster.demonitor_node(1, PEER)
     assert not lab.cluster.demonitor_node(1, PEER)

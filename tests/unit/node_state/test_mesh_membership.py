@@ -18,7 +18,7 @@ from meshrt.node.state.membership import (
 )
 from meshrt.node.state.session import Outcome
 from meshrt.node.state.settings import Settings
-from meshrt.node.wire.messages import Goodbye, LostPeer, PeerList, Ping, Pong, RegistrySync
+from meshrt.node.wire.messages import Goodbye, LostPeer, Meshed, PeerList, Ping, Pong, RegistrySync
 from tests.support.environment import only_variables
 from tests.unit.node_state.node_lab import NAME, SETTINGS, FakeConnection, Lab
 
@@ -162,7 +162,7 @@ def test_loss_and_return_of_a_peer_are_announced() -> None:
     assert lab.sent(LostPeer) == [LostPeer("z@h", 7)]
     back = lab.connection("z@h", 7)
     assert lab.sent(PeerList, peer) == [PeerList(("z@h",))]
-    lab.hear(back, RegistrySync((), True), Goodbye("disconnect", False))
+    lab.hear(back, RegistrySync((), True), Meshed(), Goodbye("disconnect", False))
     assert lab.sent(LostPeer) == []
 
 

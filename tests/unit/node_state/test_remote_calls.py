@@ -8,7 +8,6 @@ import pytest
 
 from meshrt.node import api
 from meshrt.node.state import effects as do
-from meshrt.node.wire.connection import EXTENDED, PeerInfo
 from meshrt.node.wire.messages import Call, CallReply, Request, Send
 from meshrt.process.core.named_dictionaries import with_names
 from meshrt.process.core.process import Process
@@ -133,17 +132,11 @@ def test_call_to_the_local_node_fails_when_the_node_stops() -> None:
     assert lab.results() == {key: failure("noconnection")}
 
 
-@pytest.mark.parametrize(
-    ("flags", "key", "is_sent"),
-    [(EXTENDED, "<sent> for T1", True), (0, "<sent> for T1", False), (0, "Concrete for T1", True)],
-)
-def test_call_has_types_only_for_a_peer_that_accepts_them(
-    flags: int, key: str, is_sent: bool
-) -> None:
-    expected = (1, ((key, ("value", "DateTime")),)) if is_sent else (1,)
+def test_call_has_the_types_of_messages() -> None:
+    key = "<sent> for T1"
+    expected = (1, ((key, ("value", "DateTime")),))
 
     def test(me: Process, _node: object, _hung: Line, peer: Line) -> Steps:
-        peer.peer = PeerInfo(peer.peer.name, peer.peer.creation, flags=flags)
         spawn(api.call, peer.peer.name, 60, FUNCTION, with_names((1,), (key,), "DateTime"))
         while not any(isinstance(sent, Call) for sent in peer.sent):
             yield me.yield_turn()

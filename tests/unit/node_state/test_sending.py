@@ -9,7 +9,7 @@ import pytest
 from meshrt.node.remote_pid import RemotePid
 from meshrt.node.sending import Sender
 from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.connection import EXTENDED, PeerInfo
+from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.framing import FrameReader, FrameWriter
 from meshrt.node.wire.messages import MAX_MESSAGE, Message, Send, TypedSend
 from meshrt.node.wire.outbox import MAX_MESSAGES, SMALL_TERM
@@ -210,12 +210,10 @@ def test_backpressure_also_applies_to_small_messages(process: Any) -> None:
 
 
 @pytest.mark.usefixtures("process")
-@pytest.mark.parametrize("flags", [EXTENDED, 0])
-def test_type_is_sent_in_order_to_a_peer_that_accepts_it(flags: int) -> None:
+def test_type_is_sent_in_order() -> None:
     line = Line()
-    line.peer = PeerInfo(NAME, CREATION, flags=flags)
     pid = remote(Host(line))
     for message in (1, with_type(pid, 2, "DateTime"), 3):
         pid.send(message)
-    second = TypedSend(5, CREATION, 2, "DateTime") if flags else Send(5, CREATION, 2)
+    second = TypedSend(5, CREATION, 2, "DateTime")
     assert line.sends_arrived() == [Send(5, CREATION, 1), second, Send(5, CREATION, 3)]

@@ -17,24 +17,26 @@ from meshrt.node.state.session import (
     Rejection,
     State,
 )
-from meshrt.node.wire.messages import Goodbye, PeerList, Ping, Pong, RegistrySync
+from meshrt.node.wire.messages import Goodbye, Meshed, NodeInfo, PeerList, Ping, Pong, RegistrySync
 from tests.unit.node_state.node_lab import NAME, SETTINGS, FakeConnection, Lab
 
 LOWER, HIGHER = "a@h", "z@h"
-SYNCED = RegistrySync((), True)
+JOINED = RegistrySync((), True), Meshed()
 
 
-def test_connect_returns_after_the_registry_sync() -> None:
+def test_connect_returns_after_the_registry_sync_and_the_join_barrier() -> None:
     lab = Lab()
     key = lab.connect(HIGHER)
     (dial,) = lab.every(do.Dial)
     assert dial.name == HIGHER
     connection = lab.connection(HIGHER, dialled=True)
-    assert [type(message) for message in lab.sent(object)] == [PeerList, RegistrySync]  # type: ignore[type-var]
+    assert [type(message) for message in lab.sent(object)] == [NodeInfo, PeerList, RegistrySync]  # type: ignore[type-var]
     lab.hear(connection, RegistrySync((), False))
     assert lab.results() == {}
+    lab.hear(connection, RegistrySync((), True))
+    assert lab.results() == {}
     assert lab.cluster.nodes() == []
-    lab.hear(connection, SYNCED)
+    lab.hear(connection, Meshed())
     assert lab.results() == {key: CONNECTED}
     assert lab.cluster.nodes() == [HIGHER]
     again = lab.connect(HIGHER)
@@ -46,7 +48,7 @@ def test_several_callers_share_one_dial() -> None:
     keys = [lab.connect(HIGHER), lab.connect(HIGHER)]
     assert len(lab.every(do.Dial)) == 1
     connection = lab.connection(HIGHER, dialled=True)
-    lab.hear(connection, SYNCED)
+    lab.hear(connection, *JOINED)
     assert lab.results() == dict.fromkeys(keys, CONNECTED)
 
 
@@ -71,7 +73,7 @@ def test_failure_of_a_superseded_dial_is_ignored() -> None:
     # The peer has the lower name, so its concurrent dial is accepted.
     connection = lab.connection(LOWER)
     lab.cluster.dial_did_fail(LOWER, dial.attempt, Outcome.SUPERSEDED, "connecting", lab.now)
-    lab.hear(connection, SYNCED)
+    lab.hear(connection, *JOINED)
     assert lab.results() == {first: CONNECTED}
 
 
@@ -106,7 +108,7 @@ def test_losing_dial_waits_for_the_incoming_connection() -> None:
     lab.cluster.dial_did_fail(LOWER, dial.attempt, Outcome.SUPERSEDED, "connecting", lab.now)
     assert lab.take() == []
     connection = lab.connection(LOWER)
-    lab.hear(connection, SYNCED)
+    lab.hear(connection, *JOINED)
     assert lab.results() == {key: CONNECTED}
 
 
@@ -139,7 +141,7 @@ def test_peer_is_not_dialled_while_its_handshake_completes() -> None:
     lab.wait(0.5)
     assert len(lab.every(do.Dial)) == 1
     connection = lab.connection(HIGHER, dialled=True)
-    lab.hear(connection, SYNCED)
+    lab.hear(connection, *JOINED)
     assert lab.results() == {key: CONNECTED}
 
 
@@ -152,7 +154,7 @@ def test_second_connection_from_the_same_incarnation_is_rejected() -> None:
     lab.cluster.connection_up(second, lab.now)
     (close,) = lab.every(do.Close)
     assert close.connection is second
-    lab.hear(first, SYNCED)
+    lab.hear(first, *JOINED)
     assert lab.cluster.nodes() == [HIGHER]
 
 
@@ -183,7 +185,7 @@ def test_new_incarnation_replaces_an_unresponsive_one() -> None:
     assert kinds[:5] == [do.Report, do.Close, do.SignalDown, do.MembershipChanged, do.Notify]
     assert old.closed
     assert lab.cluster.nodes() == []
-    lab.hear(new, SYNCED)
+    lab.hear(new, *JOINED)
     assert [effect.kind for effect in lab.every(do.Notify)] == ["nodeup"]
     # Losing the old connection has no further effect.
     lab.lose(old)
@@ -260,7 +262,7 @@ def test_goodbye_closes_the_session_without_logging() -> None:
     lab = Lab()
     connection = lab.peer(HIGHER)
     lab.cluster.monitor_node(1, HIGHER)
-    lab.hear(connection, Goodbye("disconnect", False), SYNCED)
+    lab.hear(connection, Goodbye("disconnect", False), *JOINED)
     effects = lab.take()
     assert do.Notify(1, "nodedown", HIGHER) in effects
     assert not [effect for effect in effects if isinstance(effect, do.Report)]
@@ -294,7 +296,7 @@ def test_stop_resolves_pending_calls_and_resets_the_state() -> None:
     again = lab.connect(LOWER)
     assert len(lab.every(do.Dial)) == 1
     other = lab.connection(LOWER, dialled=True)
-    lab.hear(other, SYNCED)
+    lab.hear(other, *JOINED)
     assert lab.results() == {again: CONNECTED}
 
 
@@ -308,7 +310,7 @@ def test_discovered_node_connects_like_a_dialled_one() -> None:
     assert lab.cluster.meet(HIGHER, 1, lab.now) is None
     key = lab.connect(HIGHER)
     assert lab.take() == []
-    lab.hear(lab.connection(HIGHER, dialled=True), SYNCED)
+    lab.hear(lab.connection(HIGHER, dialled=True), *JOINED)
     assert lab.results() == {key: CONNECTED}
     assert lab.cluster.meet(HIGHER, 1, lab.now) is None
 
@@ -334,7 +336,7 @@ def test_impostor_at_a_discovered_address_does_not_block_connect() -> None:
     lab.wait(RETRY_AFTER)
     (dial,) = lab.every(do.Dial)
     assert dial.name == HIGHER
-    lab.hear(lab.connection(HIGHER, dialled=True), SYNCED)
+    lab.hear(lab.connection(HIGHER, dialled=True), *JOINED)
     assert lab.results() == {key: CONNECTED}
 
 

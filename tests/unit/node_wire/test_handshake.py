@@ -88,13 +88,6 @@ def test_acceptor_rejects_another_cluster(here: str, there: str) -> None:
     assert event.text.endswith(f"`{there}` on that node and `{here}` here".replace("``", "unset"))
 
 
-def test_initiator_sends_no_proof_to_an_acceptor_that_ignores_the_cluster_name() -> None:
-    initiator, _ = pair(replace(ALICE, cluster="shop"))
-    initiator.data_to_send()
-    (event,) = initiator.receive(say_hello(*pair()))
-    assert (event.reason, initiator.data_to_send()) == (Rejection.OTHER_CLUSTER, b"")
-
-
 def test_handshake_accepts_one_byte_at_a_time() -> None:
     initiator, acceptor = pair(expected=None)
     events = []
@@ -297,12 +290,13 @@ def test_own_name_is_rejected() -> None:
     assert refused(acceptor, initiator.data_to_send()).reason == Rejection.NAME_IN_USE
 
 
-def test_different_protocol_version_is_rejected() -> None:
+@pytest.mark.parametrize("version", [VERSION - 1, VERSION + 1])
+def test_different_protocol_version_is_rejected(version: int) -> None:
     initiator, acceptor = pair()
     hello = bytearray(initiator.data_to_send())
-    hello[5 + 8 + 1] = VERSION + 1
+    hello[5 + 8 + 1] = version
     event = refused(acceptor, bytes(hello))
-    text = f"unsupported protocol version {VERSION + 1}, expected {VERSION}"
+    text = f"the versions of Mesh differ: protocol version {version}, expected {VERSION}"
     assert event == Refused(Rejection.BAD_VERSION, text)
 
 

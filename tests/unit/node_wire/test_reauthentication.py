@@ -6,7 +6,6 @@ from itertools import permutations
 
 import pytest
 
-from meshrt.node.wire.connection import EXTENDED
 from meshrt.node.wire.handshake import Acceptor, Identity, Initiator
 from meshrt.node.wire.messages import CookieProofs
 from meshrt.node.wire.reauthentication import GRACE_CHECKS, Reauthentication
@@ -15,10 +14,10 @@ from meshrt.terms.primitives import ProtocolError
 Pair = tuple[Reauthentication, Reauthentication]
 
 
-def connected(flags: int = EXTENDED, accepted: tuple[str, str] = ("old", "")) -> Pair:
+def connected(accepted: tuple[str, str] = ("old", "")) -> Pair:
     """Return the initiator's and the acceptor's side after a handshake with the cookie `old`."""
-    initiator = Initiator(Identity("a@h", 1, "old", flags), b"", None)
-    acceptor = Acceptor(Identity("b@h", 2, accepted[0], flags, accepted[1]), b"")
+    initiator = Initiator(Identity("a@h", 1, "old"), b"", None)
+    acceptor = Acceptor(Identity("b@h", 2, accepted[0], second_cookie=accepted[1]), b"")
     initiator.start()
     acceptor.receive(initiator.data_to_send())
     acceptor.accept()
@@ -104,9 +103,3 @@ def test_only_the_last_guess_before_a_check_counts() -> None:
 def test_malformed_proofs_are_a_protocol_error(proofs: tuple[str, ...]) -> None:
     with pytest.raises(ProtocolError):
         connected()[1].receive(CookieProofs(proofs))
-
-
-def test_peer_without_extended_messages_receives_none_and_is_revoked() -> None:
-    pair = connected(flags=0)
-    assert settle(pair, ["new"], ["new"]) == [[], []]
-    assert revoked(pair) == [True, True]

@@ -9,7 +9,7 @@ from dataclasses import replace
 import pytest
 
 from meshrt.node.wire import tokens
-from meshrt.node.wire.connection import CLIENT, EXTENDED, TOOL
+from meshrt.node.wire.connection import CLIENT, TOOL
 from meshrt.node.wire.handshake import (
     Acceptor,
     Established,
@@ -26,7 +26,7 @@ COOKIE = "the cookie of these tests"
 OTHER_COOKIE = "another cookie of these tests"
 CLAIMS = Claims("web", ("Account.deposit",), 100, 200)
 TOKEN = tokens.issue(COOKIE, CLAIMS)
-NODE = Identity("node@h:1", 1, COOKIE, EXTENDED)
+NODE = Identity("node@h:1", 1, COOKIE)
 
 
 def shake_hands(
@@ -100,11 +100,6 @@ def test_unknown_claim_is_not_ignored() -> None:
     claims = json.dumps(CLAIMS._asdict() | {"only_keys": ["ann"]}).encode()
     (event,), _ = shake_hands(token_with(claims, tokens.derive_key(COOKIE, claims)))
     assert event.reason == Rejection.BAD_TOKEN
-
-
-def test_node_of_the_previous_release_is_named() -> None:
-    (event,), _ = shake_hands(node=replace(NODE, flags=0))
-    assert (event.reason, event.text) == (Rejection.BAD_VERSION, "Mesh 0.3.0 accepts no tokens")
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from meshrt.node.client.requests import Request
 from meshrt.node.client_operations import OPERATIONS, RequestFailed
 from meshrt.node.wire import statuses
-from meshrt.node.wire.connection import EXTENDED, PeerInfo
+from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.messages import ClientRequest
 from meshrt.process import Process
 from tests.unit.entities.driving import Steps
@@ -22,7 +22,7 @@ class Gateway:
 
     def __init__(self) -> None:
         self.requests: list[Request] = []
-        self.peer = PeerInfo("client", 1, EXTENDED)
+        self.peer = PeerInfo("client", 1)
         self.copies = 1
         self.elapsed_ms = 0
 
