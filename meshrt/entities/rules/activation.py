@@ -219,7 +219,7 @@ class Activation:
                 is_outdated = prefix and self._prefix_of(turn.before) not in (b"", prefix)
                 if is_outdated and not self.ids[request.id].is_resumed_by(request):
                     return False
-                if reason := mismatch(digest, self._compared(request), reply):
+                if reason := mismatch(digest, self._compared(request)):
                     turn.fail(reason, REFUSED)
                     return True
         if reply is not None:

@@ -13,15 +13,13 @@ from hypothesis import strategies as st
 from meshrt.calendar.civil import from_microseconds
 from meshrt.entities.rules.protocol import Request
 from meshrt.entities.rules.request_digest import mismatch, request_digest
-from meshrt.terms.codec import DECIMAL, LIST, MAP, MAX_ARRAY, STRUCT
+from meshrt.terms.codec import LIST, MAX_ARRAY, STRUCT
 from meshrt.terms.stored import encode_term
-from meshrt.values import NONE, Atom, Err, List, Map, Ok, Some
+from meshrt.values import List, Map, Some
 from meshrt.values.collections.queue import Queue
-from meshrt.values.collections.range import Range
 from meshrt.values.collections.set import Set
 from meshrt.values.decimal import decimal_of
 from meshrt.values.sql_strings import EMPTY, NULL, Blob
-from meshrt.values.structs.typed_names import Group
 from meshrt.values.structural import equal
 from tests.support.tiers import examples
 
@@ -38,7 +36,7 @@ def adding(fields: dict[str, object], handler: str = "add") -> Request:
 
 
 def is_same_request(first: Request, second: Request) -> bool:
-    return not mismatch(request_digest(first), second, b"")
+    return not mismatch(request_digest(first), second)
 
 
 def have_same_digest(first: object, second: object) -> bool:
@@ -165,60 +163,5 @@ def test_repetition_with_nan_is_the_same_request() -> None:
     ],
 )
 def test_repetition_needs_the_same_reply_type(first: str, second: str, is_same: bool) -> None:
-    reason = mismatch(request_digest(request(b"\x90", first)), request(b"\x90", second), b"\x01")
+    reason = mismatch(request_digest(request(b"\x90", first)), request(b"\x90", second))
     assert reason == "" if is_same else "has already taken effect" in reason
-
-
-LEGACY_ARGUMENTS = msgpack.packb(({MAP: ["tea", -0.0, "milk", 2.5]}, ITEM, {DECIMAL: "1.50"}))
-# Mesh 0.2.0 computed this digest.
-LEGACY_DIGEST = bytes.fromhex(
-    "f6d1a9ff457e516e679d9ae95081eda6006d2aba8df87e3a"
-    "ebc313a0ea5d86591f50714bc7fcf5bc54e874125c2eea6c"
-)
-REPLIES = {
-    "()": None,
-    "Int": 1,
-    "Bool": True,
-    "Float": 1.0,
-    "String": NULL,
-    "Bytes": b"",
-    "Atom": Atom("ok"),
-    "Decimal": decimal_of(1),
-    "Range": Range(1, 2),
-    "(DateTime, DateTime)": (1, from_microseconds(1)),
-    "(Int, (Int, Json))": (1, (2, "{}")),
-    "List<Int>": List.adopt([1]),
-    "List<String>": List.adopt(["a"]),
-    "Set<Int>": Set.from_iterable([1]),
-    "Queue<Int>": Queue(List.adopt([1])),
-    "Map<String, Option<Int>>": Map.from_pairs([("a", NONE), ("b", Some(1))]),
-    "Map<String, Option<Bool>>": Map.from_pairs([("a", Some(True))]),
-    "Result<Int, String>": Ok(1),
-    "Result<String, Int>": Err(1),
-    "Group<(Int) -> Int>": Group("a", "(Int) -> Int"),
-    "Main.Item": ITEM,
-    "Other.Item": ITEM | {STRUCT: "Other.Item#x"},
-}
-
-
-@pytest.mark.parametrize("stored_type", REPLIES)
-def test_legacy_digest_matches_if_the_stored_reply_has_the_reply_type(stored_type: str) -> None:
-    value = REPLIES[stored_type]
-    reply = msgpack.packb(value) if isinstance(value, dict) else encode_term(value)
-    accepted = [
-        type_
-        for type_ in REPLIES
-        if not mismatch(LEGACY_DIGEST, request(LEGACY_ARGUMENTS, f"(Int) -> {type_}"), reply)
-    ]
-    assert accepted == [stored_type]
-
-
-def test_legacy_digest_covers_the_arguments() -> None:
-    assert mismatch(LEGACY_DIGEST, request(LEGACY_ARGUMENTS, "(Int)"), b"\xc0") == ""
-    other = request(LEGACY_ARGUMENTS.replace(b"milk", b"salt"), "(Int)")
-    assert "other arguments" in mismatch(LEGACY_DIGEST, other, b"\xc0")
-
-
-@pytest.mark.parametrize("reply", [b"", b"\x80", b"\x81\x01\x01", b"\x81\xfd\x01"])
-def test_malformed_legacy_reply_has_no_type(reply: bytes) -> None:
-    assert mismatch(LEGACY_DIGEST, request(LEGACY_ARGUMENTS, "() -> List<Int>"), reply)
