@@ -329,7 +329,7 @@ class Writer:
         me = self._host.membership.me
         if me.id:
             # If this fails, the other members evict the row.
-            with suppress(StoreError, BuildRefused):
+            with suppress(StoreError):
                 await self._store.evict(me.id, me.seq)
             self._host.announce_claims()
         self.refusal = reason

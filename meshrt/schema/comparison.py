@@ -200,8 +200,6 @@ class _Comparison:
         if before == after:
             return
         if before is not None and after is not None:
-            if not before.columns and before.digest == after.digest:
-                return
             ours, theirs = before.columns.items(), after.columns.items()
             is_nested = before.name == after.name and (ours < theirs or theirs < ours)
             if ours and theirs and (ours == theirs or is_nested) and not self._refills_views:

@@ -150,7 +150,7 @@ class Service(Definition):
 class ViewSchema:
     """The view of an entity type: the name of its relation, and the digest of its definition.
 
-    `columns` has the digest of each column by its name. Release 0.3.0 did not record them.
+    `columns` has the digest of each column by its name.
     """
 
     name: str

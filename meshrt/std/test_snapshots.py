@@ -52,7 +52,7 @@ def check_snapshot(value: Any) -> None:
             *redaction_note(stored.text, actual.text),
         ]
         if stored.is_verbatim and not actual.is_verbatim:
-            lines.append("the snapshot is of a String, or was recorded by Mesh 0.2.0 or earlier")
+            lines.append("the snapshot is of a String")
         elif actual.is_verbatim and not stored.is_verbatim:
             lines.append("the snapshot is not of a String")
         details = "".join(f"\n  {line}" for line in lines)

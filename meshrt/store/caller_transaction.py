@@ -2,7 +2,7 @@
 
 A failed statement would abort the application's transaction. Each statement here therefore relies
 only on what the previous ones have checked, and the first reads only the catalogue. They lock no
-row, and the locks on the tables conflict only with a migration or an import.
+row, and the locks on the tables conflict only with an import.
 
 Each function takes a `Query` on the application's connection, and passes on its exceptions.
 """

@@ -74,7 +74,7 @@ class StoreUnavailable(StoreError):
 class StoreFailure(StoreError):
     """A failure that needs an operator. The text names the remedy.
 
-    Examples are a full disk, a corrupt file and a newer schema.
+    Examples are a full disk, a corrupt file and the schema of another release.
     """
 
 
@@ -522,10 +522,9 @@ class Store(Protocol):
     """The maximum number of rows that one purge deletes from a table."""
 
     async def open(self) -> str:
-        """Create or migrate the tables if necessary, and return the store's random identifier.
+        """Create the tables if necessary, and return the store's random identifier.
 
         If a later reconnection finds another identifier, operations raise `StoreFailure`.
-        The check before a migration may raise `BuildRefused`, also after a reconnection.
         """
 
     async def join(self, member: Member) -> int | None:

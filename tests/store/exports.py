@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import hashlib
+import json
 from collections.abc import Callable
 
 import pytest
@@ -61,6 +63,14 @@ def rows_of(store: Store) -> list[list[str]]:
         sorted(map(repr, store.sql(f"SELECT {table.sql_columns} FROM ~{table.name}")))
         for table in TABLES
     ]
+
+
+def resealed(lines: list[bytes]) -> bytes:
+    """Return an export whose trailer has the digest of its other lines."""
+    body, trailer = b"".join(lines[:-1]), json.loads(lines[-1])
+    return (
+        body + json.dumps(trailer | {"sha256": hashlib.sha256(body).hexdigest()}).encode() + b"\n"
+    )
 
 
 def on_progress(monkeypatch: pytest.MonkeyPatch, action: Callable[[], object]) -> None:

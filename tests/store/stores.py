@@ -47,6 +47,13 @@ class Store:
             return any(self.path.parent.glob(f"{self.path.name}*"))
         return bool(self.sql("SELECT 1 FROM pg_class WHERE relname LIKE '_mesh_store%'"))
 
+    def contents(self) -> object:
+        """Return the bytes of an SQLite store's files, or the rows of each table on a server."""
+        if self.is_sqlite:
+            return {file: file.read_bytes() for file in self.path.parent.glob(f"{self.path.name}*")}
+        tables = self.sql("SELECT tablename FROM pg_tables WHERE tablename LIKE '_mesh_store%'")
+        return {name: sorted(map(repr, self.sql(f"TABLE {name}"))) for (name,) in tables}
+
     def meshc(self, *arguments: object) -> subprocess.CompletedProcess[str]:
         """Run a command in another OS process, as one that loads a program needs."""
         return forking.meshc(list(map(str, arguments)), Path.cwd(), self.environment)

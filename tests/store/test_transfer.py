@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 import os
 import re
@@ -28,20 +27,12 @@ from meshrt.store.opening import command_store
 from meshrt.store.sqlite import database as sqlite_database
 from meshrt.store.tables import SqlStore
 from meshrt.store.transfer import snapshot_of
-from tests.store.exports import Command, on_progress, rows_of
+from tests.store.exports import Command, on_progress, resealed, rows_of
 from tests.store.stores import Store, joined, using
 from tests.support import forking
 from tests.support.full_disk import file_size_limit
 from tests.support.postgres.gate import Gate
 from tests.support.postgres.pooler import pgbouncer
-
-
-def resealed(lines: list[bytes]) -> bytes:
-    """Return an export whose trailer has the digest of its other lines."""
-    body, trailer = b"".join(lines[:-1]), json.loads(lines[-1])
-    return (
-        body + json.dumps(trailer | {"sha256": hashlib.sha256(body).hexdigest()}).encode() + b"\n"
-    )
 
 
 def test_every_column_is_exported_or_listed_as_derived(tmp_path: Path) -> None:
@@ -143,8 +134,8 @@ def test_import_refuses_a_changed_file_and_leaves_nothing(
     cases = [
         (b"", "the input is empty"),
         (b"\x1f\x8b\x08", "line 1: this is not the start"),
-        (data.replace(b'"version":2', b'"version":3'), "line 1: a newer version of Mesh"),
-        (edited(b'"version":2', b'"version":true'), "line 1: the header is invalid"),
+        (data.replace(b'"version":3', b'"version":4'), "line 1: a newer version of Mesh"),
+        (edited(b'"version":3', b'"version":3.0'), "line 1: the header is invalid"),
         (edited(b'_id":4', b'_id":"9223372036854775807"'), "line 1: the header is invalid"),
         (edited(b'_id":4', b'_id":2'), "exceeds `last_message_id`"),
         (b"".join(lines[:-1]), f"line {last}: the file is truncated"),
@@ -342,7 +333,7 @@ def test_export_fails_if_an_index_hides_a_row(source: Store, command: Command) -
 
 
 def test_store_with_another_schema_is_refused(source: Store, command: Command) -> None:
-    for version, reason in (1, "which migrates it"), (99, "Upgrade Mesh"):
+    for version, reason in (5, "with Mesh 0.4.0"), (99, "Upgrade Mesh"):
         source.sql(f"UPDATE _mesh_store SET schema_version = {version}")
         for arguments in ("export", "copy"), ("import", "export"):
             status, text = command(source, *arguments)

@@ -25,7 +25,7 @@ SQL = [
         r"transaction\.query\b",
         # The other names in these modules are parts of statements.
         r"store\.(?:tables|statements|schema) import "
-        r"(?!(?:(?:SqlStore|Row|SCHEMA_VERSION|field_types)(?:, )?)+\n).*",
+        r"(?!(?:(?:SqlStore|Row|field_types)(?:, )?)+\n).*",
         r"store import .*\b(?:tables|statements|schema)\b",
     )
 ]

@@ -1,4 +1,4 @@
-"""Release 0.3.0, installed from the history of the repository."""
+"""Release 0.4.0, installed from the history of the repository."""
 
 from __future__ import annotations
 
@@ -11,17 +11,17 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[2]
-PREVIOUS_COMMIT = "fbe1e006445fe310684bbf63f559ea2b92f77606"
-"""The commit of release 0.3.0."""
+PREVIOUS_COMMIT = "f9a96622ff76058511f2a359851b73a9106218e7"
+"""The commit of release 0.4.0."""
 
 
 def build_with_previous_release(project: Path, folder: Path) -> Path:
-    """Build a copy of `project` in `folder`, and return an executable that runs with 0.3.0.
+    """Build a copy of `project` in `folder`, and return an executable that runs with 0.4.0.
 
     Skip the test if the repository lacks the commit of that release.
     """
     meshc = [_install(folder), "-P", "-m", "meshc"]
-    assert subprocess.check_output([*meshc, "--version"], text=True) == "meshc 0.3.0\n"
+    assert subprocess.check_output([*meshc, "--version"], text=True) == "meshc 0.4.0\n"
     copy = shutil.copytree(project, folder / project.name)
     subprocess.run([*meshc, "build", project.name], cwd=folder, check=True)
     return copy / project.name
@@ -37,7 +37,7 @@ def _install(folder: Path) -> Path:
     command = ["git", "-C", str(ROOT), "archive", PREVIOUS_COMMIT, "meshc", "meshrt"]
     archive = shutil.which("git") and subprocess.run(command, capture_output=True, check=False)
     if not archive or archive.returncode != 0:
-        pytest.skip("the git history lacks release 0.3.0. Run `git fetch --unshallow`")
+        pytest.skip("the git history lacks release 0.4.0. Run `git fetch --unshallow`")
     subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
     # Unlike PYTHONPATH, an environment also applies to the OS processes that a program starts.
     venv.create(folder / "venv", symlinks=True)

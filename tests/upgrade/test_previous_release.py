@@ -1,14 +1,12 @@
-"""The upgrade from release 0.3.0, with the real compiler and runtime of that release.
+"""The upgrade from release 0.4.0, with the real compiler and runtime of that release.
 
-These tests need the git history. `test_runs_in_flight.py` and `tests/unit/store/test_migration.py`
-do not. They migrate dumps, and the latter kills the migration at each statement.
+These tests need the git history. `tests/store/test_earlier_releases.py` does not.
 """
 
 from __future__ import annotations
 
 import os
 import re
-import shutil
 import signal
 import subprocess
 import sys
@@ -19,7 +17,9 @@ from typing import Any
 import pytest
 
 from tests.cluster.mesh_programs import Program, killing_programs
+from tests.store.stores import Store
 from tests.support import forking
+from tests.support.cockroach import distributed
 from tests.upgrade.releases import build_with_previous_release, previous_python
 
 pytestmark = pytest.mark.slow
@@ -27,25 +27,41 @@ pytestmark = pytest.mark.slow
 DEPOT = Path(__file__).parent / "depot"
 CRATE = 'Aged(3) 1.50 2.5 2026-01-02T03:04:05.000Z 3 2 (4, north) {"duty":7} None unknown'
 
-CLIENT = """
+# With an address, this program is a client. Otherwise it hosts the entity.
+PYTHON_PROGRAM = """
 import sys
 import meshc.importer
 from meshrt.python import connect
 
 meshc.importer.install(sys.argv[1])
-from depot import Ledger, ship
+from depot import Ledger
 
-connect(sys.argv[2], cookie="a cookie for tests", timeout=40_000)
-run = ship.start("small", "small")
-print(Ledger.add("ann", "d"), run.result(40_000), run.status().state)
+for address in sys.argv[2:]:
+    connect(address, cookie="a cookie for tests", timeout=40_000)
+Ledger.add("ann", "from Python")
 """
+
+REFUSAL = (
+    "older version of Mesh .* `meshc store export store.jsonl` with Mesh 0.4.0"
+    ".* `meshc store import store.jsonl` with this version"
+)
+
+COMMANDS = [
+    *(f"entities {action}" for action in ("list", "failed", "views", "schemas", "upgrade")),
+    *(f"entities {action} --all --yes" for action in ("discard", "delete Main.Ledger")),
+    *("entities show Main.Ledger ann", "entities retry --all", "entities set-package a --yes"),
+    *(f"workflows {action}" for action in ("list", "queues", "schedules", "check .")),
+    *(f"workflows {action} ship small" for action in ("show", "cancel", "resume")),
+    *(f"workflows {action} ship" for action in ("pause", "unpause", "unschedule")),
+    *("compat .", "store verify", "store export"),
+]
 
 
 class Depot(Program):
-    """A node that runs `path`, which is `DEPOT` or the executable that 0.3.0 has built from it."""
+    """A node that runs `path`, which is `DEPOT` or the executable that 0.4.0 has built from it."""
 
-    def __init__(self, path: Path, name: str, store: str, **options: Any) -> None:
-        super().__init__(path, NAME=name, MESH_STORE=store, **options)
+    def __init__(self, path: Path, name: str, store: Store, **options: Any) -> None:
+        super().__init__(path, NAME=name, MESH_STORE=store.setting, **options)
 
     def ask(self, command: str) -> str:
         self.write(command)
@@ -66,139 +82,154 @@ def old_depot(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return build_with_previous_release(DEPOT, tmp_path_factory.mktemp("previous"))
 
 
-def check_store(store: str, *command: str) -> None:
-    """Run a `meshc` command of this release on `DEPOT` and `store`, and expect success."""
-    done = forking.meshc([*command, str(DEPOT)], DEPOT, os.environ | {"MESH_STORE": store})
-    assert done.returncode == 0, done.stdout + done.stderr
+@pytest.fixture(autouse=True)
+def programs() -> Iterator[None]:
+    with killing_programs():
+        yield
 
 
 @pytest.fixture(params=["sqlite", pytest.param("postgres", marks=pytest.mark.external)])
-def store(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[str]:
-    """Yield a value of `MESH_STORE`, and kill the test's programs afterwards."""
-    is_sqlite = request.param == "sqlite"
-    setting = f"sqlite:{tmp_path}/store.db" if is_sqlite else request.getfixturevalue("postgres")
-    with killing_programs():
-        yield setting
+def store(request: pytest.FixtureRequest, tmp_path: Path) -> Store:
+    """Return a store that does not exist yet."""
+    if request.param == "sqlite":
+        return Store(tmp_path / "store.db")
+    url = request.getfixturevalue("postgres")
+    return Store(url if request.param == "postgres" else distributed(url))
 
 
-@pytest.mark.parametrize(
-    ("store", "stop"),
-    [
-        pytest.param("sqlite", signal.SIGKILL, id="sqlite-killed"),
-        pytest.param("postgres", signal.SIGTERM, id="postgres-stopped", marks=pytest.mark.external),
-    ],
-    indirect=["store"],
-)
-def test_new_node_continues_the_work_of_an_old_one(
-    old_depot: Path, store: str, stop: signal.Signals
-) -> None:
-    old = Depot(old_depot, "depot", store, HOLD="1")
+def meshc(store: Store, *command: object) -> subprocess.CompletedProcess[str]:
+    """Run a command of this release in `DEPOT`."""
+    return forking.meshc(list(map(str, command)), DEPOT, store.environment)
+
+
+def export(old_depot: Path, store: Store, path: Path) -> None:
+    """Export a store with Mesh 0.4.0."""
+    command = [previous_python(old_depot), "-Pm", "meshc", "store", "export", path]
+    subprocess.run(command, env=store.environment, check=True)
+
+
+def python_error(python: str | Path, *arguments: object, **environment: str) -> str:
+    """Run `PYTHON_PROGRAM`, and return the last line of its traceback."""
+    command = [python, "-Pc", PYTHON_PROGRAM, *map(str, arguments)]
+    done = subprocess.run(
+        command, env=os.environ | environment, capture_output=True, text=True, check=False
+    )
+    assert done.returncode == 1, done.stderr
+    return done.stderr.splitlines()[-1]
+
+
+def test_entities_continue_after_an_import(old_depot: Path, store: Store, tmp_path: Path) -> None:
+    source = Store(tmp_path / "old.db")
+    old = Depot(old_depot, "depot", source, HOLD="1")
     assert [old.ask(f"add ann {entry}") for entry in "ab"] == ["Ok(1)", "Ok(2)"]
     assert (old.ask("add gone a"), old.ask("close gone")) == ("Ok(1)", "true")
     assert (old.ask("put"), old.ask("describe")) == ("1", CRATE)
-    assert (old.ask("submit quick"), old.ask("finished quick")) == ("accepted", "completed")
-    assert (old.ask("submit slow"), old.ask("send")) == ("accepted", "true")
+    assert (old.ask("size ann"), old.ask("send")) == ("[2]", "true")
     token = old.take_lease()
-    old.ask("ship small")
-    old.ask("ship bulky")
-    packing = old.match("packing bulky .+")[0]
-    assert old.ask("entries packed 1") == "[small]"
-    for held in ("first", "due", "slow", "bulky"):
+    for held in ("first", "due"):
         old.expect(f"holding {held}")
-    ticks = old.ticks(1)
-    old.end(stop)
+    old.end(signal.SIGKILL)
 
-    check_store(store, "compat")
+    export(old_depot, source, tmp_path / "export")
+    done = meshc(store, "store", "import", tmp_path / "export")
+    assert done.returncode == 0 and "skipped" not in done.stderr, done.stderr
     new = Depot(DEPOT, "depot", store)
+    assert [new.ask(f"size {key}") for key in ("ann", "gone")] == ["[2]", "[]"]
+    if store.is_sqlite:
+        # Mesh 0.4.0 wrote a `T`, so the view must have been filled again.
+        assert store.sql("SELECT DISTINCT opened FROM size") == [("2026-01-02 03:04:05",)]
     assert [new.ask(f"add ann {entry}") for entry in "bac"] == ["Ok(2)", "Ok(1)", "Ok(3)"]
     assert (new.ask("put"), new.ask("describe")) == ("1", CRATE)
-    assert [new.ask(f"submit {key}") for key in ("quick", "slow")] == ["duplicate"] * 2
-    assert new.ask("finished slow") == "completed"
-    assert new.ask("entries deliveries 2") == "[quick, slow]"
     assert new.ask("entries casts 2") == "[first, second]"
     assert new.ask("entries timers 1") == "[due]"
     assert "gone" not in new.ask("keys")
     assert new.take_lease() > token
-
-    # Only the interrupted step runs again, and it has the same idempotency key.
-    new.expect(packing)
-    assert [new.ask(f"collect {parcel}") for parcel in ("small", "bulky")] == ["Ok(7)"] * 2
-    assert not any(line.startswith("packing small") for line in new.output)
-    assert [new.ask(f"size {key}") for key in ("shipments", "ann", "gone")] == ["[2]", "[3]", "[]"]
-    later = new.ticks(len(new.ticks(0)) + 1)
-    assert later[: len(ticks)] == ticks and len(set(later)) == len(later)
-
-    # A client does not depend on the database.
-    if store.startswith("sqlite:"):
-        address = new.match("node depot@(.+)")[1]
-        client = [previous_python(old_depot), "-Pc", CLIENT, old_depot.parent, address]
-        assert subprocess.check_output(client, text=True, timeout=120) == "4 7 Completed\n"
-    _, _, errors = new.end(signal.SIGTERM)
-    assert "entities: migrating the " in errors and "[error]" not in errors
-    check_store(store, "store", "verify")
-
-
-def test_releases_never_use_a_store_together(old_depot: Path, store: str) -> None:
-    old = Depot(old_depot, "old", store)
-    assert old.ask("add ann a") == "Ok(1)"
-
-    # A busy machine must not make the old node look stopped.
-    patient = {"meshrt.store.tables._MIGRATION_SILENCE": 1000}
-    early = Depot(DEPOT, "early", store, constants=patient)
-    early.error("needs a migration, which waits until no program of the older version")
-    assert old.ask("add ann b") == "Ok(2)"
-    early.kill()
-
-    # A new node cannot tell a paused node from a stopped one.
-    old.process.send_signal(signal.SIGSTOP)
-    new = Depot(DEPOT, "new", store)
-    new.error("migrating the ")
-    assert new.ask("add ann c") == "Ok(3)"
-    old.process.send_signal(signal.SIGCONT)
-    late = Depot(old_depot, "late", store)
-    assert late.ask(f"connect {new.match('node (.+)')[1]}") == "0"
-    for node in (old, late):
-        node.write("add ann lost")
-    for node in (old, late):
-        node.error("was written by a newer version of Mesh")
-        node.match(r"add ann lost: Err\(.*")
-    assert new.ask("entries ann 3") == "[a, b, c]"
+    assert "[error]" not in new.end(signal.SIGTERM)[2]
+    assert meshc(store, "store", "verify").returncode == 0
 
 
 @pytest.mark.parametrize("store", ["sqlite"], indirect=True)
-def test_refused_builds_leave_the_store_to_the_old_release(
-    old_depot: Path, store: str, tmp_path: Path
-) -> None:
-    changed = shutil.copytree(DEPOT, tmp_path / "changed")
-    shelves = changed / "stock" / "shelves.mpl"
-    shelves.write_text(shelves.read_text().replace("Aged", "Matured"))
+def test_runs_are_refused_or_skipped(old_depot: Path, store: Store, tmp_path: Path) -> None:
+    source = Store(tmp_path / "old.db")
+    old = Depot(old_depot, "depot", source, HOLD="1")
+    assert old.ask("submit slow") == "accepted"
+    for command in ("schedule", "ship small", "ship bulky"):
+        old.ask(command)
+    assert old.ask("entries packed 1") == "[small]"
+    for held in ("slow", "bulky"):
+        old.expect(f"holding {held}")
+    ticks = old.ticks(1)
+    old.end(signal.SIGKILL)
 
-    def refuse() -> None:
-        status, _, errors = Depot(changed, "new", store).end()
-        assert status == 1 and "Grade.Aged appears to be renamed" in errors
-        assert "has not migrated the store" in errors
+    export(old_depot, source, tmp_path / "export")
+    refused = meshc(store, "store", "import", tmp_path / "export")
+    assert refused.returncode == 1 and not store.exists()
+    skipped = meshc(store, "store", "import", tmp_path / "export", "--skip-runs")
+    assert skipped.returncode == 0, skipped.stderr
+    for text in (refused.stderr, skipped.stderr):
+        assert re.search(r"runs of Main\.ship: \d \(bulky", text), text
+        assert "keys of clustered work: 1 (slow)" in text and "limiters: 1 (Main.pack)" in text
 
+    new = Depot(DEPOT, "depot", store)
+    assert new.ask("entries packed 1") == "[small]"
+    assert (new.ask("submit slow"), new.ask("finished slow")) == ("accepted", "completed")
+    new.ask("ship bulky")
+    assert new.ask("collect bulky") == "Ok(7)"
+    later = new.ticks(len(new.ticks(0)) + 1)
+    assert later[: len(ticks)] == ticks and len(set(later)) == len(later)
+    assert "[error]" not in new.end(signal.SIGTERM)[2]
+    assert meshc(store, "store", "verify").returncode == 0
+
+
+@pytest.mark.parametrize(
+    "store",
+    [
+        "sqlite",
+        pytest.param("postgres", marks=pytest.mark.external),
+        pytest.param("distributed", marks=pytest.mark.external),
+    ],
+    indirect=True,
+)
+def test_old_store_is_refused_and_unchanged(old_depot: Path, store: Store) -> None:
     old = Depot(old_depot, "old", store)
-    assert old.ask("put") == "1"
-    refuse()
     assert old.ask("add ann a") == "Ok(1)"
     old.end(signal.SIGTERM)
-    refuse()
+    before = store.contents()
+
+    new = Depot(DEPOT, "new", store)
+    assert new.ask("add ann b").startswith("Err(")
+    new.error(REFUSAL)
+    new.end(signal.SIGTERM)
+    assert re.search(REFUSAL, python_error(sys.executable, DEPOT, MESH_STORE=store.setting))
+    for command in COMMANDS:
+        done = meshc(store, *command.split())
+        assert done.returncode and re.search(REFUSAL, done.stderr), (command, done.stderr)
+    assert store.contents() == before
+
+
+def test_old_node_refuses_a_new_store(old_depot: Path, tmp_path: Path) -> None:
+    store = Store(tmp_path / "store.db")
+    new = Depot(DEPOT, "new", store)
+    assert new.ask("add ann a") == "Ok(1)"
     old = Depot(old_depot, "old", store)
-    assert (old.ask("describe"), old.ask("add ann b")) == (CRATE, "Ok(2)")
+    assert old.ask("add ann lost").startswith("Err(")
+    old.error("was written by a newer version of Mesh")
+    assert new.ask("entries ann 1") == "[a]"
 
 
-def test_actors_of_both_releases_communicate(old_depot: Path, tmp_path: Path) -> None:
-    with killing_programs():
-        nodes = [
-            Depot(path, name, f"sqlite:{tmp_path}/{name}.db")
-            for name, path in [("old", old_depot), ("new", DEPOT)]
-        ]
-        names = [node.match("node (.+)")[1] for node in nodes]
-        assert nodes[0].ask(f"connect {names[1]}") == "0"
-        for node, peer in zip(nodes, reversed(names), strict=True):
-            node.ask(f"spawn {peer}")
-            node.expect(f"porter: {CRATE}")
+def test_releases_refuse_each_others_nodes_and_clients(old_depot: Path, tmp_path: Path) -> None:
+    old = Depot(old_depot, "old", Store(tmp_path / "old.db"))
+    new = Depot(DEPOT, "new", Store(tmp_path / "new.db"))
+    old_address, new_address = (node.match(r"node \w+@(.+)")[1] for node in (old, new))
+    by_new_node = "refused: the versions of Mesh differ: protocol version 3, expected 4"
+    by_old_node = "refused: unsupported protocol version 4, expected 3. Install the same version"
+
+    assert old.ask(f"connect new@{new_address}") != "0"
+    old.error(by_new_node)
+    assert new.ask(f"connect old@{old_address}") != "0"
+    new.error(by_old_node)
+    assert by_new_node in python_error(previous_python(old_depot), old_depot.parent, new_address)
+    assert by_old_node in python_error(sys.executable, DEPOT, old_address)
 
 
 def test_old_build_is_rejected_by_the_new_runtime(old_depot: Path) -> None:
@@ -209,4 +240,4 @@ def test_old_build_is_rejected_by_the_new_runtime(old_depot: Path) -> None:
     )
     assert (executed.returncode, imported.returncode) == (1, 1)
     assert executed.stderr.startswith("error: ") and "build the program again" in executed.stderr
-    assert "ImportError: this program was built by Mesh 0.3.0" in imported.stderr
+    assert "ImportError: this program was built by Mesh 0.4.0" in imported.stderr

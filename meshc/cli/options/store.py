@@ -39,6 +39,11 @@ def add_options(parser: Parser) -> None:
             help=f"the export, or - for standard {stream} (default: -)",
         )
     export.add_argument("--force", action="store_true", help="replace FILE if it exists")
+    import_.add_argument(
+        "--skip-runs",
+        action="store_true",
+        help="leave out the runs, limiters and clustered work in an export of Mesh 0.4.0",
+    )
     verify.add_argument(
         "project",
         metavar="PROJECT",

@@ -6,6 +6,7 @@ import argparse
 import os
 import signal
 import sys
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from contextlib import aclosing, contextmanager, nullcontext
 from typing import BinaryIO, Final
@@ -16,7 +17,8 @@ from meshc.cli.output.reports import Rejected, counted
 from meshc.cli.output.terminal import Interrupted, Meter, all_or_nothing
 from meshc.reporting.reporter import Reporter
 from meshrt.store.bulk.contents import TABLES
-from meshrt.store.bulk.export_format import InvalidExport, Reader, Writer
+from meshrt.store.bulk.export_format import PREVIOUS_VERSION, InvalidExport, Reader, Writer
+from meshrt.store.bulk.previous_release import Conversion
 from meshrt.store.opening import command_store, existing_store
 from meshrt.store.tables import SqlStore
 from meshrt.store.transfer import export_lines, import_rows, members, snapshot_of
@@ -63,19 +65,28 @@ def import_store(options: argparse.Namespace) -> int:
     """Fill the store from an export, and return the exit status."""
     store = command_store(settings.STORE.get(), read_only=False)
     meter, is_file = Meter("read {} rows"), options.file != _STANDARD_STREAM
+    conversion, say = Conversion(skips_runs=options.skip_runs), Reporter().status
     try:
         with (
             all_or_nothing("nothing was imported") as finish,
             open(options.file, "rb") if is_file else nullcontext(sys.stdin.buffer) as file,
         ):
             reader = Reader(file.readline)
-            import_rows(store, reader, meter.update, finish)
+            lines = reader.rows()
+            if reader.version == PREVIOUS_VERSION:
+                lines = conversion.rows(lines)
+            import_rows(store, reader.header, lines, meter.update, finish)
     except InvalidExport as error:
         raise Rejected(f"{error}. Nothing was imported") from None
     except OSError as error:
         name = options.file if is_file else "standard input"
         raise Rejected(f"cannot read {name}: {error.strerror}") from None
-    Reporter().status(f"imported {rows_text(reader.counts)} into {store.name}")
+    for description in conversion.descriptions():
+        say(f"skipped {description}")
+    if conversion.skipped:
+        say(f"skipped {rows_text(conversion.skipped)} of workflows")
+    imported = Counter(reader.counts) - conversion.skipped
+    say(f"imported {rows_text(imported)} into {store.name}")
     return 0
 
 

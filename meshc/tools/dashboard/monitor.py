@@ -205,7 +205,7 @@ def summarize(metrics: list[dict[str, Any]]) -> dict[str, Any]:
 
 
 def _readiness(metrics: list[dict[str, Any]]) -> dict[str, Any]:
-    """Return the `status` and the `failing` checks of `/readyz`. An older node has no status."""
+    """Return the `status` and the `failing` checks of `/readyz`."""
 
     def labels(name: str, label: str, value: int) -> list[str]:
         series = (

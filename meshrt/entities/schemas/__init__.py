@@ -10,7 +10,7 @@
     code_check  the checks of code that higher layers add
     refusal     the message for a refused build
     start_up    refuses or records the build
-    step        the step of the admission, and the check before a migration
+    step        the step of the admission
 
 docs/internals/schemas.md describes the design.
 """

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Final
 
 from meshrt.entities.admission import Candidate
 from meshrt.entities.schemas.check import Finding, Location
@@ -12,10 +11,6 @@ from meshrt.schema.evidence import AWAITED, MESSAGE, RUN, SIGNAL, STATE, Evidenc
 from meshrt.store.shards import SCHEDULES, WORKFLOW_PREFIX
 from meshrt.store.tables import SqlStore
 from meshrt.system.settings import SCHEMA_CHECK, STORE, WORKFLOW_RETENTION_MS
-
-NOT_MIGRATED: Final = (
-    "This build has not migrated the store, so the older version of Mesh can still use it."
-)
 
 
 def refusal_lines(
@@ -25,7 +20,10 @@ def refusal_lines(
     locations: Mapping[Location, Sequence[Evidence]],
 ) -> Iterator[str]:
     """Yield the lines of the message for a refused build. See `Check.locate`."""
-    yield from _conflict_lines(store, findings)
+    yield f"this build cannot start, because it conflicts with the data in {store.name}:"
+    for finding in findings:
+        yield f"  * {finding.text}"
+        yield f"    help: {finding.difference.advice}"
     # A deletion would also remove states and unfinished runs, and let requests run again.
     for (type_, _), evidence in locations.items():
         if scopes := {item.scope for item in evidence if item.scope}:
@@ -62,29 +60,9 @@ def refusal_lines(
         yield f"  {shlex.join(['rm', '-f', *files])}"
     elif not files:
         yield f"During development, you can set {STORE} to a new database: `CREATE DATABASE NAME`."
-    if _is_safe_to_force(findings):
+    # After a silent conflict, the build would read wrong values without an error.
+    if not any(finding.difference.is_silent for finding in findings):
         yield f"In an emergency, {SCHEMA_CHECK}=warn starts the build anyway."
-
-
-def migration_refusal_lines(
-    store: SqlStore, findings: Sequence[Finding], *, may_force: bool
-) -> Iterator[str]:
-    """Yield the lines for a build that is refused before a migration.
-
-    They suggest no removal of data, because the commands cannot change a store with an old schema.
-    """
-    yield from _conflict_lines(store, findings)
-    yield NOT_MIGRATED
-    yield f"During development, you can set {STORE} to a new store."
-    if may_force and _is_safe_to_force(findings):
-        yield f"In an emergency, {SCHEMA_CHECK}=warn migrates the store, which cannot be reversed."
-
-
-def _conflict_lines(store: SqlStore, findings: Sequence[Finding]) -> Iterator[str]:
-    yield f"this build cannot start, because it conflicts with the data in {store.name}:"
-    for finding in findings:
-        yield f"  * {finding.text}"
-        yield f"    help: {finding.difference.advice}"
 
 
 def _outcome_advice(type_: str, *, is_only_awaited: bool) -> str:
@@ -103,11 +81,6 @@ def _outcome_advice(type_: str, *, is_only_awaited: bool) -> str:
         f"{subject} have that data, and can still be read. While the old build runs, they "
         f"expire after {lifetime}, unless an unfinished run needs them."
     )
-
-
-def _is_safe_to_force(findings: Sequence[Finding]) -> bool:
-    # After a silent conflict, the build would read wrong values without an error.
-    return not any(finding.difference.is_silent for finding in findings)
 
 
 def _removal(location: Location, evidence: Sequence[Evidence]) -> list[list[str]]:

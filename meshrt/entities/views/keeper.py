@@ -216,7 +216,7 @@ class Keeper:
                         f"cannot create the {_title(name, definition)}: {error}"
                     ) from None
                 return None
-            if not entry.has_table or entry.layout is None:
+            if not entry.has_table:
                 await catalogue.withdraw(store, entry, retires=True)
                 return None
             views[name] = ViewChanges(entry.id, name, entry.layout, ())

@@ -19,23 +19,10 @@ from meshrt.store.interface import decode_key, encode_key
 from meshrt.store.statements import Row
 
 FORMAT: Final = "mesh-store-export"
-VERSION: Final = 2
+VERSION: Final = 3
 
-# The last members of each table's rows that version 1 lacks, with the values that they get.
-_SINCE_VERSION_2: Final = {
-    "requests": (("holder", ""),),
-    "runs": (
-        ("cohort", ""),
-        ("queue", ""),
-        ("priority", 5),
-        ("failed", 0),
-        ("expiry", 0),
-        ("ticket", 0),
-    ),
-}
-
-# The tables of version 1. Later ones follow them.
-_TABLES_OF_VERSION_1: Final = TABLES[:7]
+PREVIOUS_VERSION: Final = 2
+"""The version that Mesh 0.4.0 writes. See `previous_release`."""
 
 MAX_LINE: Final = 64 << 20
 """The bytes that a line may have, with its line feed."""
@@ -288,6 +275,7 @@ class Reader:
     `limit` bytes, or nothing at the end.
 
     Attributes:
+        version: `VERSION` or `PREVIOUS_VERSION`.
         counts: The number of rows so far, by table.
     """
 
@@ -296,11 +284,10 @@ class Reader:
         self._number = 1
         line = read_line(_MAX_STRUCTURE)
         self._digest = sha256(line)
-        self.header = self._header(line)
-        self._tables = _TABLES_OF_VERSION_1 if self._version == 1 else TABLES
-        self.counts = {table.name: 0 for table in self._tables}
+        self.version, self.header = self._header(line)
+        self.counts = {table.name: 0 for table in TABLES}
 
-    def _header(self, line: bytes) -> Header:
+    def _header(self, line: bytes) -> tuple[int, Header]:
         if not line:
             raise InvalidExport("the input is empty. If it is a pipe, the export has failed")
         if FORMAT.encode() not in line:
@@ -319,20 +306,24 @@ class Reader:
                     f"a newer version of Mesh has written this file (format {version}; this "
                     f"version reads {VERSION}). Upgrade Mesh"
                 )
-            case [_, (_, 1 | 2 as version), ("package", package), ("last_message_id", last_id)]:
-                self._version = int(version)
+            case [("format", _), ("version", int(version)), *_] if version < PREVIOUS_VERSION:
+                raise self._error(
+                    f"a version of Mesh before 0.4.0 has written this file (format {version}). "
+                    "Import it with Mesh 0.4.0, and export that store again"
+                )
+            case [_, (_, int(version)), ("package", package), ("last_message_id", last_id)]:
                 try:
                     header = Header(_read_text(package), _read_integer(last_id))
                 except (ValueError, TypeError):
                     raise self._changed("the header is invalid") from None
-                is_canonical = Writer().header(header, self._version) == line
+                is_canonical = Writer().header(header, version) == line
                 if is_canonical and 0 <= header[1] <= _MAX_MESSAGE_ID:
-                    return header
+                    return version, header
         raise self._changed("the header is invalid")
 
     def rows(self) -> Iterator[Line]:
         """Yield the rows. They are valid only if the iteration finishes without an error."""
-        remaining = list(self._tables)
+        remaining = list(TABLES)
         table = TABLES[0]
         names = tuple[str, ...]()
         readers = []
@@ -348,8 +339,6 @@ class Reader:
             # Each copy of a large row is freed as soon as the next one exists.
             size = len(line)
             del line
-            if self._version == 1:
-                members += _SINCE_VERSION_2.get(str(members[0][1]), ())
             row_names, values = zip(*members, strict=True)
             if values[0] != table.name or previous is None:
                 while remaining and remaining[0].name != values[0]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from meshrt.store.conformance.checking import Violation
 from meshrt.store.interface import (
     Column,
     JournalRow,
@@ -61,8 +60,6 @@ async def published_view(store: SqlStore, type: str, definition: ViewDefinition)
     wanted = type, view_catalogue.version_of(definition)
     (entry,) = [e for e in await view_catalogue.read(store) if (e.type, e.version) == wanted]
     await view_catalogue.publish(store, entry)
-    if entry.layout is None:
-        raise Violation("a view with a layout", entry)
     return ViewChanges(entry.id, type, entry.layout, ())
 
 

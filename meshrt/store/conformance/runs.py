@@ -136,7 +136,7 @@ async def check_finished_runs_are_found_by_expiry(nodes: Nodes) -> None:
         _run(b"%04d" % n, "completed", 0, expiry=7 + n // 9)
         for n in range(run_expiry.PAGE_SIZE // 2 + 9)
     ]
-    others = [_run(b"later", "completed", 0, expiry=1001), _run(b"old", "completed", 0)]
+    others = [_run(b"later", "completed", 0, expiry=1001)]
     others += [_run(b"running", "running", 0), _run(b"z", "failed", 0, expiry=5, shard=OTHER_SHARD)]
     store = (await _owner(nodes, *due, *others)).store
     found: list[run_expiry.FinishedRun] = []
@@ -146,8 +146,6 @@ async def check_finished_runs_are_found_by_expiry(nodes: Nodes) -> None:
         found += page
     expect((sorted(run.key for run in found)), [run.key for run in due])
     expect(after, {})
-    old = await run_expiry.old_runs(store, run_expiry.start_of([SHARD]))
-    expect(old, ([(SHARD, 0, "Cart", b"old")], {}))
     first = await run_expiry.first_runs(store, [SHARD, "empty", OTHER_SHARD])
     expect(_keys(sorted(first)), b"0000 z")
 

@@ -62,8 +62,7 @@ CREATE TABLE _mesh_store_fences (id bigint PRIMARY KEY, seq bigint NOT NULL);
 CREATE TABLE _mesh_store_members (
     id bigint PRIMARY KEY, node text NOT NULL, types text NOT NULL, leaving bigint NOT NULL,
     seq bigint NOT NULL, age bigint NOT NULL, life bigint NOT NULL, unreachable text NOT NULL,
-    pins text NOT NULL, schema_version bigint NOT NULL, schema_digest text NOT NULL,
-    mesh_version text NOT NULL, claims_seq bigint NOT NULL DEFAULT 0,
+    pins text NOT NULL, schema_digest text NOT NULL, claims_seq bigint NOT NULL DEFAULT 0,
     leases_seq bigint NOT NULL DEFAULT 0);
 CREATE TABLE _mesh_store_claims (
     name text NOT NULL, owner bigint, epoch bigint NOT NULL, released bigint NOT NULL,
@@ -131,8 +130,7 @@ CREATE TABLE _mesh_store_schemas (
 CREATE TABLE _mesh_store_views (
     id bigint PRIMARY KEY, type text NOT NULL, name text NOT NULL, key_type text, version text,
     complete bigint NOT NULL, generation bigint NOT NULL, used bigint NOT NULL,
-    problem text NOT NULL, layout text NOT NULL DEFAULT '', table_id bigint NOT NULL DEFAULT 0,
-    UNIQUE (type, version));
+    problem text NOT NULL, layout text NOT NULL, table_id bigint NOT NULL, UNIQUE (type, version));
 CREATE TABLE _mesh_store_view_hosts (
     member bigint NOT NULL, type text NOT NULL, view_id bigint NOT NULL, name text NOT NULL,
     PRIMARY KEY (member, type));

@@ -15,9 +15,8 @@ from meshrt.store.bulk.transaction import Transaction
 from meshrt.store.interface import StoreError, StoreUnavailable
 from meshrt.store.postgres.connection import Connection, statement_error
 from meshrt.store.postgres.store import FIND_SCHEMA, PostgresStore, creation
-from meshrt.store.postgres.watchdog import Watchdog
+from meshrt.store.postgres.watchdog import STATEMENT_TIMEOUT, Watchdog
 from meshrt.store.statements import Row
-from meshrt.store.tables import MIGRATION_TIMEOUT
 
 # A busy server may stop reading for longer than a node would wait.
 OPTIONS: Final = {
@@ -30,7 +29,7 @@ OPTIONS: Final = {
 # The transaction is idle while it waits for a pipe. Without `row_security`, a policy would hide
 # rows instead of causing an error. A scan of the table does not depend on the state of an index.
 _SETTINGS: Final = f"""
-SET LOCAL statement_timeout = '{MIGRATION_TIMEOUT:.0f}s';
+SET LOCAL statement_timeout = '{STATEMENT_TIMEOUT:.0f}s';
 SET LOCAL idle_in_transaction_session_timeout = 0; SET LOCAL row_security = off;
 SET LOCAL enable_seqscan = on; SET LOCAL enable_indexscan = off; SET LOCAL timezone = UTC"""
 

@@ -16,14 +16,15 @@ from typing import Any, Final
 
 import psycopg
 
-from meshrt.store.tables import MIGRATION_TIMEOUT
+STATEMENT_TIMEOUT: Final = 3600.0
+"""The seconds that a statement of a long transaction may take. It can read a whole table."""
 
 # The seconds between two tests during a statement, and the seconds for which a test waits.
 _INTERVAL: Final = 10.0
 _CONNECT_TIMEOUT: Final = 30
 
 # The server's own timeout has the better message, so it comes first.
-_DEADLINE: Final = MIGRATION_TIMEOUT + 60
+_DEADLINE: Final = STATEMENT_TIMEOUT + 60
 
 
 class Watchdog:

@@ -54,6 +54,7 @@ class Database:
         self._clock = clock or _system_time
         self._read_only = read_only
         self._connection: sqlite3.Connection | None = None
+        self._has_written = False
         self._file: os.stat_result | None = None
 
     @property
@@ -82,6 +83,10 @@ class Database:
 
     def _transact(self, writes: bool, steps: Sequence[Step], max_bytes: int) -> Reply:
         connection = self._connection or self._connect()
+        if writes and not (self._has_written or self._read_only):
+            # The journal mode is stored in the file, which must not change if it is then refused.
+            connection.execute("PRAGMA journal_mode = WAL")
+            self._has_written = True
         results: list[list[tuple[Any, ...]]] = []
         with connection:
             # A single query is a transaction of its own.
@@ -102,8 +107,9 @@ class Database:
     def _connect(self) -> sqlite3.Connection:
         if self._path != MEMORY:
             self._file = os.stat(self._path)
-        access = "query_only = ON" if self._read_only else "journal_mode = WAL"
+        access = f"query_only = {'ON' if self._read_only else 'OFF'}"
         connection = connect(self._path, f"journal_size_limit = {_WAL_BYTES}", access)
+        self._has_written = False
         connection.create_function("store_time", 0, self._clock)
         connection.create_function("first_match", 2, _first_match)
         self._connection = connection

@@ -74,7 +74,7 @@ class RunStatus(Struct):
     mesh_type = mesh_name = "RunStatus"
     mesh_derives = _DERIVES
 
-    # The values that Mesh 0.3.0 has stored lack this field.
+    # Stored values name this field as an optional one, so it cannot become required.
     mesh_optional: ClassVar = {"failed": "Bool"}
     mesh_defaults: ClassVar = {"failed": bool}
 

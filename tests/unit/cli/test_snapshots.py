@@ -96,7 +96,7 @@ def test_snapshot_fails_when_only_the_content_of_a_value_changes(tmp_path: Path)
     assert out.count("assert_snapshot failed") == len(changes)
     assert "      - Bytes(616263)\n      + Bytes(78797a)\n" in out
     assert out.count("the snapshot is not of a String") == 1
-    assert out.count("the snapshot is of a String, or was recorded by Mesh 0.2.0") == 1
+    assert out.count("the snapshot is of a String") == 1
 
 
 @pytest.mark.slow

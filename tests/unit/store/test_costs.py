@@ -305,9 +305,6 @@ def test_search_for_expired_runs_reads_only_the_due_ones_of_its_shards(
             async with counting(store) as counts[-1]["first"]:
                 assert await run_expiry.first_runs(store, [SHARD, "none"]) == runs
             assert ([run.key for run in runs], rest) == ([b"k"], {})
-            async with counting(store) as counts[-1]["old"]:
-                old = await run_expiry.old_runs(store, run_expiry.start_of([OTHER_SHARD]))
-            assert old == ([], {})
         return counts
 
     assert_constant(*trio.run(main))

@@ -148,28 +148,6 @@ messages:
 """
 
 
-def test_store_of_schema_1_can_be_read_but_not_changed(store: SqlStore, entities: Entities) -> None:
-    for sql in (
-        "DROP INDEX _mesh_store_tombstones",
-        "ALTER TABLE _mesh_store_states DROP deleted",
-        *(f"DROP TABLE _mesh_store_{name}" for name in ("journal", "trims", "runs")),
-        "ALTER TABLE _mesh_store_messages DROP trace",
-        "ALTER TABLE _mesh_store_messages DROP sent",
-        "ALTER TABLE _mesh_store_messages DROP crashes",
-        "ALTER TABLE _mesh_store_members DROP unreachable",
-        "ALTER TABLE _mesh_store_members DROP pins",
-        "ALTER TABLE _mesh_store DROP package",
-        "UPDATE _mesh_store SET schema_version = 1",
-    ):
-        trio.run(store.select, sql)
-    for action in ("list", "list Main.Cart", "show Main.Cart 7", "failed --error stock"):
-        status, text = entities(*action.split())
-        assert status == 0 and text in CONTENTS
-    for action in ("retry --all", "discard --all", "delete One", "set-package a", "upgrade"):
-        status, text = entities(*action.split())
-        assert status == 1 and "was written by an older version of Mesh" in text
-
-
 def test_json_has_exact_keys(store: SqlStore, entities: Entities) -> None:
     def answer(*arguments: str) -> Any:
         return json.loads(entities(*arguments, "--json")[1])

@@ -186,7 +186,7 @@ def test_store_reconnects_and_checks_its_identity(admin: Any, connect: Any) -> N
     disconnect()
     assert trio.run(store.commit, COMMIT)
     disconnect()
-    for change, text in ("identifier = 'new'", "was replaced"), ("schema_version = 6", "newer"):
+    for change, text in ("identifier = 'new'", "was replaced"), ("schema_version = 99", "newer"):
         run(admin, f"UPDATE _mesh_store SET {change}")
         with pytest.raises(StoreFailure, match=text):
             trio.run(store.commit, COMMIT)

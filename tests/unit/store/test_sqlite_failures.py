@@ -27,6 +27,7 @@ from meshrt.store.interface import (
     StoreUnavailable,
 )
 from meshrt.store.opening import configured_store
+from meshrt.store.schema import SCHEMA_VERSION
 from meshrt.store.sqlite import database as sqlite_database
 from meshrt.store.sqlite import store as sqlite
 from meshrt.store.sqlite.database import frame
@@ -168,11 +169,11 @@ def test_store_shares_a_file_with_application_tables() -> None:
 
 
 def test_store_from_a_newer_version_is_rejected_and_unchanged(stored: Path) -> None:
-    edit("UPDATE _mesh_store SET schema_version = 6; DROP TABLE _mesh_store_claims")
+    edit("UPDATE _mesh_store SET schema_version = 99; DROP TABLE _mesh_store_claims")
     before = stored.read_bytes()
     assert failure(SqliteStore("store.db")) == (
-        "the store store.db was written by a newer version of Mesh (schema 6; this version "
-        "supports 5). Upgrade Mesh"
+        "the store store.db was written by a newer version of Mesh (schema 99; this version "
+        f"supports {SCHEMA_VERSION}). Upgrade Mesh"
     )
     assert stored.read_bytes() == before
 

@@ -3,7 +3,7 @@
 # With HOLD=1, casts, timers, steps and keyed work start but never finish, so the next release
 # finds them.
 
-from Stock.Shelves import Shelf, crate, porter
+from Stock.Shelves import Shelf, crate
 
 fn hold(what :: String) do
   if Env.get("HOLD", "") == "1" do
@@ -14,6 +14,7 @@ end
 
 pub struct Size do
   entries :: Int
+  opened :: DateTime
 end deriving(Row)
 
 @entity service Ledger do
@@ -44,12 +45,18 @@ end deriving(Row)
     entries.append(entry)
   end
 
-  fn view(entries) = Size { entries: entries.length() }
+  fn view(entries) do
+    let opened = DateTime.from_iso8601("2026-01-02T03:04:05Z").unwrap()
+    Size {
+      entries: entries.length(),
+      opened: opened
+    }
+  end
 end
 
 let pickup :: Signal<Int> = Signal.of("pickup")
 
-@step fn pack(parcel :: String) do
+@step(concurrency: 2) fn pack(parcel :: String) do
   println("packing ${parcel} ${Workflow.idempotency_key()}")
   if parcel == "bulky" do
     hold(parcel)
@@ -63,10 +70,13 @@ end
   Workflow.receive(pickup, 3_600_000).unwrap()
 end
 
-@workflow(cron: "* * * * * *") fn tick(_due :: DateTime) do
-  Ledger.add("ticks", Workflow.id())
+@workflow fn tick(owner :: String) do
+  Ledger.add(owner, Workflow.id())
   ()
 end
+
+# This schedule has a stored state, but no run.
+@workflow(cron: "0 0 29 2 *") fn leap(_due :: DateTime) = ()
 
 fn collect(parcel :: String) -> String do
   let run = Workflow.handle(parcel, ship)
@@ -113,13 +123,6 @@ actor exporter() do
   ()
 end
 
-actor customer(node :: String) do
-  Node.spawn(node, porter, self(), crate())
-  receive do
-    text -> println("porter: ${text}")
-  end
-end
-
 fn run(words :: List<String>) -> String do
   case words do
     ["add", owner, entry] -> "${Entity.attempt(fn -> Ledger.add(owner, entry, id: entry) end)}"
@@ -133,10 +136,10 @@ fn run(words :: List<String>) -> String do
     ["finished", key] -> finished(key)
     ["ship", parcel] -> "${Workflow.start(parcel, ship, parcel)}"
     ["collect", parcel] -> collect(parcel)
+    ["schedule"] -> "${Workflow.schedule("ticks", tick, "ticks", cron: "* * * * * *")}"
     ["size", owner] -> size(owner)
     ["lease"] -> "${spawn(exporter)}"
     ["connect", node] -> "${Node.connect(node)}"
-    ["spawn", node] -> "${spawn(customer, node)}"
     _ -> "unknown command"
   end
 end

@@ -49,7 +49,3 @@ fn describe(c :: Crate) do
   let values = "${c.price} ${c.weight} ${c.packed.to_iso8601()} ${c.seal.length()} ${labels}"
   "${c.grade} ${values} ${c.place} ${c.papers} ${c.note} ${c.origin}"
 end
-
-actor porter(customer :: Pid<String>, load :: Crate) do
-  send(customer, describe(load))
-end
