@@ -147,7 +147,7 @@ def test_datetime_is_not_ordered_beside_a_number(pool: Any) -> None:
 
 
 def earlier_forms(stored: str) -> list[str]:
-    """Return the texts that 0.3.0 and 0.4.0 wrote for a time."""
+    """Return the strings that 0.3.0 and 0.4.0 wrote for a time."""
     time = datetime.fromisoformat(stored)
     return [
         time.isoformat(separator, precision) + suffix
