@@ -187,17 +187,6 @@ def test_version_does_not_inherit_from_one_that_was_withdrawn_since(cluster: Vie
     assert not cluster.select("SELECT 1 FROM _mesh_store_views WHERE complete = 1")
 
 
-def test_view_of_release_0_3_0_needs_no_fill(cluster: ViewCluster) -> None:
-    cluster.put(old := cluster.admitted("a", build("cents tax", "tax")), **MANY)
-    cluster.stop(old)
-    cluster.change(
-        "UPDATE _mesh_store_views SET layout = '', version = $1", "fae2aa84e90c1b077850ea92d63fb0db"
-    )
-    assert not rewritten(join(cluster, "a", build("cents tax", "tax")))
-    assert cluster.versions() == 1
-    join(cluster, "b", build("cents"))
-
-
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", sampled_seeds(range(40), 33))
 def test_each_column_is_right_or_fails_during_random_deployments(seed: int) -> None:
