@@ -134,13 +134,15 @@ class Runs:
 
 def _report_outcome(run: RunRecord) -> None:
     if run.state == COMPLETED:
-        error = decode_term(run.result)
+        assert run.result is not None
+        error = decode_term(run.result.data)
     elif run.state == CANCELLED:
         error = "exit: cancelled"
     else:
         error = NO_CONNECTION if run.crashes else f"exit: {run.error}"
-    assert run.parent is not None
-    client.cast(current_turn("Continuity"), run.parent.address, Settle(run.parent.uid, error))
+    parent = run.start.parent
+    assert parent is not None
+    client.cast(current_turn("Continuity"), parent.address, Settle(parent.uid, error))
 
 
 def _log_timeout(key: str, process: Process) -> None:

@@ -194,7 +194,7 @@ def check_arguments(me: Process, run: Run, digest: bytes) -> Generator[Any, Any,
     """Fail like a conflicting start if the run exists, and its arguments have another digest."""
     address = _address(run)
     record = yield from _read_status(me, address, client.TIMEOUT)
-    if record is not None and not is_same_content(record.digest, digest):
+    if record is not None and not is_same_content(record.start.digest, digest):
         text = f"the run `{run.id}` exists, and {REUSED_RUN_ID}"
         raise client.call_failure(address.type, StartRun.TAG, REFUSED, text)
 

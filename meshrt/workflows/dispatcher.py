@@ -145,7 +145,8 @@ class Dispatcher:
         """Return the reason why a run waits until an operator acts, or ""."""
         if record.state != QUEUED and record.state not in LANES:
             return ""
-        for name in (type, *[limit.limiter for limit in record.limits]):
+        step_limits = record.permits.limits if record.permits else ()
+        for name in (type, *[limit.limiter for limit in step_limits]):
             if self.is_paused(name):
                 name = short_name(name)
                 return f"`{name}` is paused. Run `meshc workflows unpause {name}`"

@@ -69,7 +69,7 @@ class Emitter:
     """The values of the attempt with this `record` that are not committed yet.
 
     Attributes:
-        batch: The `Record.batches` that the next commit expects.
+        batch: The `Streams.batches` that the next commit expects.
         values: The buffer, by the text of the stream.
         is_used_by_step: Whether a step has emitted a value since the last `flush`.
     """
@@ -78,8 +78,8 @@ class Emitter:
         self._driver = driver
         self._address = address
         self._record = record
-        self.batch = record.batches
-        self._types = {stream.text: stream.type for stream in record.streams}
+        self.batch = record.streams.batches if record.streams else 0
+        self._types = {stream.text: stream.type for stream in record.stream_counts}
         self.values: dict[str, _Values] = {}
         self._size = 0
         self.is_used_by_step = False
@@ -211,7 +211,8 @@ class Emitter:
 
     def _send(self, me: Process) -> Generator[Any, Any, None]:
         if self._request is None:
-            record = self._record
-            self._request = Emit(record.member, record.attempt, self.batch, self.take())
+            fence = self._record.fence
+            assert fence is not None
+            self._request = Emit(fence.member, fence.attempt, self.batch, self.take())
         yield from client.deliver(me, self._driver, self._address, self._request)
         self._request = None

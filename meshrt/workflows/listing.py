@@ -151,7 +151,7 @@ def _listed(run: StoredRun) -> Listed:
         # A damaged record must not hide the other runs.
         state = outcomes.STATES.get(run.status, workflow_state.Blocked)
         return run.id, RunStatus(state, "", run.error, 0), run.since
-    return run.id, outcomes.status_of(run.record)._0, run.record.created
+    return run.id, outcomes.status_of(run.record)._0, run.record.start.time
 
 
 @gateway.operation("workflow.list")

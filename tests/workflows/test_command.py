@@ -350,7 +350,7 @@ def test_check_reads_a_run_again_if_it_has_changed(
             yield [run]
 
         monkeypatch.setattr(runs, "scan", scan)
-        workflow = Workflow(name, body, run.record.parameters, run.record.result_type)
+        workflow = Workflow(name, body, run.record.start.parameters, run.record.start.result_type)
         monkeypatch.setitem(WORKFLOWS, workflow.type, workflow)
         (verdict,) = [verdict async for verdict in replay.Checker(store, {}, 60).verdicts()]
         return [problem.text for problem in verdict.problems]

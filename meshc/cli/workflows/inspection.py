@@ -116,19 +116,21 @@ async def show(store: SqlStore, options: argparse.Namespace) -> Report:
 
 
 def _summary(stored: details.Details, record: Record) -> Report:
-    pending, parent = record.shown_operation, record.parent
-    is_completed, has_due = record.state == COMPLETED, record.state in (WAITING, RETRYING)
+    start = record.start
+    pending, parent = record.shown_operation, start.parent
+    result = record.result if record.state == COMPLETED else None
+    has_due = record.state in (WAITING, RETRYING)
     return {
         "status": stored.run.status,
         "failed": stored.run.is_failed,
         "since": instant_text(record.since),
-        "started": instant_text(record.created),
+        "started": instant_text(start.time),
         "version": record.version or None,
-        "node": record.node or None,
+        "node": (record.fence and record.fence.node) or None,
         "parent_workflow": parent.type.removeprefix(TYPE_PREFIX) if parent else None,
         "parent_id": parent.id if parent else None,
-        "arguments": _typed(stored.input and stored.input.data, record.parameters),
-        "result": _typed(record.result, record.result_type) if is_completed else None,
+        "arguments": _typed(stored.input and stored.input.data, start.parameters),
+        "result": _typed(result.data, start.result_type) if result else None,
         "operation": pending and str(pending),
         "operation_type": (pending and pending.types) or None,
         "reached": pending and instant_text(record.reached),
@@ -153,7 +155,9 @@ def _tables(stored: details.Details, record: Record) -> Report:
         "journal": [_entry_row(number, entry) for number, entry in stored.entries.items()],
         "signal_count": record.unread_signals,
         "signals": signals,
-        "streams": [{"name": s.text, "type": s.type, "events": s.length} for s in record.streams],
+        "streams": [
+            {"name": s.text, "type": s.type, "events": s.length} for s in record.stream_counts
+        ],
         "children": [
             {"workflow": child.type.removeprefix(TYPE_PREFIX), "id": runs.id_of(child.key)}
             for child in stored.children

@@ -43,10 +43,14 @@ async def signal(store: SqlStore, options: argparse.Namespace) -> Report:
     latest = await runs.find_run(store, address) if report["request"] == "applied" else None
     if latest and (final := latest.record) and final.state in FINISHED:
         # The run receives the values of a signal in order, so it reads this one last.
-        is_unread = any(unread.name == request.name for unread in final.signals)
-        if is_unread or final.signal_count == (record.signal_count if record else 0):
+        is_unread = any(unread.name == request.name for unread in final.signal_counts)
+        if is_unread or _arrived_signals(final) == _arrived_signals(record):
             raise Rejected(f"the run `{latest.id}` was {latest.status} before it read the signal")
     return report
+
+
+def _arrived_signals(record: Record | None) -> int:
+    return record.signals.arrived if record and record.signals else 0
 
 
 async def _typed_value(

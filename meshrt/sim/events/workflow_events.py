@@ -64,8 +64,8 @@ def reply_text(handler: str, reply: object, show: Show) -> str:
     if handler not in _READS or not reply:
         return show((reply,))
     record = Record.from_term(reply)
-    if record.result:
-        return f"{record.state} with {show(_decoded(record.result))}"
+    if record.result and record.result.data:
+        return f"{record.state} with {show(_decoded(record.result.data))}"
     text = f"{record.state} at {record.operation}" if record.operation else record.state
     return f"{text}: {record.error}" if record.state == BLOCKED else text
 

@@ -40,7 +40,7 @@ class Details(NamedTuple):
         input: The entry with the arguments. Like the other entries, it is None if it is damaged.
         entries: A part of the journal, by number. The first operation has the number 1.
         length: The number of operations in the whole journal.
-        signals: The oldest unread signals. `Record.signals` counts all of them.
+        signals: The oldest unread signals. `Signals` counts all of them.
         children: The first unfinished runs that this one has started, by workflow and id.
         tags: The names and values of its tags.
     """
@@ -79,7 +79,7 @@ async def read_details(
         signals = await unread_signals(store, address, record, limit)
         children = await _children(store, record, limit + 1)
         has_more = len(children) > limit
-        tags = await run_lists.tags_of(store, address) if record.tag_count else ()
+        tags = await run_lists.tags_of(store, address) if record.start.tag_count else ()
         return Details(run, input, entries, length, signals, children[:limit], has_more, tags)
     raise StoreUnavailable("the run restarts faster than its journal can be read. Try again")
 
@@ -96,7 +96,7 @@ async def unread_signals(
 ) -> list[UnreadSignal]:
     """Return the oldest `limit` unread signals of a run, in the order of their arrival."""
     rows: list[tuple[JournalRow, str]] = []
-    for name, count in record.signals:
+    for name, count in record.signal_counts:
         stream = record.signal_stream(name)
         rows += [(row, name) for row in await _rows(store, address, stream, 0, min(count, limit))]
         rows = sorted(rows, key=lambda pair: pair[0].position)[:limit]

@@ -26,7 +26,14 @@ from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules.journal import PATCH, Entry, Operation
 from meshrt.workflows.rules.lifecycle import input_entry
 from meshrt.workflows.rules.named_schedule import SetSchedule
-from meshrt.workflows.rules.record import FINISHED, FORCED, TYPE_PREFIX, Record, split_signal_name
+from meshrt.workflows.rules.record import (
+    FINISHED,
+    FORCED,
+    TYPE_PREFIX,
+    Record,
+    Start,
+    split_signal_name,
+)
 from meshrt.workflows.rules.requests import SignalRun, StartRun, decode_change
 from meshrt.workflows.schedule_list import read_page
 
@@ -114,7 +121,7 @@ class Checker:
         return Verdict(schedule.workflow, run_id, problems)
 
     def _check_start(self, workflow: Workflow, id: str, start: StartRun) -> list[Problem]:
-        record = Record("", start.parameters, start.result_type, b"", None, "", 0)
+        record = Record("", Start(start.parameters, start.result_type, b"", 0))
         return self._replay(workflow, id, record, [input_entry(record, start.arguments, 0)])
 
     def _check_cast(self, cast: Pending) -> list[Problem]:
@@ -154,7 +161,7 @@ class Checker:
         except UnreadableState as error:
             return [Problem(f"the journal cannot be read: {error}")]
         problems = self._replay(workflow, run.id, record, reader.entries)
-        count = sum(count for _, count in record.signals)
+        count = sum(count for _, count in record.signal_counts)
         for unread in await details.unread_signals(self._store, run.address, record, count):
             problems += self._check_signal(unread)
         return problems

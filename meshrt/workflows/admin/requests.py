@@ -62,7 +62,7 @@ class ChildrenFirst:
         assert run.record is not None
         self._runs.append(run.address)
         operation = run.record.operation
-        parent = run.record.parent
+        parent = run.record.start.parent
         awaited = None
         if operation and operation.kind == AWAIT and operation.target:
             awaited = address_of(*operation.target)

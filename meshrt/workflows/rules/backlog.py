@@ -51,7 +51,7 @@ class Waiter(NamedTuple):
 def waiter_of(address: Address, record: Record, group: int = 0) -> Waiter:
     """Return the entry of a run in the queue that it waits in."""
     key = encode_key(address.id)
-    return Waiter(record.priority, record.since, record.sequence, key, address.type, group)
+    return Waiter(record.start.priority, record.since, record.sequence, key, address.type, group)
 
 
 class Backlog:

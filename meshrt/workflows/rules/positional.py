@@ -4,18 +4,19 @@ The order of a class's fields is its format. A later release may append fields, 
 with this one during a rolling upgrade. The decoders therefore set unknown trailing fields aside,
 and the encoders write them back. Such fields have no effect on equality.
 
-A `Positional` is a state, a request or a reply. A *part* is a `NamedTuple` of primitive values,
-which is cheap enough for long lists. To change a decoded value and keep its unknown fields, assign
-to a field of the former, and call `_replace` on the latter.
+A `Positional` is a state, a request or a reply, and its fields can have *parts*. A part is either
+another `Positional`, or a `NamedTuple` of primitive values, which is cheap enough for long lists.
+To change a decoded value and keep its unknown fields, assign to a field of the former, and call
+`_replace` on the latter.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
-from functools import cache
+from functools import cache, partial
 from inspect import get_annotations
-from types import GenericAlias
+from types import GenericAlias, UnionType
 from typing import Any, ClassVar, NamedTuple, Self, TypeVar, dataclass_transform
 
 Term = tuple[object, ...]
@@ -24,13 +25,30 @@ Term = tuple[object, ...]
 P = TypeVar("P", bound=NamedTuple)
 
 
+class _Codec(NamedTuple):
+    """The encoding of a field with parts.
+
+    Attributes:
+        may_be_empty: Whether the term `()` stands for the value `empty`.
+    """
+
+    position: int
+    decode: Callable[[Any], object]
+    encode: Callable[[Any], Term]
+    may_be_empty: bool
+    empty: tuple[()] | None
+
+
 @dataclass_transform()
 @dataclass(eq=False, repr=False)
 class Positional:
     """The base of the data classes that are encoded as the tuples of their fields.
 
-    A field has a primitive value, or the type `P`, `P | None` or `tuple[P, ...]` for a part `P`.
-    A part that is None is encoded as `()`. The class statement takes these keywords:
+    A field has a primitive value, the type `P` or `P | None` for a part `P`, or `tuple[P, ...]` for
+    a named tuple `P`. None is encoded as `()`. So is a part with `required=0` that has only its
+    defaults and no unknown fields, which is therefore decoded as None.
+
+    The class statement takes these keywords:
 
     Args:
         tag: The name of a request's handler or of a command, which becomes `TAG`.
@@ -42,8 +60,7 @@ class Positional:
     _NAMES: ClassVar[tuple[str, ...]]
     _COUNT: ClassVar[int]
     _REQUIRED: ClassVar[int]
-    # The position and the class of each field with parts, and whether it is a list.
-    _PARTS: ClassVar[list[tuple[int, Any, bool]]]
+    _PARTS: ClassVar[list[_Codec]]
 
     # The encoded defaults of the optional fields, from the last one backwards.
     _DEFAULTS: ClassVar[list[object]]
@@ -61,12 +78,11 @@ class Positional:
         cls._COUNT = len(annotations)
         cls._REQUIRED = cls._COUNT if required is None else required
         cls._PARTS = [
-            (position, part, isinstance(annotation, GenericAlias))
+            codec
             for position, annotation in enumerate(annotations.values())
-            for part in getattr(annotation, "__args__", [annotation])
-            if hasattr(part, "_fields")
+            if (codec := _codec_of(position, annotation))
         ]
-        parts = {position for position, _, _ in cls._PARTS}
+        parts = {codec.position for codec in cls._PARTS}
         cls._DEFAULTS = [
             (getattr(cls, name) or ()) if position in parts else getattr(cls, name)
             for position, name in reversed([*enumerate(cls._NAMES)][cls._REQUIRED :])
@@ -78,13 +94,11 @@ class Positional:
         if type(term) is not tuple or (size := len(term)) < cls._REQUIRED:
             raise TypeError(f"the term lacks the fields of `{cls.__name__}`")
         values = [*term[: cls._COUNT]]
-        for position, part, is_list in cls._PARTS:
+        for position, decode, _, may_be_empty, empty in cls._PARTS:
             if position >= size:
                 break
-            if value := values[position]:
-                values[position] = (decode_parts if is_list else decode_part)(part, value)
-            elif not is_list:
-                values[position] = None
+            value = values[position]
+            values[position] = empty if may_be_empty and not value else decode(value)
         self = cls(*values)
         self.unknown_fields = term[cls._COUNT :]
         return self
@@ -96,11 +110,9 @@ class Positional:
         a field is appended, so reading a state does not change it, and a request keeps its digest.
         """
         values: list[Any] = [*map(self.__getattribute__, self._NAMES), *self.unknown_fields]
-        for position, _, is_list in self._PARTS:
-            if value := values[position]:
-                values[position] = encode_parts(value) if is_list else encode_part(value)
-            else:
-                values[position] = ()
+        for position, _, encode, _, _ in self._PARTS:
+            value = values[position]
+            values[position] = encode(value) if value else ()
         if not self.unknown_fields:
             for default in self._DEFAULTS:
                 if values[-1] != default:
@@ -116,6 +128,19 @@ class Positional:
     def __repr__(self) -> str:
         fields = ", ".join(f"{name}={getattr(self, name)!r}" for name in self._NAMES)
         return f"{type(self).__name__}({fields})"
+
+
+def _codec_of(position: int, annotation: Any) -> _Codec | None:
+    """Return the codec for a field with this type, or None if its value is primitive."""
+    is_optional = isinstance(annotation, UnionType)
+    part = getattr(annotation, "__args__", [annotation])[0]
+    if hasattr(part, "from_term"):
+        return _Codec(position, part.from_term, part.to_term, is_optional, None)
+    if not hasattr(part, "_fields"):
+        return None
+    if isinstance(annotation, GenericAlias):
+        return _Codec(position, partial(decode_parts, part), encode_parts, True, ())
+    return _Codec(position, partial(decode_part, part), encode_part, is_optional, None)
 
 
 def decode_part(cls: type[P], term: Term) -> P:

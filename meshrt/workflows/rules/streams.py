@@ -18,8 +18,8 @@ import msgpack
 
 from meshrt.terms.stored import encode_term
 from meshrt.workflows.rules.commands import Chunk, Progress
-from meshrt.workflows.rules.positional import Positional, Term, decode_parts
-from meshrt.workflows.rules.record import Record, StreamCount
+from meshrt.workflows.rules.positional import Positional, Term
+from meshrt.workflows.rules.record import Failures, Record, StreamCount, Streams
 from meshrt.workflows.rules.requests import Request
 
 MAX_NAMES_SIZE: Final = 4000
@@ -28,7 +28,9 @@ MAX_NAMES_SIZE: Final = 4000
 Append = Callable[[str, int, bytes], None]
 """The function `lifecycle.Context.append`."""
 
-_UID, _STATE, _ERROR, _STREAMS = map(Record._NAMES.index, ("uid", "state", "error", "streams"))
+_UID, _STATE, _FAILURES, _STREAMS = map(
+    Record._NAMES.index, ("uid", "state", "failures", "streams")
+)
 
 
 def name_size(text: str, type_: str) -> int:
@@ -80,11 +82,11 @@ class ReadStream(Request[StreamStatus], tag="read_stream"):
 
     def status(self, state: Term) -> StreamStatus:
         """Return the reply for an encoded record, without decoding all of it."""
-        terms: Iterable[Term] = state[_STREAMS] if len(state) > _STREAMS else ()  # type: ignore[assignment]
-        streams = (s for s in decode_parts(StreamCount, terms) if s.text == self.text)
-        stream = next(streams, None) or StreamCount(self.text, "")
-        uid, run_state, error = (str(state[field]) for field in (_UID, _STATE, _ERROR))
-        return StreamStatus(uid, run_state, error, stream.type, stream.length)
+        failures = Failures.from_term(state[_FAILURES] if len(state) > _FAILURES else ())
+        streams = Streams.from_term(state[_STREAMS] if len(state) > _STREAMS else ())
+        stream = _find(streams, self.text, "")
+        uid, run_state = str(state[_UID]), str(state[_STATE])
+        return StreamStatus(uid, run_state, failures.error, stream.type, stream.length)
 
     def events_read(self, status: StreamStatus) -> int | None:
         """Return the number of events up to `after`, or None if the stream has no such offset."""
@@ -104,58 +106,64 @@ class AwaitStream(ReadStream, tag="await_stream"):
     after: int
 
 
-def write_step(record: Record, append: Append, batch: int, chunks: Iterable[Chunk]) -> None:
-    """Append values of the pending step, unless the batch is a repetition."""
-    if batch == record.batches:
-        record.batches += 1
+class StreamWriter:
+    """The changes of one turn to the streams of `record`, which gets its `Streams` if necessary."""
+
+    def __init__(self, record: Record, append: Append) -> None:
+        record.streams = self._streams = record.streams or Streams()
+        self._uid = record.uid
+        self._append = append
+
+    def write_step(self, batch: int, chunks: Iterable[Chunk]) -> None:
+        """Append values of the pending step, unless the batch is a repetition."""
+        if batch == self._streams.batches:
+            self._streams.batches += 1
+            for chunk in chunks:
+                stream = self._extend(chunk)
+                self._update(stream._replace(from_step=stream.from_step + chunk.values))
+
+    def write_body(self, progress: Progress) -> None:
+        """Append the values of an advance, unless it is a repetition."""
+        streams = self._streams
+        chunks = progress.chunks if progress.batch == streams.batches else ()
+        if chunks:
+            streams.batches += 1
         for chunk in chunks:
-            stream = _extend(record, append, chunk)
-            _update(record, stream._replace(from_step=stream.from_step + chunk.values))
+            if chunk.is_replacement and (old := _find(streams, chunk.text, chunk.type)).from_body:
+                self._reset(old._replace(from_body=0), old.from_body)
+        if progress.entries:
+            self.settle()
+        for chunk in chunks:
+            stream = self._extend(chunk)
+            self._update(stream._replace(from_body=stream.from_body + chunk.after_entries))
+
+    def settle(self) -> None:
+        """Make all values final, because the journal has passed the code that has emitted them."""
+        streams = self._streams
+        streams.counts = tuple([s._replace(from_body=0, from_step=0) for s in streams.counts])
+
+    def reset_step(self) -> None:
+        """Reset the values of the pending step's previous attempt."""
+        for stream in self._streams.counts:
+            if stream.from_step:
+                self._reset(stream._replace(from_step=0), stream.from_step)
+
+    def _extend(self, chunk: Chunk) -> StreamCount:
+        stream = _find(self._streams, chunk.text, chunk.type)
+        length = stream.length + chunk.values
+        self._append(rows_of(self._uid, chunk.text), length, chunk.data)
+        return stream._replace(length=length)
+
+    def _reset(self, stream: StreamCount, count: int) -> None:
+        self._append(rows_of(self._uid, stream.text), stream.length + 1, encode_term(count))
+        self._update(stream._replace(length=stream.length + 1))
+
+    def _update(self, stream: StreamCount) -> None:
+        counts = {other.text: other for other in self._streams.counts} | {stream.text: stream}
+        self._streams.counts = tuple(counts.values())
 
 
-def write_body(record: Record, append: Append, progress: Progress) -> None:
-    """Append the values of an advance, unless it is a repetition."""
-    chunks = progress.chunks if progress.batch == record.batches else ()
-    record.batches += bool(chunks)
-    for chunk in chunks:
-        if chunk.is_replacement and (stream := _find(record, chunk)).from_body:
-            _reset(record, append, stream._replace(from_body=0), stream.from_body)
-    if progress.entries:
-        settle(record)
-    for chunk in chunks:
-        stream = _extend(record, append, chunk)
-        _update(record, stream._replace(from_body=stream.from_body + chunk.after_entries))
-
-
-def settle(record: Record) -> None:
-    """Make all values final, because the journal has passed the code that has emitted them."""
-    record.streams = tuple([s._replace(from_body=0, from_step=0) for s in record.streams])
-
-
-def reset_step(record: Record, append: Append) -> None:
-    """Reset the values of the pending step's previous attempt."""
-    for stream in record.streams:
-        if stream.from_step:
-            _reset(record, append, stream._replace(from_step=0), stream.from_step)
-
-
-def _find(record: Record, chunk: Chunk) -> StreamCount:
-    streams = (stream for stream in record.streams if stream.text == chunk.text)
-    return next(streams, None) or StreamCount(chunk.text, chunk.type)
-
-
-def _extend(record: Record, append: Append, chunk: Chunk) -> StreamCount:
-    stream = _find(record, chunk)
-    length = stream.length + chunk.values
-    append(rows_of(record.uid, chunk.text), length, chunk.data)
-    return stream._replace(length=length)
-
-
-def _reset(record: Record, append: Append, stream: StreamCount, count: int) -> None:
-    append(rows_of(record.uid, stream.text), stream.length + 1, encode_term(count))
-    _update(record, stream._replace(length=stream.length + 1))
-
-
-def _update(record: Record, stream: StreamCount) -> None:
-    streams = {other.text: other for other in record.streams} | {stream.text: stream}
-    record.streams = tuple(streams.values())
+def _find(streams: Streams, text: str, type_: str) -> StreamCount:
+    """Return the stream `text`, or an empty one with this type."""
+    matches = (stream for stream in streams.counts if stream.text == text)
+    return next(matches, None) or StreamCount(text, type_)

@@ -238,6 +238,6 @@ class Cluster:
 @lru_cache(256)
 def _decode(key: bytes, state: bytes) -> tuple[str, Status]:
     record = Record.from_stored(decode_term(state))
-    result = decode_term(record.result) if record.result else None
+    result = decode_term(record.result.data) if record.state == "completed" else None
     version = getattr(record, "version", "")
     return decode_key(key), Status(record.state, record.due, result, version, record.error)

@@ -53,7 +53,10 @@ from meshrt.workflows.rules.record import (
     WAITING,
     Parent,
     Record,
+    Result,
+    Start,
     StreamCount,
+    Streams,
     signal_name,
 )
 from meshrt.workflows.rules.streams import rows_of
@@ -182,7 +185,7 @@ class Site:
 
 
 def write_run(site: Site, key: str, status: str, *rows: tuple[str, bytes], **fields: Any) -> None:
-    record = Record("u", "(Int)", "Bool", b"", (), "", 0, status, **fields)
+    record = Record("u", Start("(Int)", "Bool", b"", 0), state=status, **fields)
     row = state(RUNS, key, "WorkflowRun", encode_term(record.to_term()))
     entries = [with_checksum(JournalRow(*row[:2], name, 1, data)) for name, data in rows]
     site.write(states=[row], runs=[RunRow(*row[:3], status, 0, 0, "")], journal=entries)
@@ -399,7 +402,7 @@ def test_stream_of_an_unfinished_run_is_evidence(site: Site) -> None:
     stream = "@step fn charge", 'fn log() -> Stream<Plan> = Stream.of("log")\n@step fn charge'
     site.start(*stream)
     row = rows_of("u", "log"), msgpack.packb([plan("Paid")])
-    write_run(site, "a", WAITING, row, streams=(StreamCount("log", "Main.Plan", 1),))
+    write_run(site, "a", WAITING, row, streams=Streams((StreamCount("log", "Main.Plan", 1),)))
     assert 'the run Main.order "a"' in site.start(*stream, "Stream<Plan>", "Stream<Int>")
     assert 'the run Main.order "a"' in site.start(*stream, *NO_PAID)
     assert not site.start()
@@ -409,7 +412,7 @@ def test_stream_of_a_finished_run_stops_a_build_that_misreads_it(site: Site) -> 
     stream = "@step fn charge", 'fn log() -> Stream<Cart> = Stream.of("log")\n@step fn charge'
     site.start(*stream)
     row = rows_of("u", "log"), b"\x91" + (cart("", "Paid", note="x").state or b"")
-    write_run(site, "a", COMPLETED, row, streams=(StreamCount("log", "Main.Cart", 1),))
+    write_run(site, "a", COMPLETED, row, streams=Streams((StreamCount("log", "Main.Cart", 1),)))
     assert "streams of finished runs of Main.order" in site.start(*stream, *MEMO)
     assert not site.start(*stream, *NO_PAID)
 
@@ -489,8 +492,9 @@ def refusals_of_outcome(site: Site, status: str) -> list[bool]:
 
 
 def write_result(site: Site, parent: Parent | None) -> None:
-    result = cart("", "Paid", note="x").state
-    record = Record("c", "()", "Main.Cart", b"", parent, "", 0, COMPLETED, result=result)
+    result = Result(cart("", "Paid", note="x").state, is_failed=False)
+    start = Start("()", "Main.Cart", b"", 0, parent=parent)
+    record = Record("c", start, state=COMPLETED, result=result)
     row = state("@workflow Main.child", "c", "WorkflowRun", encode_term(record.to_term()))
     site.write(states=[row], runs=[RunRow(*row[:3], COMPLETED, 0, 0, "")])
 

@@ -14,7 +14,7 @@ from meshrt.workflows.rules.commands import (
 )
 from meshrt.workflows.rules.journal import Operation
 from meshrt.workflows.rules.lifecycle import Lifecycle
-from meshrt.workflows.rules.record import Address, SignalCount
+from meshrt.workflows.rules.record import Address, Fence, SignalCount
 from meshrt.workflows.rules.requests import Request, StartRun
 
 
@@ -82,7 +82,8 @@ class Owner:
         return self.rules.advance(replace(self.progress(*entries), **progress), command)
 
     def progress(self, *entries: bytes) -> Progress:
-        return Progress(self.record.member, self.record.attempt, self.record.position, entries)
+        fence = self.record.fence or Fence(0, "", 0)
+        return Progress(fence.member, fence.attempt, self.record.position, entries)
 
     def begin(self, progress: Progress) -> str:
         return self.rules.advance(progress, Begin(Operation("step", "a")))

@@ -22,12 +22,23 @@ from meshrt.workflows.rules.limits import LimiterState
 from meshrt.workflows.rules.positional import Positional, decode_part, encode_part
 from meshrt.workflows.rules.record import (
     Address,
+    Children,
+    Failures,
+    Fence,
     Limit,
     PageRange,
     Parent,
     Permit,
+    Permits,
     Record,
+    Result,
+    Saga,
     SignalCount,
+    Signals,
+    Start,
+    StreamCount,
+    Streams,
+    Watchers,
 )
 from meshrt.workflows.rules.schedule import Gap, Schedule
 from tests.unit.workflows.program import HOUR, Program, receive
@@ -44,41 +55,50 @@ PARENT = Parent(type="type", id="parent", uid="uid", base=1)
 STEP = Operation(kind="step", name="pay", types="()", digest=b"d")
 WAITER = Waiter(priority=1, since=2, ticket=4, key=b"sid", type="type", group=3)
 LIMIT = Limit("pay", concurrency=1, rate=2, period=3, is_total=True)
-NEW_RECORD = Record(
-    uid="u", parameters="(Int)", result_type="Bool", digest=b"d", parent=None, trace="t", created=1
+START = Start(parameters="(Int)", result_type="Bool", digest=b"d", time=1)
+NEW_RECORD = Record(uid="u", start=START, trace="t")
+FAILURES = Failures(
+    error="e",
+    failed=1,
+    crashes=2,
+    excused=3,
+    traceback="t",
+    lost=(4,),
+    outages=(5,),
+    isolated_position=6,
+    refused=(7,),
 )
 RECORD = replace(
     NEW_RECORD,
-    parent=PARENT,
-    state="waiting",
+    start=replace(START, priority=2, tag_count=3, parent=PARENT, starter=PARENT._replace(base=2)),
+    state="running",
     since=2,
-    member=3,
-    node="n",
-    attempt=4,
+    sequence=3,
+    fence=Fence(member=3, node="n", attempt=4),
     base=5,
     position=6,
+    input=b"i",
+    version="v",
+    path=9,
     operation=STEP,
     reached=7,
     due=8,
     is_protected=True,
-    failures=9,
-    crashes=10,
-    error="e",
-    signals=(SignalCount(name="go", unread=2),),
-    signal_count=12,
-    watchers=(RUN,),
-    cancellation=1,
-    has_children=True,
-    refused=(13,),
-    result=b"r",
-    input=b"i",
-    first_compensation=14,
-    watcher_pages=PageRange(start=15, stop=16),
+    failures=FAILURES,
+    permits=Permits(limits=(LIMIT,), held=(Permit("pay", number=1, hosts=(3,)),), role="gpu"),
+    saga=Saga(has_compensations=True, is_committed=False, cancellation=1, first_compensation=14),
+    signals=Signals(arrived=12, unread=(SignalCount(name="go", unread=2),), omitted=1, late=3),
+    streams=Streams(counts=(StreamCount("out", "Int", 1, from_body=2, from_step=3),), batches=4),
+    children=Children(may_exist=True, awaited=RUN),
+    watchers=Watchers(runs=(RUN,), pages=PageRange(start=15, stop=16), has_parent=True),
 )
+OPTIONAL_PARTS = ["failures", "permits", "saga", "signals", "streams", "children", "watchers"]
 VALUES = {
     "new record": NEW_RECORD,
     "record": RECORD,
-    "compensating record": replace(RECORD, is_compensating=True),
+    "finished record": replace(
+        NEW_RECORD, state="completed", result=Result(data=b"r", is_failed=True, expiry=2)
+    ),
     "new limiter": LimiterState(),
     "limiter": LimiterState(
         limit=LIMIT,
@@ -95,7 +115,7 @@ VALUES = {
         covered=2 * HOUR, cron="0 * * * *", zone="UTC", gaps=(Gap(start=0, end=2 * HOUR),)
     ),
     "reply": commands.AdvanceReply(
-        verdict="proceed", reached=1, failures=2, crashes=3, error="e", trace="t"
+        verdict="proceed", reached=1, trace="t", failures=FAILURES, is_stopping_children=True
     ),
 }
 PROGRESS = commands.Progress(
@@ -240,14 +260,20 @@ def test_appended_fields_with_their_defaults_do_not_change_the_term() -> None:
 
 
 def test_values_differ_in_any_known_field_and_in_their_class() -> None:
-    assert replace(RECORD, watcher_pages=None) != RECORD
+    assert replace(RECORD, watchers=None) != RECORD
     assert commands.Fail("e") != commands.Refuse("e")
 
 
 @pytest.mark.parametrize(
     "state",
-    [7, "x" * 37, NEW_RECORD.to_term()[:-1], replace(RECORD, parent=("type",)).to_term()],
-    ids=["number", "string", "short record", "short parent"],
+    [
+        7,
+        "x" * 37,
+        NEW_RECORD.to_term()[:-1],
+        replace(RECORD, start=None).to_term(),
+        replace(RECORD, start=replace(START, parent=("type",))).to_term(),
+    ],
+    ids=["number", "string", "short record", "no start", "short parent"],
 )
 def test_record_without_its_fields_is_unreadable(state: object) -> None:
     with pytest.raises(UnreadableState, match="it is not the record of a run"):
@@ -261,7 +287,7 @@ def test_operators_can_read_a_stored_request_with_later_fields(message: Position
 
 
 def test_changed_parts_of_a_record_keep_their_later_fields() -> None:
-    record = Record.from_term(later(replace(RECORD, state="running")))
+    record = Record.from_term(later(RECORD))
     context = Mock(now=0, arrival=0, address=RUN)
     rules = Lifecycle(record, context)
     rules.signal("go", b"")
@@ -270,10 +296,33 @@ def test_changed_parts_of_a_record_keep_their_later_fields() -> None:
     context.append.assert_called_with("u/watchers", 16, encode_term((later(RUN), long)))
     rules.notify_page([], 17)
     for command in (commands.Begin(STEP), commands.Fail("e")):
-        rules.advance(commands.Progress(record.member, record.attempt, record.position), command)
+        rules.advance(commands.Progress(3, 4, record.position), command)
     assert record.operation == STEP._replace(digest=b"")
-    assert (record.signals, record.watcher_pages) == ((("go", 3),), (16, 17))
+    assert (record.signal_counts, record.watchers.pages) == ((("go", 3),), (16, 17))
     assert record.to_term() == later(record)
+
+
+@pytest.mark.parametrize("name", OPTIONAL_PARTS)
+def test_part_with_only_its_defaults_is_stored_as_unused(name: str) -> None:
+    empty = type(getattr(RECORD, name))()
+    assert replace(NEW_RECORD, **{name: empty}).to_term() == NEW_RECORD.to_term()
+    assert getattr(Record.from_term(replace(RECORD, **{name: empty}).to_term()), name) is None
+
+
+def test_parts_keep_their_later_fields_when_the_run_no_longer_uses_them() -> None:
+    record = Record.from_term(later(RECORD))
+    rules = Lifecycle(record, Mock(now=0, retention=1, address=RUN))
+    rules.advance(commands.Progress(3, 4, record.position, (b"entry",)), commands.Finish(b"r"))
+    stored = Record.from_term(record.to_term())
+    assert (stored.state, stored.permits) == ("completed", Permits())
+    for name in "start", *OPTIONAL_PARTS:
+        assert getattr(stored, name).unknown_fields == (LATER,)
+
+
+def test_run_that_has_only_called_steps_has_no_optional_part(program: Program) -> None:
+    record = program.run(program.step("pay", concurrency=1), program.step("ship")).record
+    assert record.state == "completed"
+    assert [name for name in OPTIONAL_PARTS if getattr(record, name)] == []
 
 
 def test_changed_schedule_keeps_its_later_fields() -> None:

@@ -227,7 +227,7 @@ def test_node_checks_the_options_of_a_start(
     assert start(*fields) in (statuses.INCOMPATIBLE, statuses.REFUSED)
     assert run.result == NOT_FOUND
     assert start((), 1, 0, (("a", "b"),)) == statuses.OK
-    assert run.record.priority == 1
+    assert run.record.start.priority == 1
 
 
 def test_client_resumes_a_run(program: Program) -> None:

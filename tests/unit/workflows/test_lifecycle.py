@@ -28,7 +28,16 @@ from meshrt.workflows.rules.commands import (
 )
 from meshrt.workflows.rules.journal import Entry, Operation
 from meshrt.workflows.rules.limits import ReturnPermit
-from meshrt.workflows.rules.record import FORCED, NEVER, REQUESTED, Address, Limit, Parent, Permit
+from meshrt.workflows.rules.record import (
+    FORCED,
+    NEVER,
+    REQUESTED,
+    Address,
+    Failures,
+    Limit,
+    Parent,
+    Permit,
+)
 from meshrt.workflows.rules.requests import Notify
 from tests.unit.workflows.owner import Owner
 
@@ -93,7 +102,7 @@ def test_event_changes_a_run_only_in_its_states(event: str) -> None:
     apply, states = EVENTS[event]
     for state, path in PATHS.items():
         owner = after(*path)
-        owner.now = owner.record.expiry or owner.now
+        owner.now = owner.record.result.expiry if owner.record.result else owner.now
         before = replace(owner.record)
         apply(owner.rules)
         assert (before.state, owner.record != before) == (state, state in states)
@@ -103,13 +112,13 @@ def test_event_changes_a_run_only_in_its_states(event: str) -> None:
 def test_attempt_of_another_member_with_the_same_number_is_fenced() -> None:
     owner = after()
     assert owner.advance(STEP, b"entry", member=2) == STOPPED
-    assert not owner.rules.claim(2, "second", owner.record.attempt)
+    assert not owner.rules.claim(2, "second", owner.record.fence.attempt)
     assert owner.rows[1:] == []
 
 
 def test_run_names_its_executor_only_while_it_runs() -> None:
     owner = after(Release())
-    assert (owner.record.member, owner.record.node, owner.record.attempt) == (0, "", 0)
+    assert owner.record.fence is None
     owner.rules.claim(2, "second", 9)
     owner.rules.lose(2)
     assert owner.record.error == "its node second was lost"
@@ -135,7 +144,7 @@ def test_refusals_do_not_outlast_their_cause(command: Command) -> None:
 
 def test_refusals_of_former_members_are_forgotten() -> None:
     owner = after()
-    owner.record.refused = (8, 9)
+    owner.record.failures = Failures(refused=(8, 9))
     owner.advance(REFUSE)
     assert owner.record.refused == (1,)
 
@@ -172,7 +181,7 @@ def test_next_operation_inherits_nothing(command: Command, entries: list[bytes])
     owner.record.is_notified = True
     owner.advance(command, *entries)
     record = owner.record
-    assert (record.failures, record.crashes, record.reached, record.due) == (0, 0, 0, 0)
+    assert (record.failures.failed, record.crashes, record.reached, record.due) == (0, 0, 0, 0)
     assert (record.operation, record.is_protected, record.is_notified) == (None, False, False)
 
 
@@ -192,7 +201,7 @@ def test_record_has_the_position_of_the_first_compensation() -> None:
     owner = after()
     for is_compensating in False, True, True:
         owner.advance(STEP, b"entry", is_compensating=is_compensating)
-    assert owner.record.first_compensation == 3
+    assert owner.record.saga.first_compensation == 3
 
 
 def test_empty_note_keeps_the_error() -> None:
@@ -244,7 +253,7 @@ def test_second_signal_or_notification_begins_no_second_attempt() -> None:
         for _ in range(2):
             owner.rules.signal("go :: ()", b"")
             owner.rules.notify()
-        assert (owner.record.attempt, owner.advance(wait)) == (2, PROCEED)
+        assert (owner.record.fence.attempt, owner.advance(wait)) == (2, PROCEED)
 
 
 def test_names_of_signals_cannot_overflow_the_record() -> None:
@@ -263,7 +272,7 @@ def test_watcher_is_notified_once_when_the_run_is_settled(command: Command) -> N
     owner.rules.wake()
     assert owner.casts == []
     owner.advance(command)
-    assert (owner.casts, owner.record.watchers) == ([Notify()], ())
+    assert (owner.casts, owner.record.watchers.runs) == ([Notify()], ())
     owner.rules.subscribe(OTHER)
     assert owner.casts == [Notify()] * 2
 
@@ -273,16 +282,16 @@ def test_expiry_is_postponed_while_a_page_of_watchers_is_left() -> None:
     owner.retention = 0
     owner.rules.subscribe(Address("type", "a" * 60_000))
     owner.rules.wake()
-    assert (owner.timer, owner.record.watchers) == (None, ())
+    assert (owner.timer, owner.record.watchers.runs) == (None, ())
     owner.advance(FINISH)
     owner.now = 1
     owner.rules.check_expiry()
-    assert (owner.record.expiry, owner.is_deleted) == (1001, False)
+    assert (owner.record.result.expiry, owner.is_deleted) == (1001, False)
 
 
 def test_stale_timer_does_not_expire_an_unfinished_child() -> None:
     owner = after()
-    owner.record.parent = Parent(*OTHER, "parent", 0)
+    owner.record.start.parent = Parent(*OTHER, "parent", 0)
     owner.rules.wake()
     assert owner.casts == []
 
@@ -363,7 +372,7 @@ def test_cancellation_without_compensations_finishes_at_once(
 
 def test_only_the_parent_cancels_a_child() -> None:
     owner = after(SLEEP)
-    owner.record.parent = Parent(*OTHER, "parent", 0)
+    owner.record.start.parent = Parent(*OTHER, "parent", 0)
     for uid, state in ("stranger", "waiting"), ("parent", "cancelled"):
         assert owner.record.indexed[3] == "parent"
         owner.rules.cancel(False, uid)
@@ -421,7 +430,7 @@ def test_abandoned_parent_that_cannot_be_replayed_is_cancelled_by_force() -> Non
     owner.advance(REFUSE)
     owner.rules.cancel(False, "")
     owner.advance(REFUSE)
-    assert (owner.record.cancellation, owner.record.attempt) == (FORCED, 3)
+    assert (owner.record.cancellation, owner.record.fence.attempt) == (FORCED, 3)
 
 
 @pytest.mark.parametrize(("crashes", "left"), [(0, 0), (4, 3)])

@@ -59,7 +59,7 @@ def test_each_slot_gets_one_run_with_the_arguments_and_options(
     pass_hours(program, 2)
     assert program.effects == ["sync ann 01", "sync ann 02"]
     record = program.handle(sync, "sync/ann/2052-02-20T01:00:00.000Z").record
-    assert record.priority == 1
+    assert record.start.priority == 1
 
 
 def test_zone_applies(program: Program, sync: Workflow) -> None:

@@ -40,7 +40,7 @@ def test_repeated_start_keeps_the_first_options(program: Program) -> None:
     workflow = program.workflow(receive)
     for priority in (1, 2):
         program.do(start_with(priority=priority), "a", workflow)
-    assert program.handle(workflow).record.priority == 1
+    assert program.handle(workflow).record.start.priority == 1
 
 
 def test_new_build_repeats_the_start_of_a_child_with_other_options(program: Program) -> None:
@@ -52,4 +52,4 @@ def test_new_build_repeats_the_start_of_a_child_with_other_options(program: Prog
     program.workflow(receive, partial(start_with(priority=2, tags={"a": "b"}), "c", child), int)
     program.advance(HOUR)
     assert parent.result == Ok(0)
-    assert program.handle(child, "c").record.priority == 1
+    assert program.handle(child, "c").record.start.priority == 1

@@ -118,7 +118,7 @@ def test_step_that_fails_during_an_outage_uses_no_retry(program: Program) -> Non
     pay.finish()
     program.wait(30_000)
     program.reconnect_store()
-    assert (run.state, run.record.attempts, run.record.failures) == ("running", 2, 0)
+    assert (run.state, run.record.attempts, run.record.failures.failed) == ("running", 2, 0)
 
 
 def test_failure_during_a_brief_error_of_the_store_uses_a_retry(program: Program) -> None:
@@ -313,7 +313,11 @@ def test_late_excuse_unblocks_a_run_and_counts_once() -> None:
         owner.rules.lose(1)
     for member in (2, 1, 1):
         owner.rules.excuse(member, "an outage")
-    assert (owner.record.state, owner.record.crashes, owner.record.excused) == ("running", 3, 1)
+    assert (owner.record.state, owner.record.crashes, owner.record.failures.excused) == (
+        "running",
+        3,
+        1,
+    )
 
 
 def time_out_with_a_thread(program: Program, **options: object) -> tuple[FakeStep, RunHandle]:

@@ -108,7 +108,7 @@ def test_runs_of_one_millisecond_keep_their_order_beyond_the_front(
 def test_child_inherits_the_priority(program: Program) -> None:
     child = program.workflow(int, name="child")
     start_with(program, program.workflow(lambda _id: start("c", child)), "a", priority=1)
-    assert program.handle(child, "c").record.priority == 1
+    assert program.handle(child, "c").record.start.priority == 1
 
 
 def test_delay_outlasts_a_signal_a_revisit_and_a_restart(program: Program) -> None:

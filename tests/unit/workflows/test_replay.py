@@ -98,7 +98,7 @@ def test_replay_rejects_the_outcome_of_another_operation(program: Program, chang
 def test_replay_keeps_the_recorded_time(program: Program, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("meshrt.store.tables.JOURNAL_ROWS", 2)
     run = program.run(lambda: (now(), sleep(HOUR), now(), sleep(1)))
-    created = run.record.created
+    created = run.record.start.time
     program.advance(HOUR)
     program.advance(1)
     assert run.result == Ok((created, None, created + HOUR, None))

@@ -21,7 +21,7 @@ from meshrt.workflows.rules.commands import (
     Wait,
 )
 from meshrt.workflows.rules.journal import Operation
-from meshrt.workflows.rules.record import ISOLATED, READY, SUSPECT, Address, PageRange
+from meshrt.workflows.rules.record import ISOLATED, READY, SUSPECT, Address, PageRange, Watchers
 from meshrt.workflows.rules.requests import Notify, NotifyPage
 from meshrt.workflows.rules.slots import Lane, Slot, Slots
 from tests.unit.workflows.owner import Owner
@@ -144,7 +144,7 @@ def test_receive_takes_only_a_signal_that_has_arrived_before_its_timeout() -> No
         for _ in range(2):
             assert owner.rules.advance(owner.progress(), wait) == verdict
             owner.rules.lose(1)
-        assert owner.record.signals == (("go :: ()", 1),)
+        assert owner.record.signal_counts == (("go :: ()", 1),)
 
 
 def test_finished_run_does_not_expire_before_its_last_page_of_watchers() -> None:
@@ -155,18 +155,18 @@ def test_finished_run_does_not_expire_before_its_last_page_of_watchers() -> None
     owner.rules.advance(owner.progress(), Finish(b""))
     for watcher in watchers:
         assert owner.casts[-1] == NotifyPage(2)
-        owner.now = owner.record.expiry
+        owner.now = owner.record.result.expiry
         owner.rules.check_expiry()
         assert not owner.is_deleted
         owner.rules.notify_page([watcher], 2)
-    owner.now = owner.record.expiry
+    owner.now = owner.record.result.expiry
     owner.rules.check_expiry()
     assert (owner.is_deleted, owner.casts[-1]) == (True, Notify())
 
 
 @pytest.mark.parametrize(("stored", "findings"), [([0, 1], 0), ([1], 1), ([], 1)])
 def test_verification_finds_a_missing_page_of_watchers(stored: list[int], findings: int) -> None:
-    record = replace(Owner().record, position=0, watcher_pages=PageRange(0, 2))
+    record = replace(Owner().record, position=0, watchers=Watchers(pages=PageRange(0, 2)))
     rows = (JournalRow("type", b"", record.watcher_stream, page, b"page") for page in stored)
     entity = StoredEntity(("type", b""), b"", None, rows)
     assert len(list(integrity._check_streams(entity, record, decodes=True))) == findings

@@ -222,11 +222,11 @@ def test_step_that_a_shutdown_stops_is_reset(
 
 def test_values_of_a_stale_attempt_are_fenced(program: Program) -> None:
     run = program.run(step(hang))
-    record = run.record
+    fence = run.record.fence
     chunk = Chunk(OUT.text, OUT.type, 1, b"\x91\xa1a", 0, False)
-    run.request("emit", *Emit(record.member, record.attempt + 1, 0, (chunk,)).to_term())
+    run.request("emit", *Emit(fence.member, fence.attempt + 1, 0, (chunk,)).to_term())
     assert read(program, run) == [TIMEOUT]
-    run.request("emit", *Emit(record.member, record.attempt, 0, (chunk,)).to_term())
+    run.request("emit", *Emit(fence.member, fence.attempt, 0, (chunk,)).to_term())
     assert read(program, run) == ["a", TIMEOUT]
 
 

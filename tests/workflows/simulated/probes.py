@@ -274,7 +274,7 @@ def _observe(commit: Any) -> None:
     for row in commit.states:
         if row.type.startswith("@workflow") and row.state and (term := decode_term(row.state)):
             record = Record.from_term(term)
-            for permit in record.permits:
+            for permit in record.permits.held if record.permits else ():
                 if permit.is_used:
                     holder = permit.limiter.removeprefix("Main."), record.uid
                     _permits.setdefault(holder, {}).setdefault(permit.number, sim.now + sim.jumped)
@@ -340,8 +340,8 @@ def install(removed: str, has_faults: bool) -> None:
         if record.state == "running" and not self._is_current(progress.member, progress.attempt):
             _seen.add("superseded advance")
             if removed == "fence":
-                progress.member = record.member
-                progress.attempt = record.attempt
+                progress.member = record.fence.member
+                progress.attempt = record.fence.attempt
         return advance(self, progress, *command)
 
     def block_run(self: Lifecycle, error: str) -> None:
