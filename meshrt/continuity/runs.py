@@ -37,9 +37,10 @@ from meshrt.workflows.attempt import SHUTDOWN_TIMEOUT
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.execution import EXECUTIONS, StepFailed
 from meshrt.workflows.records import host
-from meshrt.workflows.registry import Failover, Step, Workflow
+from meshrt.workflows.registry import Step, Workflow
 from meshrt.workflows.rules.record import CANCELLED, COMPLETED
 from meshrt.workflows.rules.record import Record as RunRecord
+from meshrt.workflows.step_policy import clustered_work
 
 _IS_TRACING = is_tracing()
 if _IS_TRACING:
@@ -88,9 +89,13 @@ class Runs:
     def _workflow(self, work: str, limit: int, is_startup: bool) -> Workflow:
         # A shutdown waits only for work that no other node may repeat. A startup function may never
         # return, and the next node that starts submits it again.
-        failover = Failover(error_of, limit > 1, stops_at_shutdown=limit > 1 or is_startup)
+        is_repeatable = limit > 1
+        delays_shutdown = not (is_repeatable or is_startup)
+        policy = clustered_work(
+            error_of, is_repeatable=is_repeatable, delays_shutdown=delays_shutdown
+        )
         attempt, types = partial(self._attempt, limit), " -> ".join(RUN_TYPES)
-        step = Step(work, attempt, types, retries=0, timeout=None, failover=failover)
+        step = Step(work, attempt, types, retries=0, timeout=None, policy=policy)
 
         def body(me: Process, key: str, run: str) -> Generator[Any, Any, Any]:
             try:

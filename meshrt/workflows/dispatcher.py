@@ -436,7 +436,7 @@ class Dispatcher:
         self._wants_census = False
 
     def _is_idle(self) -> bool:
-        if self._count_slots_except(lambda step: step.failover is not None):
+        if self._count_slots_except(lambda step: step.policy.may_run_forever):
             return False
         return not self.driver.is_open or not (self._process or self._has_work())
 
@@ -455,7 +455,7 @@ class Dispatcher:
             return
         is_first = self._stop_at == inf
         self._stop_at = min(self._stop_at, monotonic() + self._drain_time)
-        running = partial(self._count_slots_except, lambda step: not step.delays_shutdown)
+        running = partial(self._count_slots_except, lambda step: not step.policy.delays_shutdown)
         log_at = min(monotonic() + _LOG_DELAY, self._stop_at)
         if not await self._drained(running, log_at) and is_first:
             self._log(f"waiting up to {self._drain_time:g} s for running steps ({running()})")

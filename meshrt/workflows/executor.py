@@ -86,7 +86,7 @@ class Executor:
         process = None if self._attempt is None else self._attempt.step_process
         if process is not None:
             process.interrupt(SHUTDOWN_TIMEOUT)
-        return process is not None and self.step is not None and self.step.is_repeatable
+        return process is not None and self.step is not None and self.step.policy.is_repeatable
 
     @preemptible_passthrough
     def _serve(self, me: Process) -> Generator[Any, Any, None]:

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final, NamedTuple, get_args
 
-from meshrt.process.core.reason import Reason
 from meshrt.schema.versions import Version
 from meshrt.workflows.rules.controls import PAUSE, Setting, control_name
 from meshrt.workflows.rules.limits import limiter_of
 from meshrt.workflows.rules.record import TYPE_PREFIX, Limit, Record
 from meshrt.workflows.rules.slots import MAX_RUN_CRASHES
+from meshrt.workflows.step_policy import StepPolicy
 
 
 class Workflow(NamedTuple):
@@ -47,23 +47,6 @@ class Workflow(NamedTuple):
         return TYPE_PREFIX + self.name
 
 
-class Failover(NamedTuple):
-    """The handling of a step that runs clustered work.
-
-    The end of its attempt is reported only when the process is quiescent. Such a step may never
-    return, so `Entity.advance` does not wait for it.
-
-    Attributes:
-        explain: A function that returns the error for the exit reason of the step's process.
-        is_repeatable: Whether an attempt that its node has stopped runs again. Otherwise it fails.
-        stops_at_shutdown: Whether a shutdown kills the step at once.
-    """
-
-    explain: Callable[[Reason], str]
-    is_repeatable: bool
-    stops_at_shutdown: bool
-
-
 class Step(NamedTuple):
     """A `@step` function.
 
@@ -79,7 +62,7 @@ class Step(NamedTuple):
         total_concurrency, total_rate: With `per`, the limits for all values together.
         on: The role that the node must have, or "".
         interruptible: Whether a cancellation stops the step.
-        failover: None, unless the step runs clustered work.
+        policy: The handling of its attempts. Only clustered work sets it.
     """
 
     name: str
@@ -95,7 +78,7 @@ class Step(NamedTuple):
     total_rate: int = 0
     on: str = ""
     interruptible: bool = False
-    failover: Failover | None = None
+    policy: StepPolicy = StepPolicy()
 
     def limit(self, limiter: str) -> Limit:
         """Return the limits for the step's limiter, or for that of one of its values."""
@@ -121,16 +104,6 @@ class Step(NamedTuple):
         settings: Sequence[Setting] = ("concurrency", "total_concurrency")
         is_controlled = any(control_name(setting, self.name) in controls for setting in settings)
         return bool(self.concurrency or self.total_concurrency) or is_controlled
-
-    @property
-    def is_repeatable(self) -> bool:
-        """Whether an attempt that its node has stopped runs again."""
-        return self.failover is None or self.failover.is_repeatable
-
-    @property
-    def delays_shutdown(self) -> bool:
-        """Whether a shutdown lets the step finish."""
-        return self.failover is None or not self.failover.stops_at_shutdown
 
 
 class TailCall(NamedTuple):

@@ -68,7 +68,7 @@ def _trace_step(
     yield from reach_in_process(me, f"after step {name}")
     # A repeat that was aimed at this event must not wait for a later step.
     is_aimed = machine.repeats > earlier_repeats
-    if machine.repeats and (is_aimed or (context.attempt and step.failover is None)):
+    if machine.repeats and (is_aimed or (context.attempt and not step.policy.may_run_forever)):
         machine.repeats -= 1
         _discarded.add(context.outermost or context)
     return result
@@ -90,7 +90,7 @@ def _observe_runs(_module: object) -> None:
         step_called = staticmethod(_trace_step)
 
         def keeps_result(self, step: Step, context: StepContext, arguments: Arguments) -> bool:
-            if context not in _discarded or step.failover is not None:
+            if context not in _discarded or step.policy.may_run_forever:
                 return True
             sim.coverage.struck["repeat"] += 1
             call = f"{step.name.removeprefix('Main.')}({show(arguments)})"

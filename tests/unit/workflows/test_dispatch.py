@@ -18,7 +18,7 @@ from meshrt.store.queries import run_index
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Ok
 from meshrt.workflows import dispatcher
-from meshrt.workflows.registry import Failover
+from meshrt.workflows.step_policy import StepPolicy, clustered_work
 from tests.unit.workflows.program import (
     HOUR,
     Program,
@@ -73,11 +73,13 @@ def test_unlimited_workflow_needs_and_takes_no_slot(program: Program) -> None:
     assert len(pay.running) == 3
 
 
-@pytest.mark.parametrize("failover", [None, Failover(str, True, False)])
+@pytest.mark.parametrize(
+    "policy", [StepPolicy(), clustered_work(str, is_repeatable=True, delays_shutdown=True)]
+)
 def test_stop_finishes_the_running_step_and_begins_no_other(
-    program: Program, failover: Failover | None
+    program: Program, policy: StepPolicy
 ) -> None:
-    pay = program.step("pay", is_slow=True, failover=failover)
+    pay = program.step("pay", is_slow=True, policy=policy)
     flow = program.workflow(pay, program.step("ship"))
     runs = [program.start(flow, id_) for id_ in "ab"]
     stopped = program.leave()
@@ -116,7 +118,8 @@ def test_stop_hands_back_a_step_that_outlasts_the_timeout(
 def test_stop_does_not_wait_for_a_step_that_stops_at_shutdown(
     program: Program, capfd: pytest.CaptureFixture[str]
 ) -> None:
-    run = program.run(program.step("serve", is_slow=True, failover=Failover(str, True, True)))
+    policy = clustered_work(str, is_repeatable=True, delays_shutdown=False)
+    run = program.run(program.step("serve", is_slow=True, policy=policy))
     assert program.leave()
     assert run.state == "ready"
     assert "steps" not in capfd.readouterr().err
@@ -317,7 +320,8 @@ def test_main_without_requests_starts_the_runtime_only_for_an_existing_store(
 def test_advance_of_a_test_waits_for_the_backlog_but_not_for_clustered_work(
     program: Program,
 ) -> None:
-    serve = program.step("serve", is_slow=True, failover=Failover(str, True, True))
+    policy = clustered_work(str, is_repeatable=True, delays_shutdown=False)
+    serve = program.step("serve", is_slow=True, policy=policy)
     flow = program.workflow(program.step("pay", partial(pause, 200)))
     program.run(serve, name="work", is_limited=False)
     runs = [program.start(flow, id_) for id_ in "abc"]

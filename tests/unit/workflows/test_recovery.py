@@ -12,7 +12,7 @@ import pytest
 from meshrt.entities.rules import protocol
 from meshrt.process.core.reason import KILLED
 from meshrt.values import Err, Ok, Some
-from meshrt.workflows.registry import Failover
+from meshrt.workflows.step_policy import clustered_work
 from tests.unit.workflows.program import (
     Program,
     RunHandle,
@@ -77,10 +77,10 @@ def test_eviction_kills_a_step_which_keeps_its_key_and_its_place(program: Progra
 def test_step_that_is_not_repeatable_fails_after_an_eviction(
     program: Program, capfd: pytest.CaptureFixture[str]
 ) -> None:
-    failover = Failover(lambda reason: f"it was {reason.text}", False, False)
-    run = program.run(
-        partial(attempt, program.step("pay", is_slow=True, retries=0, failover=failover))
+    policy = clustered_work(
+        lambda reason: f"it was {reason.text}", is_repeatable=False, delays_shutdown=True
     )
+    run = program.run(partial(attempt, program.step("pay", is_slow=True, retries=0, policy=policy)))
     program.evict()
     program.wait(1000)
     assert (run.result, program.effects) == (Ok(Err("it was lost")), ["pay"])

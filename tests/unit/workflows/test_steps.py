@@ -15,9 +15,10 @@ from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.values import Err, Ok, Panic, Some
 from meshrt.workflows import api
 from meshrt.workflows.definition import define_step
-from meshrt.workflows.registry import Failover, TailCall
+from meshrt.workflows.registry import TailCall
 from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.journal import MAX_VALUE
+from meshrt.workflows.step_policy import clustered_work
 from tests.unit.workflows.program import (
     WEEK,
     Program,
@@ -176,7 +177,7 @@ def test_failed_step_gives_up_its_permit(program: Program, retries: int) -> None
         ({}, "blocked"),
         ({"concurrency": 1}, "running"),
         ({"per": 0, "rate": 9, "total_concurrency": 1}, "running"),
-        ({"failover": Failover(str, True, False)}, "running"),
+        ({"policy": clustered_work(str, is_repeatable=True, delays_shutdown=True)}, "running"),
     ],
 )
 def test_only_an_exclusive_step_waits_for_its_threads(
