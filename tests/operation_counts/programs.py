@@ -38,7 +38,7 @@ def count_messages(directory: Path) -> dict[str, Counts]:
 def count_durable(directory: Path, store: str) -> dict[str, Counts]:
     """Run `durable.mpl` with the store at the URL `store`, and return the counts by operation."""
     with _run(directory, "durable.mpl", MESH_STORE=store) as output:
-        return _read(output, 3)
+        return _read(output, 5)
 
 
 @contextmanager

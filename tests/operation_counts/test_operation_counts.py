@@ -24,7 +24,9 @@ MESSAGES = {
 SQLITE = {
     "entity call": {"calls": 323, "statements": 2, "commits": 1},
     "entity call, 64 callers": {"calls": 132, "statements": 65 / 64, "commits": 1 / 64},
-    "workflow step": {"calls": 759, "statements": 3, "commits": 1},
+    "workflow step": {"calls": 732, "statements": 3, "commits": 1},
+    "run of 5 steps, 64 callers": {"calls": 3741, "statements": 966 / 64, "commits": 6 / 64},
+    "queued job, 64 callers": {"calls": 3736, "statements": 1484 / 64, "commits": 5 / 64},
 }
 POSTGRES = {
     "entity call": {"calls": 383, "statements": 1, "commits": 1, "writes": 2},
@@ -34,7 +36,19 @@ POSTGRES = {
         "commits": 1 / 64,
         "writes": 2 / 64,
     },
-    "workflow step": {"calls": 864, "statements": 1, "commits": 1, "writes": 3},
+    "workflow step": {"calls": 838, "statements": 1, "commits": 1, "writes": 3},
+    "run of 5 steps, 64 callers": {
+        "calls": 3862,
+        "statements": 7 / 64,
+        "commits": 6 / 64,
+        "writes": 20 / 64,
+    },
+    "queued job, 64 callers": {
+        "calls": 3906,
+        "statements": 8 / 64,
+        "commits": 5 / 64,
+        "writes": 25 / 64,
+    },
 }
 
 
