@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from meshc.cli.commands.cluster import as_text
-from meshrt.continuity import api, entity, runs
+from meshrt.continuity import api, entity, routes, runs
 from meshrt.node import bootstrap, discovery, discovery_task, remote_pid
 from meshrt.node.state import (
     calls,
@@ -31,7 +31,7 @@ from meshrt.node.wire import (
     outbox,
     transport,
 )
-from meshrt.system.settings import CLUSTER_ANSWER_MS, CLUSTER_PORT, CLUSTER_RETENTION_MS
+from meshrt.system.settings import CLUSTER_PORT
 from meshrt.terms import codec as terms
 from tests.docs.code_blocks import EXPECTED_STDERR
 from tests.support.environment import only_variables
@@ -137,11 +137,11 @@ def test_documented_defaults_match_the_code() -> None:
 
 def test_documented_defaults_of_clustered_work_match_the_code() -> None:
     for phrase in (
-        f"The key is free again {CLUSTER_RETENTION_MS.default // 3_600_000} hours",
+        f"The key is free again {entity.RETENTION // 3_600_000} hours",
         f"a payload at most {api.MAX_PAYLOAD:,}",
         f"one write to the store every {entity.CHECK_INTERVAL / 1000:g} seconds",
         f"or {runs.START_DELAY // 1000} seconds have passed since it started",
-        f"No response arrived within {CLUSTER_ANSWER_MS.default} ms",
+        f"No response arrived within {routes._RESPONSE_TIMEOUT * 1000:g} ms",
     ):
         assert mentions(COMPATIBILITY, phrase), phrase
 
