@@ -11,7 +11,7 @@ import re
 
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan
-from meshc.syntax.token_kinds import CODE, HEADER_KEYWORDS, kind_set
+from meshc.syntax.token_kinds import CODE, CONSTANT_KEYWORDS, HEADER_KEYWORDS, kind_set
 
 _C = CODE
 _ID, _NL, _COLON, _EQ = (_C[n] for n in ("ID", "NL", ":", "="))
@@ -23,7 +23,7 @@ _BRACES = "blocks are written `do … end`, not with braces"
 # In a line that starts with one of these tokens, a brace may be meant to open a block.
 _HEADERS = kind_set(*HEADER_KEYWORDS, "pub else terminate }")
 _CHAINED_IF = frozenset({"elif", "elsif", "elseif"})
-_ENDS_OPERAND = kind_set("ID INT FLOAT STR ATOM true false nil ) ] }")
+_ENDS_OPERAND = kind_set(*CONSTANT_KEYWORDS, "ID INT FLOAT STR ATOM ) ] }")
 # The tokens that may need correction.
 _CANDIDATES = frozenset((_IF, _COMMA)) | _OPENING_BRACES | _CLOSING_BRACES
 _CANDIDATES_OR_NAME = _CANDIDATES | {_ID}

@@ -24,6 +24,7 @@ _LINE_START = kind_set("NL ; do DO_TC else ARROW_NL")
 _OPENS_BLOCK = kind_set("do DO_TC")
 _REPEATS = kind_set(*LOOP_KEYWORDS, "fn DO_TC")
 _BEFORE_BOOL = " ".join((*CONDITIONAL_KEYWORDS, "while"))
+_HAVE_SIGNATURES = "FN struct type interface"
 _COMPARISONS = kind_set("== !=")
 _ARITHMETIC = kind_set("+ - * / % <> ++")
 _KEYWORD_KINDS = frozenset(_C[word] for word in KEYWORDS)
@@ -152,7 +153,7 @@ def _definition_hint(p: _ErrorContext) -> str | None:
         return "a handler has one state; destructure a tuple with parentheses: `|(a, b)|`"
     if p.starts_with("impl") and p.name == "do" and p.expects("for"):
         return "an impl names an interface and a type: `impl Interface for Type do`"
-    if not p.line_has("FN struct type interface"):
+    if not p.line_has(_HAVE_SIGNATURES):
         return None
     if p.name in ("?", "!") and p.before == _ID:
         return "a name cannot end with `?` or `!`"
@@ -299,7 +300,7 @@ def _arm_hint(p: _ErrorContext) -> str | None:
         return "use a tuple to match several values: `(a, b) -> …`"
     if p.name == "end" and p.expects("->") and p.starts_with("after"):
         return "`after` needs a body: `after 500 -> …`"
-    if p.name in ("end", "NL") and p.expects("->") and not p.line_has("FN struct type interface"):
+    if p.name in ("end", "NL") and p.expects("->") and not p.line_has(_HAVE_SIGNATURES):
         return "an arm is written `pattern -> value`"
     return None
 

@@ -29,16 +29,19 @@ from meshc.syntax.token_kinds import (
 _ID, _ERROR, _NL, _STRUCT = (CODE[name] for name in ("ID", "ERROR", "NL", "struct"))
 _KEYWORDS = frozenset(CODE[word] for word in KEYWORDS)
 _CONSTANTS = kind_set(*CONSTANT_KEYWORDS, "self")
+_INFIX = ("and", "or", "in", "when", "where")
 _UNUSED = kind_set(*UNUSED_KEYWORDS)
 # These keywords are followed by the name that they define.
 _DEFINITIONS = kind_set(*DEFINITION_KEYWORDS, "fn def") - kind_set("impl")
 _STARTS_ITEM = kind_set(*ITEM_KEYWORDS, "let FROM @")
 _CONDITIONS = kind_set(*CONTROL_KEYWORDS)
 _OPERATORS = kind_set(BINARY_OPERATORS)
-_ENDS_OPERAND = kind_set("ID INT FLOAT STR SEND ATOM REGEX ERROR true false nil self ) ] } ? end")
+_ENDS_OPERAND = kind_set(
+    *CONSTANT_KEYWORDS, "ID INT FLOAT STR SEND ATOM REGEX ERROR self ) ] } ? end"
+)
 _NEEDS_OPERAND = _OPERATORS | _CONDITIONS | kind_set("= => ( [ %{ , : IOPEN in when not !")
 _STARTS_OPERAND = kind_set("ID INT FLOAT STR SSTART ATOM REGEX %{ { !") | (
-    _KEYWORDS - kind_set("and or in when where do else end")
+    _KEYWORDS - kind_set(*_INFIX, "do else end")
 )
 _BEFORE_ELEMENT, _AFTER_ELEMENT = kind_set("( [ { , | : ::"), kind_set(") ] } , |")
 
@@ -251,7 +254,7 @@ class _Names:
         if after == "-":
             return self.is_adjacent(i + 1) and not self.is_adjacent(i)
         if self.kinds[i + 1] == self.kinds[i]:
-            return self.word(i) not in ("and", "or", "in", "when", "where")
+            return self.word(i) not in _INFIX
         return CODE[after] in _STARTS_OPERAND
 
     def is_indented_as_statement(self, i: int) -> bool:

@@ -12,6 +12,7 @@ from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan
 from meshc.syntax.token_kinds import (
     CODE,
+    CONSTANT_KEYWORDS,
     CONTROL_KEYWORDS,
     DEFINITION_KEYWORDS,
     HEADER_KEYWORDS,
@@ -21,9 +22,9 @@ from meshc.syntax.token_kinds import (
 _C = CODE
 _ID, _NL, _DO, _EQ, _IN, _PAREN = (_C[n] for n in ("ID", "NL", "do", "=", "in", "("))
 _BEFORE_STATEMENT = kind_set("NL ; do -> else end pub")
-_OPERANDS = kind_set("ID INT FLOAT STR SSTART ATOM true false nil not ( [ self fn %{")
+_OPERANDS = kind_set(*CONSTANT_KEYWORDS, "ID INT FLOAT STR SSTART ATOM not ( [ self fn %{")
 _LINE_END = kind_set("NL ;")
-_ENDS_OPERAND = kind_set("ID INT FLOAT STR SEND ATOM true false nil ) ]")
+_ENDS_OPERAND = kind_set(*CONSTANT_KEYWORDS, "ID INT FLOAT STR SEND ATOM ) ]")
 _BEFORE_KEYWORD = _BEFORE_STATEMENT | _ENDS_OPERAND
 _HEADERS = kind_set(*HEADER_KEYWORDS, "pub")
 
