@@ -25,5 +25,5 @@ async def current_time(store: SqlStore) -> int:
 
 
 async def claim_names(store: SqlStore) -> list[str]:
-    """Return each `Claim.name`. Unlike `Store.view`, this also reads an earlier schema."""
+    """Return each `Claim.name`."""
     return [str(name) for (name,) in await store.select("SELECT name FROM _mesh_store_claims")]
