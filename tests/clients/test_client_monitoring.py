@@ -15,7 +15,6 @@ from meshc.cli.commands import cluster
 from meshc.cli.commands.observe import overview_lines
 from meshc.tools.dashboard.monitor import summarize
 from meshc.tools.dashboard.observe_client import query_processes, query_snapshot
-from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.client_server import ClientStatus
 from meshrt.node.observe_queries import handle_query
 from tests.clients.bank_nodes import COOKIE, BankNode
@@ -27,9 +26,7 @@ def status_of(node: BankNode, *, as_json: bool) -> str:
 
 
 @pytest.mark.slow
-def test_tools_show_a_connected_client(
-    bank: Any, node: BankNode, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_tools_show_a_connected_client(bank: Any, node: BankNode) -> None:
     bank.Account.balance("ann")
     snapshot = query_snapshot(node.name, COOKIE, 60)
     values = summarize(snapshot["metrics"])["values"]
@@ -41,12 +38,6 @@ def test_tools_show_a_connected_client(
     assert overview_lines(overview, node.name)[0].endswith(", 1 client")
     assert f"\n  {client['name']}  {client['address']}  " in status_of(node, as_json=False)
     assert json.loads(status_of(node, as_json=True))["clients"]["total"] == 1
-
-    def close_as_an_older_build(*_: object) -> None:
-        raise AdminRequestError("closed the connection without a reply")
-
-    monkeypatch.setattr(cluster, "query_clients", close_as_an_older_build)
-    assert "\nclients: not reported" in status_of(node, as_json=False)
 
 
 def test_only_the_busiest_of_many_clients_are_listed() -> None:

@@ -223,7 +223,8 @@ def scripted(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[Readings, str]]:
         reading = dict(readings[target])
         fields = {name: reading.pop(name) for name in list(reading) if isinstance(name, str)}
         families = [metric.snapshot(values) for metric, values in reading.items()]
-        return {"metrics": families, "crashes": [], **fields}
+        none = {"total": 0, "entries": []}
+        return {"metrics": families, "crashes": [], "leases": none, "clients": none, **fields}
 
     monkeypatch.setattr(monitor, "query_status", status)
     monkeypatch.setattr(monitor, "INTERVAL", 0.1)
@@ -343,7 +344,6 @@ def test_page_shows_errors_routes_leases_and_clients(
 
     click(page, "nav a", "Leases")
     wait_for_text(page, "tbody tr", f"{MARKUP}held42 sa<0.9>7b \N{MULTIPLICATION SIGN} 3")
-    wait_for_text(page, ".note", "do not report their leases: c.")
     readings["a"]["leases"] = {"total": 0, "entries": []}
     wait_for_text(page, "tbody tr", "no holder")
     assert page.value("document.querySelector('#banner').textContent") == ""
@@ -363,7 +363,6 @@ def test_page_shows_errors_routes_leases_and_clients(
     click(page, ".choices a", "All nodes")
     wait_for_text(page, ".heading", "The busiest 200 of 10,001")
     wait_for_text(page, "tbody tr:first-child", f"{MARKUP}b10.0.0.1:91 s1113 MB")
-    wait_for_text(page, ".note", "do not report their clients: c.")
     page.wait("document.documentElement.scrollWidth <= 360")
 
 

@@ -10,7 +10,7 @@ from meshc.cli.commands import cluster_continuity
 from meshc.cli.node_client import show_replies
 from meshc.cli.output.text import json_text, table
 from meshc.tools.dashboard.observe_client import query_clients
-from meshrt.node.admin_client import AdminRequestError, query_status
+from meshrt.node.admin_client import query_status
 from meshrt.node.wire.peer_log import printable
 
 # The number of clients that `status` lists, as text and as JSON.
@@ -27,12 +27,8 @@ def _query_output(options: argparse.Namespace, cookie: str, timeout: float) -> s
     target = options.target
     if options.action == "status":
         status = query_status(target, cookie, timeout)
-        try:
-            limit = _JSON_CLIENTS if options.json else _TEXT_CLIENTS
-            status["clients"] = query_clients(limit, target, cookie, timeout)
-        except AdminRequestError:
-            # A node of an older build closes the connection. Its status is still useful.
-            status["clients"] = None
+        limit = _JSON_CLIENTS if options.json else _TEXT_CLIENTS
+        status["clients"] = query_clients(limit, target, cookie, timeout)
         return _json(as_json(target, status), options) if options.json else as_text(target, status)
     limit = cluster_continuity.LIMIT if options.limit is None else options.limit
     response = cluster_continuity.query_continuity(
@@ -119,9 +115,7 @@ def _sessions(sessions: list[dict[str, Any]]) -> list[tuple[str, ...]]:
     return rows
 
 
-def _client_lines(clients: dict[str, Any] | None) -> list[str]:
-    if clients is None:
-        return ["clients: not reported; the node may run an older build"]
+def _client_lines(clients: dict[str, Any]) -> list[str]:
     if not clients["total"]:
         return []
     rows: list[tuple[str, ...]] = [

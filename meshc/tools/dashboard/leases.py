@@ -27,7 +27,7 @@ class LeaseTable:
         `nodes` are described as in `Monitor.view`, and `now` is a monotonic time in seconds.
         """
         by_name = {node["name"]: node for node in nodes}
-        reporters = [node for node in nodes if node["state"] == "up" and node["leases"]]
+        reporters = [node for node in nodes if node["state"] == "up"]
         reports: dict[str, dict[str, dict[str, Any]]] = {}
         for node in reporters:
             for report in node["leases"]["entries"]:
@@ -88,7 +88,7 @@ def _claim_state(owner: dict[str, Any] | None) -> str:
 
 def _lists_all_leases(node: dict[str, Any]) -> bool:
     leases = node["leases"]
-    return leases is not None and len(leases["entries"]) >= leases["total"]
+    return bool(len(leases["entries"]) >= leases["total"])
 
 
 def _rank(lease: dict[str, Any]) -> tuple[bool, bool, str]:

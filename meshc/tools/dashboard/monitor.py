@@ -240,8 +240,8 @@ def _describe_node(name: str, node: Node, since: float) -> dict[str, Any]:
         "entities": [],
         "readiness": _readiness([]),
         "crashes": [],
-        "leases": None,
-        "clients": None,
+        "leases": {"total": 0, "entries": []},
+        "clients": {"total": 0, "entries": []},
         **node.latest,
         "samples": [sample for sample in node.samples if sample["time"] > since],
     }

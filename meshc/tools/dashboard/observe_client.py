@@ -192,18 +192,12 @@ def query_process(pid_or_name: str, target: str, cookie: str, timeout: float) ->
 def query_snapshot(target: str, cookie: str, timeout: float) -> dict[str, Any]:
     """Return the `metrics`, `crashes`, `leases` and `clients` of the node `target`.
 
-    `leases` and `clients` are None if the node runs an older build.
     Each series has `labels` by name, and a `value`, which is None if it is not finite. That of a
     histogram is its count, next to its `sum` and the cumulative `counts` of its buckets.
     The node may wait for a slow store, so `REFRESH_TIMEOUT` is added to the timeout.
     """
     reply = query_subject("snapshot", "", 1, target, cookie, timeout + REFRESH_TIMEOUT)
-    shape = {
-        "metrics": [_metric],
-        "crashes": [_CRASH],
-        "leases": (_LEASES,),
-        "clients": (_CLIENTS,),
-    }
+    shape = {"metrics": [_metric], "crashes": [_CRASH], "leases": _LEASES, "clients": _CLIENTS}
     return _validate_reply(reply, shape, target)
 
 

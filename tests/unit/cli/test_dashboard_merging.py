@@ -41,7 +41,8 @@ def test_monitor_adds_up_recent_requests_across_nodes_and_statuses(
     monkeypatch.setattr(monitor, "query_status", lambda *_: status)
 
     def poll(name: str, *requests: Requests) -> None:
-        reply = {"metrics": [histogram(*requests)], "crashes": []}
+        none = {"total": 0, "entries": []}
+        reply = {"metrics": [histogram(*requests)], "crashes": [], "leases": none, "clients": none}
         monkeypatch.setattr(observe_client, "query_subject", lambda *_: reply)
         watcher._poll(watcher._nodes[name])
 
@@ -56,8 +57,6 @@ def test_monitor_adds_up_recent_requests_across_nodes_and_statuses(
     assert (put["method"], put["count"], put["errors"]) == ("PUT", 1, 0)
     assert [row["count"] for row in watcher.recent_routes("b")] == [2]
     assert [node.samples[-1]["server_errors"] for node in watcher._nodes.values()] == [7, 2]
-    # The replies are those of an older build.
-    assert watcher._nodes["a"].latest["leases"] is None
 
 
 def test_requests_expire_and_those_of_a_long_pause_are_not_recent() -> None:
@@ -106,7 +105,6 @@ EXITED = {"pid": "<0.7>", "seconds": 9, "has_exited": True}
         (node("a", report(waiters=0), unlisted=1), "vacant", 0),
         (node("a"), "vacant", 0),
         (node("a", unlisted=1), "claimed", None),
-        (node("a", leases=None), "claimed", None),
         (node("a", report(held=9), state="down"), "claimed", None),
         (node("another"), "claimed", None),
     ],

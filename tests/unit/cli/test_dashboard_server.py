@@ -206,7 +206,8 @@ def test_only_the_command_decides_whether_values_are_shown(
 
 
 def snapshot_of(monkeypatch: pytest.MonkeyPatch, *metrics: object) -> dict[str, Any]:
-    reply = {"metrics": list(metrics), "crashes": []}
+    none = {"total": 0, "entries": []}
+    reply = {"metrics": list(metrics), "crashes": [], "leases": none, "clients": none}
     monkeypatch.setattr(observe_client, "query_subject", lambda *_: reply)
     return observe_client.query_snapshot("a@h:1", "cookie", 1)
 
@@ -311,7 +312,8 @@ def test_node_that_waits_for_its_store_is_up_but_not_ready(monkeypatch: pytest.M
             runtime_metrics.READINESS_STATUS.snapshot({("failing",): 1, ("ready",): 0}),
             runtime_metrics.READINESS_CHECK.snapshot({("entity_store",): 0, ("own",): 1}),
         ]
-        return {"metrics": metrics, "crashes": []}
+        none = {"total": 0, "entries": []}
+        return {"metrics": metrics, "crashes": [], "leases": none, "clients": none}
 
     monkeypatch.setattr(monitor, "time", SimpleNamespace(monotonic=lambda: now, time=time.time))
     status = {"creation": 1, "uptime_ms": 0, "sessions": []}

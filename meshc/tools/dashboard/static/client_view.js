@@ -1,7 +1,7 @@
 // The view of the clients that are connected to the nodes.
 
 import {chart} from "./charts.js"
-import {chartToolbar, chartedNodes, chartedSeconds, hasData, nodeName, olderNodes} from "./cluster_views.js"
+import {chartToolbar, chartedNodes, chartedSeconds, hasData, nodeName} from "./cluster_views.js"
 import {card, empty, html, table} from "./dom.js"
 import {FIGURES, sum} from "./figures.js"
 import {bytes, duration, number, plural, printable} from "./format.js"
@@ -16,15 +16,14 @@ const busiestFirst = (a, b) =>
 const byName = (a, b) => a.name.localeCompare(b.name, "en", {numeric: true})
 
 export function clients() {
-  const figures = [FIGURES.clients, FIGURES.clientRequests, FIGURES.clientDrops], older = olderNodes("clients")
-  if (!figures.some(hasData) && !state.nodes.some(node => node.clients?.total)) {
-    return [empty("No clients", "A program appears here when it has called ", html("code", "meshrt.python.connect"), "."), older]
+  const figures = [FIGURES.clients, FIGURES.clientRequests, FIGURES.clientDrops]
+  if (!figures.some(hasData) && !state.nodes.some(node => node.clients.total)) {
+    return empty("No clients", "A program appears here when it has called ", html("code", "meshrt.python.connect"), ".")
   }
   return [
     chartToolbar(),
     html("div.grid", figures.map(figure => chart(figure, chartedNodes(), state.time, chartedSeconds()))),
-    clientTable(chartedNodes().filter(node => node.state === "up" && node.clients)),
-    older,
+    clientTable(chartedNodes().filter(node => node.state === "up")),
   ]
 }
 

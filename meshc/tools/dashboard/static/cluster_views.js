@@ -21,13 +21,6 @@ const crashCount = crashes => sum(crashes.map(crash => crash.count ?? 1))
 export const totalCrashes = () => sum(state.nodes.map(node =>
   Math.max(node.samples.at(-1)?.values.mesh_crashes_total ?? 0, crashCount(node.crashes))))
 
-/** Return a note about the running nodes whose snapshots lack `field`, if there are any. */
-export function olderNodes(field) {
-  const older = state.nodes.filter(node => node.state === "up" && node[field] === null)
-  return older.length > 0 && html("p.muted.note",
-    `Nodes of an older build do not report their ${field}: ${older.map(node => node.label).join(", ")}.`)
-}
-
 export function overview() {
   const {nodes, time} = state
   const healthy = nodes.filter(isHealthy).length

@@ -1,6 +1,6 @@
 // The view of leases: their holders and their contenders.
 
-import {nodeName, olderNodes} from "./cluster_views.js"
+import {nodeName} from "./cluster_views.js"
 import {card, empty, html, table} from "./dom.js"
 import {duration, number, plural, printable} from "./format.js"
 import {state, viewLink} from "./state.js"
@@ -30,11 +30,11 @@ const contenders = lease => lease.contenders.length
   : html("span.muted", "none")
 
 export function leases() {
-  const {entries, is_complete: isComplete} = state.leases, older = olderNodes("leases")
+  const {entries, is_complete: isComplete} = state.leases
   if (!entries.length) {
-    return [empty("No leases", "No process on a running node holds a lease or waits in ", html("code", "Lease.hold"), "."), older]
+    return empty("No leases", "No process on a running node holds a lease or waits in ", html("code", "Lease.hold"), ".")
   }
-  return [card("Leases", isComplete ? plural(entries.length, "lease") : `${entries.length} shown, contended leases first`, table([
+  return card("Leases", isComplete ? plural(entries.length, "lease") : `${entries.length} shown, contended leases first`, table([
     ["Name", lease => html("b", printable(lease.name, 120)), "wrap"],
     ["Status", statusBadge],
     ["For", lease => duration(lease.seconds), "number"],
@@ -42,5 +42,5 @@ export function leases() {
     ["Token", lease => lease.token > 0 ? `${lease.token}` : "–", "number.wide"],
     ["Contenders", contenders, "wrap"],
     ["Longest wait", lease => duration(Math.max(...lease.contenders.map(({seconds}) => seconds))), "number.wide"],
-  ], entries, lease => lease.name)), older]
+  ], entries, lease => lease.name))
 }
