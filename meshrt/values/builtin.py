@@ -100,16 +100,6 @@ EQUAL = EqualVariant()
 GREATER = GreaterVariant()
 
 
-def as_option(outcome: Any) -> Variant:
-    """Box the result of a function that returns either a bare value or `NONE`."""
-    return NONE if outcome is NONE else Some(outcome)
-
-
-def as_result(outcome: Any) -> Variant:
-    """Box the result of a function that returns either a bare value or an `Err`."""
-    return outcome if outcome.__class__ is Err else Ok(outcome)
-
-
 def compare(a: Any, b: Any) -> Variant:
     """Compare two values and return `LESS`, `EQUAL` or `GREATER`."""
     result = order(a, b)

@@ -18,7 +18,6 @@ from collections.abc import Callable, Sequence
 
 from meshc.lower.core import Lowerer, Statements
 from meshc.lower.inlining.callbacks import InlinedCallback, inlinable_callback
-from meshc.lower.inlining.search_combinators import distinct
 from meshc.lower.pyast.native_types import is_plain_type
 from meshc.lower.pyast.option_result import EITHER
 from meshc.lower.stdlib_inliner import Variant, construct_variant, python_list
@@ -32,14 +31,9 @@ Mapper = Callable[[ast.expr, InlinedCallback], ast.expr]
 
 
 def with_keys(
-    f: Lowerer,
-    name: str,
-    args: Sequence[tree.Expr | ast.expr],
-    type_: Type | None,
-    mapped: Mapper,
-    out: Statements,
+    f: Lowerer, name: str, args: Sequence[tree.Expr | ast.expr], mapped: Mapper, out: Statements
 ) -> ast.expr | None:
-    """Inline a call to a function in `WITH_KEYS` with result type `type_`, or return None."""
+    """Inline a call to a function in `WITH_KEYS`, or return None if that is not possible."""
     function = inlinable_callback(f, args[1], 1)
     if function is None:
         return None
@@ -64,9 +58,7 @@ def with_keys(
             [py.name(which), keys],
         )
     some = construct_variant(f, Variant("Some", py.subscript(items, place)))
-    return distinct(
-        f, EITHER(items, some, construct_variant(f, Variant("NONE", None)), **py.place), type_
-    )
+    return EITHER(items, some, construct_variant(f, Variant("NONE", None)), **py.place)
 
 
 def _result(f: Lowerer, function: tree.Expr | ast.expr) -> Type | None:

@@ -14,8 +14,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Sequence
 
-from meshc.lower.core import Lowerer, ModuleContext, Statements
-from meshc.lower.foreign.descriptors import class_of
+from meshc.lower.core import Lowerer, Statements
 from meshc.lower.inlining.callbacks import (
     InlinedCallback,
     Scope,
@@ -24,8 +23,7 @@ from meshc.lower.inlining.callbacks import (
     rebuild,
 )
 from meshc.lower.pyast.native_types import is_plain_type
-from meshc.lower.pyast.option_result import DISTINCT, EITHER, OK, SOME
-from meshc.lower.pyast.rewriting import replace
+from meshc.lower.pyast.option_result import EITHER, OK, SOME
 from meshc.lower.stdlib_inliner import (
     Variant,
     as_iterable,
@@ -34,47 +32,15 @@ from meshc.lower.stdlib_inliner import (
     python_list,
 )
 from meshc.syntax import tree
-from meshc.types.terms.term import TCon, TTuple, Type, prune
+from meshc.types.terms.term import TCon, Type
 
 CHAINED = frozenset({"Option.map", "Option.and_then", "Result.map", "Result.and_then"})
 
 _NOTHING = Variant("NONE", None)
 
 
-def distinct_kind(module: ModuleContext, type_: Type | None) -> str | None:
-    """Return "Option" or "Result" if the bare payload can represent a success of this type.
-
-    That requires a payload that cannot be confused with a failure. Otherwise return None.
-    """
-    match None if type_ is None else prune(type_):
-        case TCon(name="Option" | "Result" as kind, module=None, args=[first, *_]):
-            payload = prune(first)
-            if isinstance(payload, TTuple) or (
-                isinstance(payload, TCon)
-                and payload.built_in not in (kind, "Any", "Ptr", "Python")
-                and not class_of(module, payload)
-            ):
-                return kind
-    return None
-
-
-def distinct(f: Lowerer, value: ast.expr, type_: Type | None) -> ast.expr:
-    """Tag the `Some` and `Ok` constructors in `value` as `DISTINCT` if `type_` allows it."""
-    match value:
-        case ast.IfExp(_, then, orelse):
-            return replace(value, body=distinct(f, then, type_), orelse=distinct(f, orelse, type_))
-        case ast.Call(ast.Name("Some" | "Ok") as name) if distinct_kind(f.module, type_):
-            return replace(value, func=DISTINCT(**vars(name)))
-    return value
-
-
 def search(
-    f: Lowerer,
-    combinator: str,
-    items: ast.expr,
-    function: InlinedCallback,
-    type_: Type | None,
-    out: Statements,
+    f: Lowerer, combinator: str, items: ast.expr, function: InlinedCallback, out: Statements
 ) -> ast.expr:
     """Inline `any`, `all`, `find` or `find_index` as a loop that exits once the result is known."""
     py = f.py
@@ -96,9 +62,7 @@ def search(
         otherwise, result = py.constant(combinator == "all"), py.constant(combinator == "any")
     else:
         otherwise = construct_variant(f, _NOTHING)
-        result = distinct(
-            f, construct_variant(f, Variant("Some", rebuild(f, payload_names))), type_
-        )
+        result = construct_variant(f, Variant("Some", rebuild(f, payload_names)))
     decides = py.negate(test) if combinator == "all" else test
     body.append(py.if_(decides, [py.assign(result_name, result), py.break_()]))
     out += [py.assign(result_name, otherwise), py.for_(names, items, body)]
@@ -151,11 +115,11 @@ def min_or_max(
         )
         best = py.subscript(named, place)
     some = construct_variant(f, Variant("Some", best))
-    return distinct(f, EITHER(first, some, construct_variant(f, _NOTHING), **f.py.place), type_)
+    return EITHER(first, some, construct_variant(f, _NOTHING), **f.py.place)
 
 
 def inline_chained_call(
-    f: Lowerer, name: str, args: Sequence[tree.Expr | ast.expr], type_: Type | None, out: Statements
+    f: Lowerer, name: str, args: Sequence[tree.Expr | ast.expr], out: Statements
 ) -> ast.expr | None:
     """Inline a call to a function in `CHAINED`, or return None if that is not possible."""
     function = inlinable_callback(f, args[1], 1)
@@ -184,12 +148,9 @@ def inline_chained_call(
     short = only_value(body, inner)
     if inner != result:
         success = Variant(ref.name, short or py.name(inner))
-        body = [
-            *([] if short else body),
-            py.assign(result, distinct(f, construct_variant(f, success), type_)),
-        ]
+        body = [*([] if short else body), py.assign(result, construct_variant(f, success))]
     elif short is not None:
-        body = [py.assign(result, distinct(f, short, type_))]
+        body = [py.assign(result, short)]
     out.append(
         py.if_(test, [py.unpack(scope.names[0], payload), *body], [py.assign(result, failure)])
     )

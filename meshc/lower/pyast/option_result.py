@@ -16,9 +16,6 @@ EITHER: type[ast.IfExp] = type("IfExp", (ast.IfExp,), {})
 destructures it immediately can skip the allocation.
 """
 
-DISTINCT: type[ast.Name] = type("Name", (ast.Name,), {})
-"""The node class of a `Some` or `Ok` whose payload cannot be confused with a failure."""
-
 
 def succeeds(value: ast.expr) -> bool | None:
     """Return whether a constructor expression is a success, or None for any other expression."""

@@ -17,10 +17,6 @@ from tests.support.emitted_code import emitted_module
 PROGRAM = """
 fn twice(x) = x + x
 
-fn half(n :: Int) -> Int!String = if n % 2 == 0 do Ok(n / 2) else Err("odd") end
-
-fn quarter(n :: Int) -> Int!String = half(half(n)?)
-
 pub fn total(xs :: List<Int>, sum :: Int) -> Int do
   case xs do
     [] -> sum
@@ -48,7 +44,6 @@ fn main() do
   for line in String.lines(flood(spawn(sink), 3, "")) do
     println("${[1, 2].map(fn n -> n + line.length() end)} ${Math.max(1, counts.size())}")
   end
-  println("${quarter(8)}")
 end
 """
 
