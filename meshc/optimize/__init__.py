@@ -2,7 +2,6 @@
 
 ownership               updates uniquely owned values in place
 unboxing                replaces persistent collections with native ones
-loop_variables          keeps the state of a self tail call in local variables
 lazy_split              splits long strings lazily
 inline_comprehensions   turns comprehensions into loops on CPython 3.11
 inline_send             inlines the mailbox append of `send` in loops

@@ -19,7 +19,6 @@ from meshc.lower.pyast.global_names import Exports
 from meshc.optimize.inline_comprehensions import inline_comprehensions
 from meshc.optimize.inline_send import inline_sends
 from meshc.optimize.lazy_split import make_splits_lazy
-from meshc.optimize.loop_variables import localize_loop_variables
 from meshc.optimize.ownership.rewrite import change_in_place, store_through_aliases
 from meshc.optimize.unboxing.rewrite import unbox
 from meshc.types.typed import TypedModule
@@ -42,7 +41,6 @@ PASSES = (
     Pass("sequence-assignments", "assign loop variables one by one, so that strings grow in place"),
     Pass("ownership", "update values in place if they have one owner", change_in_place),
     Pass("unboxing", "replace collections with Python lists, deques and dicts", unbox),
-    Pass("loop-variables", "keep the state of a tail call in locals", localize_loop_variables),
     Pass("lazy-split", "split a long string while a loop iterates over it", make_splits_lazy),
     Pass("inline-comprehensions", "turn comprehensions into loops on 3.11", inline_comprehensions),
     Pass("inline-send", "append to a mailbox without a call in loops", inline_sends),

@@ -19,9 +19,6 @@ from meshrt.process.behaviours.supervisor import supervisor_state
 from meshrt.process.core.process import NAMES, TIMEOUT, Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.preemption import call_bounded
-from meshrt.values.collections.map import Map
-from meshrt.values.collections.set import Set
-from meshrt.values.collections.transient_map import TransientMap
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 # The timeout for the preview of one value, in ticks of 5 ms.
@@ -148,7 +145,8 @@ def _actor(failure: BaseException) -> _Activity:
         frame = step.tb_frame
         for first, last, name, parameters in frame.f_globals.get("__mesh_actors__", ()):
             if first <= step.tb_lineno <= last and "<" not in frame.f_code.co_qualname:
-                state = [(f"{label} = ", _variable(step, local)) for label, local in parameters]
+                values = frame.f_locals
+                state = [(f"{label} = ", values.get(key, UNAVAILABLE)) for label, key in parameters]
                 return _Activity(f"actor {name}", "", _last_message(step, first, last), state)
     if not steps:
         return _Activity("")
@@ -169,23 +167,3 @@ def _last_message(step: TracebackType, start: int, stop: int) -> list[Any]:
     ]
     message = variables[max(candidates)[-1]] if candidates else TIMEOUT
     return [] if message is TIMEOUT else [message]
-
-
-def _variable(step: TracebackType, name: str) -> Any:
-    """Return the value of a variable, and rebuild it if the optimizer has taken it apart."""
-    frame = step.tb_frame
-    variables = frame.f_locals
-    value = variables.get(name, UNAVAILABLE)
-    for function, variable, *form in frame.f_globals.get("__mesh_loop_variables__", ()):
-        if (function, variable) != (frame.f_code.co_name, name):
-            continue
-        match form:
-            case ["fields", cls, *fields] if all(field in variables for field in fields):
-                return frame.f_globals[cls](*(_variable(step, field) for field in fields))
-            case ["added", method, added] if variables.get(added):
-                return getattr(value, method)(variables[added])
-            case ["dict", kind] if isinstance(value, dict | TransientMap):
-                return (Map if kind == "Map" else Set).from_transient(value)
-            case ["consumed"]:
-                return UNAVAILABLE
-    return value

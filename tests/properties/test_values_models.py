@@ -28,7 +28,6 @@ def small_collections() -> Iterator[None]:
         patch.setattr("meshrt.values.collections.persistent_dict._FIRST_CHUNK", 1)
         patch.setattr("meshrt.values.collections.persistent_dict._LARGE_CHUNK", 4)
         patch.setattr("meshrt.values.collections.persistent_dict._SMALL", 2)
-        patch.setattr("meshrt.values.collections.persistent_dict._SHORT", 3)
         yield
 
 
@@ -71,8 +70,8 @@ class ListVersions(RuleBasedStateMachine):
     @rule(position=at, more=st.lists(keys, max_size=9))
     def built(self, position: int, more: list[int]) -> None:
         items, model = self.pick(position)
-        self.versions.append((items.append_all(more[:]), model + more))
-        self.versions.append((items.prepend_all(more[:]), more[::-1] + model))
+        self.versions.append((items.concat(List.of(*more)), model + more))
+        self.versions.append((List.of(*more).concat(items), more + model))
 
     @rule(position=at)
     def tail(self, position: int) -> None:
@@ -169,27 +168,6 @@ class MapVersions(RuleBasedStateMachine):
         rest = {other: value for other, value in model.items() if other != key}
         self.versions.append((entries.delete(key), rest))
 
-    @rule(position=at, own=st.booleans(), changes=st.lists(st.tuples(keys, st.booleans())))
-    def changed_in_a_loop(self, position: int, own: bool, changes: list[tuple[int, bool]]) -> None:
-        """Update a shared or uniquely owned version in a loop, as generated code does."""
-        entries, model = self.pick(position)
-        if own:
-            entries = entries.put(20, -1)
-            model = {**model, 20: -1}
-        opened = entries.open()
-        mine = dict(model)
-        for key, deleted in changes:
-            assert opened.get(key, None) == mine.get(key)
-            if deleted:
-                opened.pop(key, None)
-                mine.pop(key, None)
-            else:
-                opened[key] = -3
-                mine[key] = -3
-            assert (key in opened, len(opened)) == (not deleted, len(mine))
-        entries = Map.from_transient(opened)
-        self.versions.append((entries, mine))
-
     @rule(position=at, other=at)
     def merge(self, position: int, other: int) -> None:
         entries, model = self.pick(position)
@@ -280,9 +258,9 @@ def test_updates_of_long_lists_leave_all_versions_unchanged(
         elif operation == 1:
             items, model = items.prepend(item), [item, *model]
         elif operation == 2:
-            items, model = items.append_all(more[:]), model + more
+            items, model = items.concat(List.of(*more)), model + more
         elif operation == 3:
-            items, model = items.prepend_all(more[:]), more[::-1] + model
+            items, model = List.of(*more).concat(items), more + model
         elif operation == 4:
             items, model = items.drop(len(more)), model[len(more) :]
         elif model:
@@ -299,7 +277,7 @@ def test_updates_of_long_lists_leave_all_versions_unchanged(
     assert pickle.loads(pickle.dumps(items)).items == model
 
 
-@given(st.lists(st.tuples(st.integers(0, 7), st.integers(0, 200)), max_size=60))
+@given(st.lists(st.tuples(st.integers(0, 6), st.integers(0, 200)), max_size=60))
 def test_in_place_operations_keep_a_python_list_as_the_buffer(steps: list[tuple[int, int]]) -> None:
     items, model = List.from_iterable(range(300)), list(range(300))
     for item, (operation, count) in enumerate(steps, 1000):
@@ -309,15 +287,13 @@ def test_in_place_operations_keep_a_python_list_as_the_buffer(steps: list[tuple[
         elif operation == 1:
             items, model = items.prepend_in_place(item), [item, *model]
         elif operation == 2:
-            items, model = items.append_all_in_place(more[:]), model + more
+            items, model = items.concat_in_place(List.of(*more)), model + more
         elif operation == 3:
-            items, model = items.prepend_all_in_place(more[:]), more[::-1] + model
-        elif operation == 4:
             other = List.from_iterable([-1, *more]).with_item(0, item)
             items, model = items.concat_in_place(other), [*model, item, *more]
-        elif operation == 5:
+        elif operation == 4:
             items, model = items.drop_in_place(count), model[count:]
-        elif operation == 6 and model:
+        elif operation == 5 and model:
             items, model = items.tail_in_place(), model[1:]
         elif count < len(model):
             items, model[count] = items.with_item_in_place(count, item), item

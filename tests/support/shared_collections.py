@@ -82,7 +82,7 @@ class ListHistory(History):
             case 2:
                 return value.concat(List.of(item, -item)), [*model, item, -item]
             case 3:
-                return value.prepend_all([item, -item]), [-item, item, *model]
+                return List.of(-item, item).concat(value), [-item, item, *model]
             case 4:
                 return value.with_item(0, item), [item, *model[1:]]
             case 5:

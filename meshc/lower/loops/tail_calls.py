@@ -11,7 +11,6 @@ import ast
 
 from meshc.lower.core import Statements
 from meshc.lower.pyast.builder import AstBuilder
-from meshc.lower.pyast.facts import TailLoop
 from meshc.lower.pyast.rewriting import (
     as_assignment,
     exits,
@@ -26,7 +25,7 @@ def as_loop(py: AstBuilder, body: Statements) -> Statements:
     """Wrap `body` in a loop. Every path through `body` must continue or exit the function."""
     body = augment_assignments(py, drop_redundant_continues(py, body))
     before = py.move_to(body[0]) if body else py.place
-    loop = TailLoop(**vars(py.forever(body)))
+    loop = py.forever(body)
     py.back(before)
     return [loop]
 

@@ -98,13 +98,6 @@ class Quotient(_Fact, ast.IfExp):
     """An Int division or remainder: Python's operator if nothing is negative, otherwise a call."""
 
 
-class TailLoop(_Fact, ast.While):
-    """The loop that implements a function's self tail calls.
-
-    It has no `break`, and the function's parameters keep their types across iterations.
-    """
-
-
 class MailboxScan(_Fact, ast.While):
     """The loop in which a selective `receive` finds a message and binds its variables."""
 

@@ -146,22 +146,6 @@ def exits(statements: Statements) -> bool:
     return isinstance(last, ast.Return | ast.Raise) and not jumps(statements)
 
 
-def split_exit(body: Statements) -> tuple[Statements, Statements]:
-    """Split a loop body, or a branch of it, into two parts.
-
-    The first part may continue the loop. The second is a possibly empty suffix that always exits
-    the function.
-    """
-    at = len(body)
-    while at and not jumps(body[at - 1 : at]):
-        at -= 1
-    while not exits(body[at:]):
-        if at == len(body):
-            return body, []
-        at += 1
-    return body[:at], body[at:]
-
-
 def never_falls_through(statements: Statements) -> bool:
     """Return whether control never falls through the end of `statements`."""
     if not statements:

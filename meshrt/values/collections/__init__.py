@@ -9,7 +9,6 @@ may be preempted, so moving a function between modules can change where a proces
     persistent_dict                the immutable dict under Map and Set
     dict_versions, undo_log        the sharing of one dict between versions and threads
     custom_keys                    keys with a user-defined Hash or Eq
-    transient_map                  a mutable view of a shared map or set, for loops
     unboxed                        operations on Python lists and dicts that replace Mesh
                                    collections
     sorting, sort_keys             sorting

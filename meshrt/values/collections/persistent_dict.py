@@ -31,7 +31,6 @@ from sys import getrefcount
 
 from meshrt.values.collections.chunked import CHUNK_SIZE, build_dict
 from meshrt.values.collections.dict_versions import WRITER_REFERENCES, DictVersion
-from meshrt.values.collections.transient_map import TransientMap
 from meshrt.values.collections.undo_log import ABSENT, UndoLog
 from meshrt.values.native import are_plain
 from meshrt.values.preemption_marks import (
@@ -50,9 +49,6 @@ if TYPE_CHECKING:
 
 # Up to this size, copying the dict on every change is as fast as logging the change.
 _SMALL = 12
-
-# Up to this size, the dict is copied immediately for a loop that updates it.
-_SHORT = 128
 
 # Iteration copies entries in chunks that double from the first size to the second, and then grow in
 # proportion to the number of entries read.
@@ -172,21 +168,6 @@ class PersistentDict(DictVersion):
                 {number: bucket for number, bucket in buckets.items() if bucket}
             )
         return table
-
-    # ------------------------------------------------------------------ transient updates in loops
-
-    def open(self) -> dict[Any, Any] | TransientMap:
-        """Return a mutable mapping of the entries for a loop. The keys must be native.
-
-        This version stays unchanged. `from_transient` converts the mapping back to a table.
-        """
-        return self.copy_entries() if len(self) <= _SHORT else TransientMap(self)
-
-    @classmethod
-    def from_transient(cls, entries: dict[Any, Any] | TransientMap) -> Self:
-        if isinstance(entries, dict):
-            return cls(entries)
-        return entries.table if entries.private_copy is None else cls(entries.private_copy)  # type: ignore[return-value]
 
     def copy_entries(self) -> dict[Any, Any]:
         """Return an ordered copy of the dict. Computed keys appear as tokens."""

@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-from meshc.optimize import loop_variables
+from meshc.lower.loops import parallel_assignment
 from tests.fuzz.__main__ import main as fuzz
 from tests.fuzz.differential import compare
 from tests.fuzz.differential.generator import generate_program
@@ -30,8 +30,8 @@ def test_a_seed_determines_its_program() -> None:
 
 
 def test_random_programs_expose_a_planted_miscompilation(monkeypatch: pytest.MonkeyPatch) -> None:
-    # With this bug, the pass assumes that no variable is used after its loop.
-    monkeypatch.setattr(loop_variables, "live_before", lambda _: frozenset())
+    # With this bug, a tail call overwrites a parameter that its other arguments still read.
+    monkeypatch.setattr(parallel_assignment, "live_before", lambda *_: frozenset())
     with pytest.raises(compare.Mismatch):
         for seed in range(1, 300):
             compare.check_random_program(random.Random(seed))

@@ -17,13 +17,6 @@ from tests.support.emitted_code import emitted_module
 PROGRAM = """
 fn twice(x) = x + x
 
-pub fn total(xs :: List<Int>, sum :: Int) -> Int do
-  case xs do
-    [] -> sum
-    x :: rest -> total(rest, sum + x)
-  end
-end
-
 fn flood(pid :: Pid<Int>, n :: Int, log :: String) -> String do
   if n == 0 do
     log
@@ -73,7 +66,7 @@ def test_without_passes_library_functions_are_called_and_tail_calls_are_loops() 
     for call in ("List_reduce(", "List_map(", "Map_put(", "Math_max(", "generic_add("):
         assert call in plain
         assert call not in code()
-    assert plain.count("while True:") == 2
+    assert plain.count("while True:") == 1
 
 
 def test_passes_after_returns_the_later_passes() -> None:

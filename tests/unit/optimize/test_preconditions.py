@@ -103,6 +103,16 @@ end""")
     assert run(("a" * 1000 + "\n") * 2000) == (2000, 2000)
 
 
+def test_loop_does_not_update_the_map_of_its_caller_in_place() -> None:
+    run = compiled("""
+pub fn run(n :: Int, counts :: Map<Int, Int>) -> Map<Int, Int> do
+  if n == 0 do counts else run(n - 1, Map.put(counts, n, 0)) end
+end""")
+    counts = Map({1: 1})
+    assert run(2, counts).pairs() == [(1, 0), (2, 0)]
+    assert counts.pairs() == [(1, 1)]
+
+
 def test_map_that_a_callee_has_passed_on_is_not_updated_in_place() -> None:
     run = compiled("""
 fn pass_on(counts :: Map<Int, Int>, keep :: Fun(Map<Int, Int>) -> ()) -> Map<Int, Int> do

@@ -111,8 +111,9 @@ def test_versions_are_immutable_in_random_interleavings(name: str) -> None:
 GROWTH: dict[str, tuple[Callable[[List, str], List], Callable[[list[Any], str], list[Any]]]] = {
     "append": (List.append, lambda items, x: [*items, x]),
     "prepend": (List.prepend, lambda items, x: [x, *items]),
-    "suffix": (lambda items, x: items.append_all([x, x]), lambda items, x: [*items, x, x]),
-    "prefix": (lambda items, x: items.prepend_all([x, x]), lambda items, x: [x, x, *items]),
+    "suffix": (lambda items, x: items.concat(List.of(x, x)), lambda items, x: [*items, x, x]),
+    # `concat` takes this path only for a list that is over four times as long as its prefix.
+    "prefix": (lambda items, x: items._with_prefix([x, x]), lambda items, x: [x, x, *items]),
 }
 
 

@@ -90,7 +90,7 @@ def test_dashboard_sets_failed_runs_apart_and_finds_tags(program: Program) -> No
 
     flow = program.workflow(lambda is_good: Ok(1) if is_good else Err("bad"))
     program.start(flow, "good", True)
-    tagged = Suspending(partial(api.start, tags=Map.from_transient({"tenant": "ann"})))
+    tagged = Suspending(partial(api.start, tags=Map({"tenant": "ann"})))
     program.do(tagged, "bad", flow, False)
     counts = [(count["status"], count["runs"]) for count in ask(program, "runs")["counts"]]
     assert counts == [("completed", 1), ("failed", 1)]
