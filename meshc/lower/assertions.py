@@ -5,8 +5,8 @@ The checked build is the unoptimized code, with every value passed through a cal
     total = mesh_assertions.check(add(mesh_assertions.check(n, 0), 1), 1)
 
 The second argument is the number of a *site*, a row in a table with the source position, the
-inferred type, the specialized type and the predicted range. The code does not rely on these
-predictions. `meshrt.testing.assertions` compares them with the values.
+inferred type and the predicted range. The code does not rely on these predictions.
+`meshrt.testing.assertions` compares them with the values.
 """
 
 from __future__ import annotations
@@ -22,7 +22,6 @@ from meshc.syntax.tail_calls import tail_callees
 from meshc.syntax.walk import descendants
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.environment.refs import LibraryRef, VariantRef, target_of
-from meshc.types.specialize import specialize_module
 from meshc.types.terms.term import TCon, TFun, TTuple, Type, children, prune
 from meshc.types.typed import TypedModule
 from meshrt.library.types import LIBRARY_TYPES
@@ -40,7 +39,7 @@ class Assertions:
     """The builder of the assertions of one module.
 
     Args:
-        typed: The module, before specialization.
+        typed: The module.
         modules: All modules of the program, by name.
         python: The builder of the module's Python AST.
         names: The module's global names.
@@ -54,8 +53,7 @@ class Assertions:
         names: Globals,
     ) -> None:
         self._typed = typed
-        self._specialized = specialize_module(typed)
-        self._ranges = ranges(self._specialized)
+        self._ranges = ranges(typed)
         self._python = python
         self._class_name = names.import_name("meshrt.testing.assertions", "Assertions")
         self._name = names.claim("mesh_assertions")
@@ -131,7 +129,6 @@ class Assertions:
             (
                 *self._typed.source.position(node.span.start),
                 self._types.index(self._typed.types.get(node)),
-                self._types.index(self._specialized.types.get(node)),
                 *self._ranges.of(node),
             )
         )

@@ -33,7 +33,6 @@ class Pass(NamedTuple):
 
 
 PASSES = (
-    Pass("specialize", "compile a private generic function for the only type it is used with"),
     Pass("ranges", "omit overflow and bounds checks that integer ranges rule out"),
     Pass("typed-operations", "use Python's own operators where the types allow it"),
     Pass("inline-stdlib", "inline standard library functions of one expression"),

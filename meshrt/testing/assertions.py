@@ -67,17 +67,13 @@ class Site:
         line: The line of its start.
         column: The column of its start.
         inferred: The index of its inferred type.
-        specialized: The index of its type after specialization, an instance of `inferred`.
         low: The lower limit of the Ints in its values.
         high: Their upper limit.
     """
 
-    def __init__(
-        self, line: int, column: int, inferred: int, specialized: int, low: int, high: int
-    ) -> None:
+    def __init__(self, line: int, column: int, inferred: int, low: int, high: int) -> None:
         self.position = f"{line}:{column}"
         self.inferred = inferred
-        self.specialized = specialized
         self.low = low
         self.high = high
         self.is_narrow = (low, high) != (_INT_MIN, _INT_MAX)
@@ -121,9 +117,7 @@ class Assertions:
                     return value
             elif site.runs > _SAMPLING and site.runs % _SAMPLING:
                 return value
-        if not self._conforms(value, site.specialized):
-            if self._conforms(value, site.inferred):
-                self._fail(number, f"the specialized type {self._show(site.specialized)}", value)
+        if not self._conforms(value, site.inferred):
             self._fail(number, f"the type {self._show(site.inferred)}", value)
         if site.is_narrow and not _is_within(value, site.low, site.high):
             self._fail(number, f"the range {site.low}..{site.high}", value)

@@ -78,7 +78,7 @@ class ProgramGenerator(ExpressionGenerator):
             let(type_, value)
         lines.append(self.show(shown))
         for function in [each for each in self.functions if T in each.params]:
-            # The optimizer specializes a generic function that is called with only one type.
+            # The statements above may not have called each generic function.
             instance = self.rng.choice([INT, INT, STRING, FLOAT])
             if function.traits <= self.traits_of(instance) and self.chance(0.5):
                 (result,) = self.variables([function.result.substitute({T: instance})])

@@ -8,7 +8,6 @@ from __future__ import annotations
 import ast
 import os
 from collections.abc import Callable
-from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -21,7 +20,6 @@ from meshc.optimize.pipeline import ALL_PASSES, CHECKED_BUILD, generate
 from meshc.ranges.analysis import Ranges
 from meshc.syntax import tree
 from meshc.tools.testing.sim_client import arguments_for
-from meshc.types.terms.term import INT
 from meshc.types.typed import TypedModule
 from meshrt.testing.assertions import STATUS
 from meshrt.values import Err, List, Some
@@ -171,15 +169,6 @@ def test_remainder_of_a_division_predicted_to_be_exact_is_reported(
     function = load_checked("pub fn f(n :: Int) = n / 2")["f"]
     assert function(4) == 2
     assert violation(function, 5) == "1:22: expected a multiple of 2, found 5"
-
-
-def test_value_that_contradicts_specialization_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
-    def specialise(typed: TypedModule) -> TypedModule:
-        return replace(typed, types=dict.fromkeys(typed.types, INT))
-
-    monkeypatch.setattr(lowering, "specialize_module", specialise)
-    function = load_checked("pub fn f(x) = x")["f"]
-    assert violation(function, 7.0) == "1:10: expected the specialized type Int, found 7.0"
 
 
 @pytest.mark.parametrize("disabled", [frozenset(), ALL_PASSES], ids=["optimized", "unoptimized"])

@@ -15,7 +15,7 @@ from meshc.optimize.pipeline import ALL_PASSES, PASSES, passes_after
 from tests.support.emitted_code import emitted_module
 
 PROGRAM = """
-fn twice(x) = x + x
+fn twice(x :: Int) = x + x
 
 fn flood(pid :: Pid<Int>, n :: Int, log :: String) -> String do
   if n == 0 do
@@ -63,7 +63,7 @@ def test_disabling_any_pass_changes_the_code(name: str) -> None:
 @pytest.mark.slow
 def test_without_passes_library_functions_are_called_and_tail_calls_are_loops() -> None:
     plain = code(*ALL_PASSES)
-    for call in ("List_reduce(", "List_map(", "Map_put(", "Math_max(", "generic_add("):
+    for call in ("List_reduce(", "List_map(", "Map_put(", "Math_max("):
         assert call in plain
         assert call not in code()
     assert plain.count("while True:") == 1

@@ -7,10 +7,7 @@ from typing import Any
 
 import pytest
 
-from meshc.syntax import tree
-from meshc.types.specialize import specialize_module
 from meshc.types.terms.print import show_scheme
-from meshc.types.terms.term import TVar
 
 Check = Callable[[str], Any]
 
@@ -116,10 +113,3 @@ def test_written_bounds_become_part_of_the_scheme(check: Check, source: str, sch
 def test_invalid_bounds_and_uses_are_rejected(check: Check, source: str, message: str) -> None:
     checked = check(PRELUDE + source)
     assert len(checked.codes) == 1 and message in checked.report(), checked.report()
-
-
-def test_loop_over_a_type_parameter_is_not_specialized_to_a_map(check: Check) -> None:
-    source = "fn f<C>(c :: C) where C: Iterable = for x in c do x end\nfn main() = f(%{1 => 2})"
-    types = specialize_module(check(source).typed).types
-    (loop,) = (node for node in types if isinstance(node, tree.For))
-    assert isinstance(types[loop.iterable], TVar)
