@@ -5,7 +5,6 @@ unboxing                replaces persistent collections with native ones
 lazy_split              splits long strings lazily
 inline_comprehensions   turns comprehensions into loops on CPython 3.11
 inline_send             inlines the mailbox append of `send` in loops
-dict_updates            map and set updates as statements on a dict, for several passes
 
 Two rules keep the passes sound. A pass identifies an operation by the facts that lowering recorded
 (`meshc.lower.pyast.facts`), never by an attribute's name alone. A pass deletes or moves an

@@ -17,4 +17,5 @@ cfg_builder        the control-flow graph of a function
 liveness           backward analysis of the values that a function or its callers read again
 sharing            forward analysis of the values that are shared
 rewrite            rewrites updates of uniquely owned values
+dict_updates       map and set updates as statements on a dict
 """

@@ -37,8 +37,8 @@ from meshc.lower.pyast.rewriting import (
     with_parts,
 )
 from meshc.lower.pyast.walking import walk
-from meshc.optimize.dict_updates import dict_update
 from meshc.optimize.ownership.cfg_builder import flow_of
+from meshc.optimize.ownership.dict_updates import dict_update
 from meshc.optimize.ownership.known_calls import MERGES, SEQUENCE_CHANGES, TABLE_CHANGES, KnownCalls
 from meshc.optimize.ownership.sharing import Sites, owned_sites
 from meshc.types.environment.refs import StructRef
