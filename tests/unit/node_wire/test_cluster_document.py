@@ -141,7 +141,7 @@ def test_documented_defaults_of_clustered_work_match_the_code() -> None:
         f"a payload at most {api.MAX_PAYLOAD:,}",
         f"one write to the store every {entity.CHECK_INTERVAL / 1000:g} seconds",
         f"or {runs.START_DELAY // 1000} seconds have passed since it started",
-        f"No response arrived within {routes._RESPONSE_TIMEOUT * 1000:g} ms",
+        f"No response arrived within {routes._RESPONSE_TIMEOUT:g} seconds",
     ):
         assert mentions(COMPATIBILITY, phrase), phrase
 
