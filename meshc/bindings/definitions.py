@@ -146,9 +146,13 @@ class Definitions:
         routine = FunctionBuilder(module, name, [], options=[*filters, ("after_id", "str")])
         value = routine.f.names.claim("value")
         to_handle = f"lambda {value}: {routine.exchange.to_python(run, value)}"
-        iterate = module.runtime(WORKFLOWS, "iterate_runs" + "_async" * module.awaits)
+        iterate = module.runtime(
+            WORKFLOWS, "iterate_runs_async" if module.awaits else "iterate_runs"
+        )
         body = f"return {iterate}({workflow}, {to_handle}, {keywords(routine)})"
-        iterator = module.runtime("collections.abc", "Async" * module.awaits + "Iterator")
+        iterator = module.runtime(
+            "collections.abc", "AsyncIterator" if module.awaits else "Iterator"
+        )
         result = f"{iterator}[{module.runtime(WORKFLOWS, 'ListedRun')}[{hint(module, run, 'got')}]]"
         doc = "Iterate over the matching runs, in the order of their ids."
         runs = routine.definition("runs", result, body, self.hidden, doc)
@@ -363,7 +367,7 @@ class Definitions:
                 arguments = [f"{routine.first}.pid.pid", *routine.options, *routine.arguments()]
                 body = routine.call(type_.result, called, arguments)
                 result = hint(module, type_.result, "got")
-            method = public_name(client_name) + "_" * (client_name in ("pid", "named"))
+            method = public_name(client_name) + ("_" if client_name in ("pid", "named") else "")
             doc = with_raises(module, None, type_.result)
             lines.append(ast.unparse(routine.definition(method, result, body, self.hidden, doc)))
         base = module.runtime("meshrt.python.client", "Client")

@@ -110,7 +110,7 @@ class FunctionBuilder:
             source, name = "meshrt.python.cluster_calls", "in_cluster"
         elif self.is_service:
             source, name = "meshrt.python.client", "call_service"
-        caller = self.module.runtime(source, name + "_async" * self.awaits)
+        caller = self.module.runtime(source, f"{name}_async" if self.awaits else name)
         called = f"{caller}({', '.join([convert, function, *arguments])})"
         return f"await {called}" if self.awaits else called
 
@@ -122,7 +122,8 @@ class FunctionBuilder:
         `result` is the return annotation. `hidden` maps shadowed built-in names to their aliases.
         """
         hints = [
-            f"{name}: {hint(self.module, type_, 'given')}{' = ...' * (name in self.optional)}"
+            f"{name}: {hint(self.module, type_, 'given')}"
+            + (" = ..." if name in self.optional else "")
             for name, type_ in self.parameters
         ]
         is_optional = [name in self.optional for name, _ in self.parameters]
@@ -133,7 +134,7 @@ class FunctionBuilder:
             hints += [
                 "*",
                 *(
-                    f"{option}: {type_}{' | None = None' * (option not in self.required)}"
+                    f"{option}: {type_}{'' if option in self.required else ' | None = None'}"
                     for option, type_ in self.options.values()
                 ),
             ]

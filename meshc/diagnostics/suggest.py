@@ -78,7 +78,8 @@ def edit_distance(a: str, b: str) -> int:
         above, before_above = row, before
         row = [i]
         for j, y in enumerate(b, 1):
-            cost = min(above[j] + 1, row[j - 1] + 1, above[j - 1] + (x != y))
+            substitution = above[j - 1] if x == y else above[j - 1] + 1
+            cost = min(above[j] + 1, row[j - 1] + 1, substitution)
             if i > 1 and j > 1 and x == b[j - 2] and a[i - 2] == y:
                 cost = min(cost, before_above[j - 2] + 1)
             row.append(cost)

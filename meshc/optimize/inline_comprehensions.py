@@ -93,7 +93,9 @@ class _Rewriter:
                 is_loop = not isinstance(node, ast.If)
                 blocks = {
                     name: self.block(
-                        getattr(node, name), depth + is_loop, is_repeated=is_repeated or is_loop
+                        getattr(node, name),
+                        depth + 1 if is_loop else depth,
+                        is_repeated=is_repeated or is_loop,
                     )
                     for name in ("body", "orelse")
                 }

@@ -107,7 +107,8 @@ def _nesting(module: ast.Module) -> int:
     while stack:
         node, depth = stack.pop()
         depth = 0 if isinstance(node, ast.FunctionDef) else depth
-        depth += isinstance(node, ast.For | ast.While | ast.Try)
+        if isinstance(node, ast.For | ast.While | ast.Try):
+            depth += 1
         deepest = max(deepest, depth)
         stack += [
             (inner, depth) for part in ("body", "orelse") for inner in getattr(node, part, ())

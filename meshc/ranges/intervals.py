@@ -83,6 +83,8 @@ def restrict_interval(op: str, of: Interval, other: Interval) -> Interval | None
     elif op == "==":
         low, high = max(low, other[0]), min(high, other[1])
     elif other[0] == other[1]:
-        low += low == other[0]
-        high -= high == other[0]
+        if low == other[0]:
+            low += 1
+        if high == other[0]:
+            high -= 1
     return (low, high) if low <= high else None

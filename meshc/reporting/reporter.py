@@ -59,7 +59,8 @@ class Reporter:
 
     def stored_warnings(self, texts: tuple[str, str]) -> None:
         """Print cached warnings. `texts` holds their uncoloured and coloured renderings."""
-        _write(texts[self.color])
+        plain, coloured = texts
+        _write(coloured if self.color else plain)
 
     def failure(self, message: str, diagnostics: Iterable[Diagnostic] = ()) -> int:
         """Show the diagnostics, then `message` as one escaped line. Return the exit status 1."""

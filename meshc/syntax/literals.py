@@ -47,7 +47,7 @@ def int_value(word: str, *, negative: bool = False) -> int:
             raise LiteralError(f"`{highest}` is not a digit in {base_name}")
     digits = digits.replace("_", "").lstrip("0") or "0"
     value = int(digits, base) if len(digits) <= _MAX_DIGITS else INT_MAX + 2
-    if value > INT_MAX + negative:
+    if value > (INT_MAX + 1 if negative else INT_MAX):
         raise LiteralError("integer literal out of range: Int holds 64 bits")
     return -value if negative else value
 

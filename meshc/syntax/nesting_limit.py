@@ -46,7 +46,8 @@ def may_exceed_python_limits(module: tree.Module) -> bool:
         if depth > _SAFE_DEPTH:
             return True
         depth += _DEPTH_OF_LOOP if isinstance(node, tree.Loop) else 1
-        step = isinstance(node, tree.Block | tree.Branching) and not isinstance(node, tree.If)
+        is_chain = isinstance(node, tree.Block | tree.Branching) and not isinstance(node, tree.If)
+        step = 1 if is_chain else 0
         stack += [(child, depth + step * at) for at, child in enumerate(children(node))]
     return False
 

@@ -48,7 +48,8 @@ def in_range(instant: Instant) -> bool:
 
 def days_from_civil(year: int, month: int, day: int) -> int:
     """Return the number of days from 1970-01-01 to a date."""
-    year -= month <= 2
+    if month <= 2:
+        year -= 1
     era, year_of_era = divmod(year, 400)
     day_of_year = (153 * ((month + 9) % 12) + 2) // 5 + day - 1
     day_of_era = year_of_era * 365 + year_of_era // 4 - year_of_era // 100 + day_of_year
@@ -65,12 +66,13 @@ def civil_from_days(days: int) -> tuple[int, int, int]:
     shifted_month = (5 * day_of_year + 2) // 153
     day = day_of_year - (153 * shifted_month + 2) // 5 + 1
     month = (shifted_month + 2) % 12 + 1
-    return era * 400 + year_of_era + (month <= 2), month, day
+    year = era * 400 + year_of_era
+    return year + 1 if month <= 2 else year, month, day
 
 
 def days_in_month(year: int, month: int) -> int:
     leap = month == 2 and year % 4 == 0 and (year % 100 != 0 or year % 400 == 0)
-    return _MONTHS[month - 1] + leap
+    return 29 if leap else _MONTHS[month - 1]
 
 
 def is_date(year: int, month: int, day: int) -> bool:

@@ -63,8 +63,9 @@ def _split(pattern: str) -> list[FormatToken]:
             at += 1
             continue
         short = part[:1] == "-"
-        code = part[short : short + 1]
+        end = 2 if short else 1
+        code = part[end - 1 : end]
         if code not in CODES or not code or (short and code not in NUMBERS):
-            raise UnknownCode(f"%{part[: short + 1]}")
-        tokens += [FormatToken("", code, short), FormatToken(part[short + 1 :])]
+            raise UnknownCode(f"%{part[:end]}")
+        tokens += [FormatToken("", code, short), FormatToken(part[end:])]
     return [piece for piece in tokens if piece.code or piece.text]

@@ -160,7 +160,7 @@ def _is_hosted(record: Record) -> bool:
 
 def _submit(_me: object, state: Term, fields: Term, is_startup: bool) -> tuple[Term, Term]:
     new = decode_part(Record, fields)
-    life = is_startup * current_driver().life
+    life = current_driver().life if is_startup else 0
     new = new._replace(life=life, since=_now(), runs=1 if new.work else 0)
     record, outcome = rules.submit(_record(state), new)
     if record is new and new.work and not _is_hosted(new):

@@ -97,7 +97,7 @@ def begin(record: Record, run: str, member: int, node: str, limit: int, life: in
     """
     if record.run_uid != run or record.is_finished or (limit == 1 and not record.left):
         return record
-    attempt = record.attempt + (record.phase != WAITING)
+    attempt = record.attempt if record.phase == WAITING else record.attempt + 1
     record = record._replace(phase=RUNNING, attempt=attempt, member=member, node=node)
     return record._replace(limit=limit, left=0, life=record.life and life)
 
@@ -148,7 +148,7 @@ def undefined_work_error(work: str) -> str:
 def _retry(record: Record) -> Record:
     if record.left <= 0:
         return _finish_record(record, NO_CONNECTION)
-    attempt = record.attempt + (record.phase != WAITING)
+    attempt = record.attempt if record.phase == WAITING else record.attempt + 1
     return record._replace(phase=WAITING, attempt=attempt, member=0, node="", runs=record.runs + 1)
 
 

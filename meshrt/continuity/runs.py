@@ -123,7 +123,8 @@ class Runs:
         outcome, record, _ = yield from self._records.call(me, inf, "begin", key, *claim)
         if record is None or not outcome:
             return NO_CONNECTION
-        self.takeovers += record.attempt > 1
+        if record.attempt > 1:
+            self.takeovers += 1
         me.at_exit(partial(_log_timeout, key))
         arity, _ = DECLARED.works[record.work]
         function, arguments = FUNCTIONS[record.work, arity][0], (record.payload,)[:arity]

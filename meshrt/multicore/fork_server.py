@@ -164,7 +164,7 @@ class ForkServer:
         )
         self._process = subprocess.Popen(
             # Without -P, Python 3.13 imports `linecache` from the current directory.
-            [sys.executable, "-P", *(["-B"] * sys.dont_write_bytecode), "-c", command],
+            [sys.executable, "-P", *(["-B"] if sys.dont_write_bytecode else []), "-c", command],
             stdin=connection.life.fileno(),
             pass_fds=[descriptor, *(snapshot.log for snapshot in installed_snapshots())],
             # Use a separate process group, so that Ctrl-C reaches only the parent.

@@ -155,7 +155,7 @@ def _format_node(node: Node) -> str:
             firsts = sorted([code for code in codes if code - 1 not in codes])
             lasts = sorted([code for code in codes if code + 1 not in codes])
             runs = [
-                f"\\x{a:02x}" + f"-\\x{b:02x}" * (a != b)
+                f"\\x{a:02x}" if a == b else f"\\x{a:02x}-\\x{b:02x}"
                 for a, b in zip(firsts, lasts, strict=True)
             ]
             return f"[{''.join(runs)}]"

@@ -23,7 +23,7 @@ def run_command(session: Process, tracer: Tracer, command: str, argument: str) -
         count = len(session.mailbox)
         if count:
             session.mailbox.clear()
-        return f"Dropped {count} message{'s' * (count != 1)}.\n"
+        return f"Dropped {count} message{'' if count == 1 else 's'}.\n"
     if command == "running":
         return str(_running(argument.split()))
     process = process_of(argument)
@@ -70,5 +70,6 @@ def _running(modules: list[str]) -> int:
         names = getattr(getattr(frame, "gi_frame", None), "f_globals", {})
         if process.start is not None and code_of(*process.start) is not None:
             names = getattr(process.start[0], "__globals__", {})
-        count += names.get("__name__") in modules
+        if names.get("__name__") in modules:
+            count += 1
     return count

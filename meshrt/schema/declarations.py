@@ -190,7 +190,9 @@ class _StructComparison:
         owners = sorted(self._use.entities)
         steps = [f"run `meshc entities upgrade {name} --all`" for name in owners]
         # The command rewrites only states.
-        rows = ["timers"] * bool(owners) + ["runs"] * bool(self._use.workflows)
+        rows = ["timers"] if owners else []
+        if self._use.workflows:
+            rows.append("runs")
         if rows:
             steps.append(f"wait for the {' and '.join(rows)} that are older than the field")
         if self._use.replies or self._use.results:

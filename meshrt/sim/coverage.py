@@ -83,7 +83,7 @@ class Coverage:
         if self.short_timeouts:
             yield f"{self.short_timeouts} with short timeouts"
         if count := len(self.blocked_runs):
-            yield f"{count} blocked run{'s' * (count > 1)}"
+            yield f"{count} blocked run{'s' if count > 1 else ''}"
 
     def missed_anchors(self) -> Iterator[tuple[str, _Position]]:
         """Yield an error message and a position for each `Sim.at` that has finished in no seed."""

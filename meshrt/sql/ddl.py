@@ -56,7 +56,10 @@ def _top_level(sql: str) -> list[re.Match[str]]:
     tokens = []
     depth = 0
     for token in _TOKEN.finditer(sql):
-        depth += (token[0] in ("(", "[")) - (token[0] in (")", "]"))
+        if token[0] in ("(", "["):
+            depth += 1
+        elif token[0] in (")", "]"):
+            depth -= 1
         if depth < 0 or token[0] in (";", "'", '"', "--", "/*"):
             raise SchemaError(f"`{sql}` has a stray `{token[0]}`")
         if depth == 0:

@@ -103,7 +103,10 @@ def _outer_tokens(sql: str) -> list[re.Match[str]]:
         if token["open_comment"] or token["open_quote"]:
             kind = "comment" if token["open_comment"] else "quote"
             raise Panic(f"Query: a {kind} is not closed in `{sql}`")
-        depth += (token[0] == "(") - (token[0] == ")")
+        if token[0] == "(":
+            depth += 1
+        elif token[0] == ")":
+            depth -= 1
         if depth < 0:
             break
         if depth == 0:

@@ -108,7 +108,7 @@ def _round_digits(number: float, places: int) -> tuple[str, str]:
     digits = integer_part + fraction
     digit_count = max(len(integer_part) + places, 0)
     up = digit_count == len(integer_part) + places and digits[digit_count] >= "5"
-    rounded = str(int(digits[:digit_count] or "0") + up)
+    rounded = str(int(digits[:digit_count] or "0") + (1 if up else 0))
     if places <= 0:
         return rounded + "0" * -places if rounded != "0" else "0", ""
     rounded = rounded.zfill(places + 1)

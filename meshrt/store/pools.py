@@ -65,7 +65,8 @@ class PoolFactory:
             self._opener = CopyOpener(memory.connection, timeout)
         elif (url := postgres_url(setting)) is not None:
             self._dialect = "postgresql"
-            self._opener = PrimaryOpener(url, timeout, _QUORUM_CHECK * is_distributed(setting))
+            check = _QUORUM_CHECK if is_distributed(setting) else ""
+            self._opener = PrimaryOpener(url, timeout, check)
 
     def create(self, name: str, size: int, policy: Policy) -> ReadOnlyPool:
         """Return a new pool of at most `size` connections."""

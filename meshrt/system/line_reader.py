@@ -105,7 +105,8 @@ class LineReader:
         """Consume the buffered lines and return their raw bytes."""
         data, lines = self._buffered
         pieces = data.split(b"\n")
-        taken = len(pieces) - data.endswith(b"\n") - len(lines)
+        count = len(pieces) - 1 if data.endswith(b"\n") else len(pieces)
+        taken = count - len(lines)
         lines.clear()
         return b"\n".join(pieces[taken:])
 

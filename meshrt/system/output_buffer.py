@@ -90,7 +90,7 @@ class OutputBuffer:
                     self.failure = None
             except OSError as failure:
                 # The newline that `write` adds after a failure is not the program's output.
-                size = len(self.pending) - (self.failure is not None)
+                size = len(self.pending) if self.failure is None else len(self.pending) - 1
                 self.pending.clear()
                 self.failure = failure
                 self._drop(size, failure.strerror or "the write failed")

@@ -126,7 +126,7 @@ def _parts(term: Any, type_: Any, other_fields: FieldTypes) -> _Typed:
             return ()
     elif name in _COLLECTIONS:
         is_whole = tag == _COLLECTIONS[name] and all(piece.__class__ is tuple for _, piece in term)
-        if is_whole and _is_numbered(term, 1) and len(arguments) == 1 + (name == "Map"):
+        if is_whole and _is_numbered(term, 1) and len(arguments) == (2 if name == "Map" else 1):
             return zip((item for _, piece in term for item in piece), cycle(arguments))
     elif tag in (codec.STRUCT, codec.VARIANT) and content.__class__ is str:
         if content.partition("#")[0] == name:

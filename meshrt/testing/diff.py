@@ -222,7 +222,7 @@ def _pointer(left: str, right: str, before: str) -> Iterator[str]:
     start = _start(left, right)
     # The test runner prints control characters as escapes, which are wider.
     width = len(escape_controls(before + left[start:same]))
-    yield " " * (2 + width + bool(start)) + "^"
+    yield " " * (2 + width + (1 if start else 0)) + "^"
 
 
 def _lines_of_strings(left: str, right: str, indent: str) -> Iterator[str]:

@@ -63,7 +63,10 @@ class ReplayCheck:
         current = [
             Evidence(kind, w.name, detail)
             for w in new_workflows(())
-            for kind, detail in [(DEPLOYED, w.version.digest), (_UNSCHEDULED, now * (not w.cron))]
+            for kind, detail in [
+                (DEPLOYED, w.version.digest),
+                (_UNSCHEDULED, "" if w.cron else now),
+            ]
         ]
         previous = {(m.kind, m.name): m for m in marks if m.kind in (DEPLOYED, _UNSCHEDULED)}
         for mark in *previous.values(), *current:

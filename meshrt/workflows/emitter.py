@@ -127,7 +127,8 @@ class Emitter:
             chunks.append(
                 Chunk(text, self._types[text], count, data, recent, values.is_replacement)
             )
-        self.batch += bool(chunks)
+        if chunks:
+            self.batch += 1
         return tuple(chunks)
 
     def discard(self) -> dict[str, _Values]:

@@ -39,7 +39,7 @@ def argument_values(
             texts = [*texts, "null"]
     if len(texts) != (count := len(parameters)):
         raise UsageError(
-            f"`{target.name}` takes {count} argument{'s' * (count != 1)}, not {len(texts)}: "
+            f"`{target.name}` takes {count} argument{'' if count == 1 else 's'}, not {len(texts)}: "
             f"{target.name}{target.signature}"
         )
     if texts.count(_STANDARD_INPUT) > 1:

@@ -84,7 +84,8 @@ def _send(target: Target, function: Any, values: list[Any], options: argparse.Na
         return call_service(_unchanged, function, pid, options.timeout_ms, *values)
     keywords = {"timeout": options.timeout_ms, "id": options.id, "after": options.after_ms}
     request = entity_request(function, **{k: v for k, v in keywords.items() if v is not None})
-    return in_cluster(_unchanged, request, *[None] * target.is_keyless, *values)
+    arguments = [None, *values] if target.is_keyless else values
+    return in_cluster(_unchanged, request, *arguments)
 
 
 def _unchanged(value: Any) -> Any:

@@ -134,7 +134,7 @@ def _print_result(value: Any, type_: Type, types: Declarations) -> int:
     status, type_ = Status.SUCCESS, prune(type_)
     if isinstance(type_, TCon) and type_.built_in == "Result":
         status = Status.ERR if isinstance(value, Err) else Status.SUCCESS
-        value, type_ = value._0, type_.args[status is Status.ERR]
+        value, type_ = value._0, type_.args[1 if status is Status.ERR else 0]
     try:
         try_write(escape_controls(json_of(value, type_, types)) + "\n")
     except Exception as error:

@@ -92,7 +92,7 @@ def overview_lines(overview: dict[str, Any], target: str) -> list[str]:
     """Format the process table, the entity table and the supervision trees."""
     lines = [f"{target}: {overview['total']} processes, {overview['runnable']} runnable"]
     if clients := overview.get("clients"):
-        lines[0] += f", {clients} client{'s' * (clients != 1)}"
+        lines[0] += f", {clients} client{'' if clients == 1 else 's'}"
     if overview.get("unmeasured"):
         lines[0] += f" (no time to measure the newest {overview['unmeasured']})"
     rows = [_COLUMNS, *map(_row, overview["processes"])]
@@ -171,7 +171,7 @@ def _children(supervisor: dict[str, Any], indent: str) -> Iterator[str]:
         last = at == len(children) and not supervisor["left_out"]
         details = [child["restart"]]
         if child["restarts"]:
-            details.append(f"{child['restarts']} restart{'s' * (child['restarts'] != 1)}")
+            details.append(f"{child['restarts']} restart{'' if child['restarts'] == 1 else 's'}")
         if "children" in child:
             details.append(_rules(child))
         where = child["pid"] or "not running"

@@ -145,7 +145,7 @@ def _run_files(run: Runner, files: list[str], mismatches: list[FileResult], star
     if not results:
         _write_junit([], seconds, options, reporter)
         name = f"has `{options.only}` in its name" if options.only else "exists any more"
-        return reporter.failure(f"No {'failed ' * options.failed}test {name}.")
+        return reporter.failure(f"No {'failed ' if options.failed else ''}test {name}.")
     if not (options.listing or options.json):
         _summarize(run, results, seconds)
     for result in results:

@@ -120,7 +120,12 @@ def _add_message_filters(action: Parser, name: str) -> None:
         action.add_argument(option, type=non_empty_text, metavar=metavar, help=text)
     action.add_argument(
         "--status",
-        choices=("failed", "retrying", "set-aside", *("pending", "any") * (name == "discard")),
+        choices=(
+            "failed",
+            "retrying",
+            "set-aside",
+            *(("pending", "any") if name == "discard" else ()),
+        ),
         default="failed",
         help="select the messages with this status (default: failed, which is retrying or "
         "set-aside)",

@@ -28,7 +28,7 @@ def execute(options: argparse.Namespace) -> int:
     if len(words) == 1:
         words = [*words, "up"]
     directory, action, *rest = *words, ""
-    if action not in actions or len(rest) > 1 + (action == "generate"):
+    if action not in actions or len(rest) > (2 if action == "generate" else 1):
         wrong = rest[-2] if action in actions else action
         raise UsageError(f"unexpected '{wrong}'")
     from meshc.cli.commands.migrate import migrate

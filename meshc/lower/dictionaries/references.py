@@ -398,7 +398,7 @@ def _with_dictionaries(
     """Wrap a generic function in a lambda that supplies `dictionaries` as arguments."""
     type_ = f.type_of(node)
     assert isinstance(type_, TFun)
-    count = len(type_.params) + colour
+    count = len(type_.params) + (1 if colour else 0)
     names = [f.names.claim(f"arg{i}") for i in range(1, count + 1)]
     values = [*(f.py.name(name) for name in names), *dictionaries]
     return f.py.lambda_(f.py.arguments(names), f.py.call(function, values))

@@ -91,10 +91,9 @@ def occurrences(nodes: ast.AST | Iterable[ast.AST], names: Iterable[str]) -> int
     count = 0
     while stack:
         node = stack.pop()
-        if isinstance(node, ast.Name):
-            count += node.id in name_set
-        elif isinstance(node, ast.FunctionDef):
-            count += node.name in name_set
+        is_use = isinstance(node, ast.Name) and node.id in name_set
+        if is_use or (isinstance(node, ast.FunctionDef) and node.name in name_set):
+            count += 1
         stack.extend(parts_of(node))
     return count
 

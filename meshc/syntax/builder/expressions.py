@@ -178,7 +178,7 @@ def _fold(cx: TreeBuilder, operands: list[_Operand], operators: list[int]) -> Ex
     for operator, operand in zip(operators, operands[1:], strict=True):
         level = PRECEDENCE[kinds[operator]]
         # `a :: b :: c` is `a :: (b :: c)`.
-        least = level + (kinds[operator] == _CONS)
+        least = level + 1 if kinds[operator] == _CONS else level
         while pending and PRECEDENCE[kinds[pending[-1]]] >= least:
             _reduce(cx, values, pending.pop())
         pending.append(operator)

@@ -227,7 +227,7 @@ def _assignment_hint(p: _ErrorContext) -> str | None:
         return "a loop is written `for x in items do … end`"
     if p.starts_with(_BEFORE_BOOL) and p.expects("do"):
         return "use `==` to compare values"
-    end = p.at - (p.before in _ARITHMETIC)
+    end = p.at - 1 if p.before in _ARITHMETIC else p.at
     if p.kinds[p.start : end] == _ID + _C["."] + _ID:
         name, field = p.word(p.start), p.word(p.start + 2)
         return f"values are immutable; `%{{{name} | {field}: …}}` creates an updated copy"
@@ -364,7 +364,7 @@ def _rest_hint(p: _ErrorContext) -> str | None:
     if p.name not in ("..", "*") or p.before not in kind_set(", [") or not p.line_has("["):
         return None
     opening = p.kinds.rindex(_C["["], 0, p.at)
-    rest = p.at + 1 + (p.kinds[p.at + 1] == _C["."])
+    rest = p.at + 2 if p.kinds[p.at + 1] == _C["."] else p.at + 1
     heads = p.kinds[opening + 1 : p.at]
     if p.kinds[rest : rest + 1] != _ID or not heads or heads != (_ID + _COMMA) * (len(heads) // 2):
         return "write `first :: rest` for the rest of a list, or `left ++ right` to join lists"

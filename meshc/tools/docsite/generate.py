@@ -125,7 +125,10 @@ def _document(path: Path, urls: dict[Path, str]) -> Page:
     page.title = text.headings[0].text if text.headings else path.stem
     page.entries = [
         Entry(
-            heading.text, page.title * (heading.level > 1), heading.anchor, " ".join(heading.body)
+            heading.text,
+            page.title if heading.level > 1 else "",
+            heading.anchor,
+            " ".join(heading.body),
         )
         for heading in text.headings
     ]

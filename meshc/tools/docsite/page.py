@@ -83,12 +83,12 @@ def render_page(page: Page, sections: Sequence[Section], site: str) -> str:
     for section in sections:
         is_current = any(other is page for other in section.pages)
         items = "".join(
-            f'<li><a href="{page.link(other.path)}"{" aria-current=page" * (other is page)}>'
+            f'<li><a href="{page.link(other.path)}"{" aria-current=page" if other is page else ""}>'
             f"{escape(other.title)}</a></li>"
             for other in section.pages
         )
         navigation.append(
-            f"<details{' open' * is_current}><summary>{escape(section.title)}</summary>"
+            f"<details{' open' if is_current else ''}><summary>{escape(section.title)}</summary>"
             f"<ul>{items}</ul></details>"
         )
     text = _PAGE.format(

@@ -149,7 +149,8 @@ def format_postfix(cx: Formatter, n: Node, primary: Node, suffixes: Sequence[Nod
         if name == "member_access" and following == "call" and not is_module:
             pieces.append([])
         is_module = is_module and name == "member_access" and cx.word(suffix.end - 1)[0].isupper()
-        calls += name == "call"
+        if name == "call":
+            calls += 1
         if name == "struct_body":
             pieces[-1].append(" ")
         pieces[-1].append(cx.part(suffix))

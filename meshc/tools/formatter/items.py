@@ -168,7 +168,7 @@ def _python_code(cx: Formatter, n: Node) -> Part:
 def _python_fn(cx: Formatter, n: Node) -> Part:
     """Lay out a `@python` declaration, and break after each decorator if it is too wide."""
     is_function = n.expr.name == "python_fn"
-    code, *function = n.children[is_function:]
+    code, *function = n.children[1:] if is_function else n.children
     decorators = [*n.children[0].children, code] if is_function else [code]
     head = [part for decorator in decorators for part in (cx.part(decorator), Line(" "))]
     spacing = "___.._."[: len(function)]

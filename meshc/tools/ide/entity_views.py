@@ -24,7 +24,9 @@ def view_lines(entity: EntityInfo) -> list[str]:
     view = entity.view
     if view is None or not view.name:
         return []
-    columns = ["key"] * (entity.key is not None) + [name for name, _, _ in view.columns]
+    columns = [name for name, _, _ in view.columns]
+    if entity.key is not None:
+        columns.insert(0, "key")
     pattern = view.clauses[0].clause.params[0].pattern
     parameter = pattern.name if isinstance(pattern, tree.PName) else "state"
     return [

@@ -75,5 +75,6 @@ class TokenIndex:
         at = self.index(offset)
         while at > 0 and count:
             at -= 1
-            count -= self.kinds[at] != _NL
+            if self.kinds[at] != _NL:
+                count -= 1
         return at

@@ -152,7 +152,7 @@ async def _reload(shell: Shell, _argument: str) -> None:
     old = await shell.machine.query("running", " ".join(changed))
     job.renewed = changed
     await shell.machine.run(job, ":reload")
-    write_out(f"Reloaded {len(changed)} module{'s' * (len(changed) != 1)}.\n")
+    write_out(f"Reloaded {len(changed)} module{'' if len(changed) == 1 else 's'}.\n")
     if old != "0":
         write_out(f"Processes still running old code: {old}\n")
 
@@ -191,7 +191,7 @@ async def _save(shell: Shell, argument: str) -> None:
         shell.error(f"Failed to write '{argument}': {error.strerror or error}")
         return
     count = len(shell.entered)
-    write_out(f"Saved {count} input{'s' * (count != 1)} to '{argument}'\n")
+    write_out(f"Saved {count} input{'' if count == 1 else 's'} to '{argument}'\n")
 
 
 async def _connect(shell: Shell, argument: str) -> None:

@@ -23,9 +23,10 @@ def write_junit(path: str, results: Sequence[FileResult], seconds: float) -> Non
     for result in results:
         suite = SubElement(root, "testsuite", name=_text(result.file))
         failed = sum(bool(test.failures) for test in result.tests)
-        count = len(result.tests) + bool(result.error)
-        _count(suite, count, failed, bool(result.error), result.seconds)
-        tests, failures, errors = tests + count, failures + failed, errors + bool(result.error)
+        suite_errors = 1 if result.error else 0
+        count = len(result.tests) + suite_errors
+        _count(suite, count, failed, suite_errors, result.seconds)
+        tests, failures, errors = tests + count, failures + failed, errors + suite_errors
         for test in result.tests:
             case = _case(suite, result.file, test.name, test.seconds)
             if test.failures:
@@ -60,7 +61,7 @@ def _case(suite: Element, file: str, name: str, seconds: float) -> Element:
 def _count(element: Element, tests: int, failures: int, errors: int, seconds: float) -> None:
     element.set("tests", str(tests))
     element.set("failures", str(failures))
-    element.set("errors", str(int(errors)))
+    element.set("errors", str(errors))
     element.set("time", f"{seconds:.3f}")
 
 

@@ -450,7 +450,7 @@ class SimClient:
 
 
 def _seeds(count: int) -> str:
-    return f"{count} seed{'s' * (count != 1)}"
+    return f"{count} seed{'' if count == 1 else 's'}"
 
 
 def _summaries(verdict: Verdict) -> Iterator[str]:

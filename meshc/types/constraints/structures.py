@@ -69,5 +69,6 @@ def _grows(cx: Context, con: TCon) -> bool:
                 compound = (arg for arg in map(prune, part.args) if children(arg))
                 if other is infos[0] and free_variables(compound):
                     return True
-                infos += [other] * (other not in infos)
+                if other not in infos:
+                    infos.append(other)
     return False

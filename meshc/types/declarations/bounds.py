@@ -97,7 +97,9 @@ def _bound(cx: Context, written: tree.Bound, params: dict[str, Type]) -> TraitBo
         cx.deferred.append(partial(_check_declared, cx, written))
     bound = TraitBound(trait.key if trait else name, span=written.span)
     args = tuple(written_type(cx, arg, params) for arg in written.args)
-    needed = len(trait.params) + (trait.key == "Iterable") if trait else 0
+    needed = len(trait.params) if trait else 0
+    if trait and trait.key == "Iterable":
+        needed += 1
     declared = list(trait.associated) if trait else []
     if len(args) == needed:
         bound.args = args

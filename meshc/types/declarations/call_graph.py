@@ -53,7 +53,7 @@ class _Mentions:
     def _call(self, node: tree.Call | tree.Pipe, local: frozenset[str]) -> None:
         self._stack.extend((part, local) for part in (*node.args, *node.keywords))
         # All keyword arguments are passed as a single map.
-        self._meant(node.callee, len(node.args) + bool(node.keywords), local)
+        self._meant(node.callee, len(node.args) + (1 if node.keywords else 0), local)
 
     def _meant(self, callee: tree.Expr, count: int | None, local: frozenset[str]) -> None:
         if isinstance(callee, tree.Name):

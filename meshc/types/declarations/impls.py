@@ -349,8 +349,8 @@ def _infer_trait(cx: Context, impl: ImplInfo) -> None:
             continue
         arity = next(iter(functions.overloads))
         has_self = name not in impl.statics
-        places = [f"{name}:{at}" for at in range(has_self, arity)]
-        types: list[Type] = [trait.self_type] * has_self
+        places = [f"{name}:{at}" for at in range(1 if has_self else 0, arity)]
+        types: list[Type] = [trait.self_type] if has_self else []
         types += [trait.implied.setdefault(place, TVar(GENERIC)) for place in places]
         result = trait.implied.setdefault(f"{name}:result", TVar(GENERIC))
         method = TraitMethod(name, TFun(tuple(types), result), has_self, False)
@@ -377,8 +377,8 @@ def _check_methods(cx: Context, impl: ImplInfo) -> None:
     for method in trait.methods.values():
         if not method.required or method.name in impl.methods:
             continue
-        params = ["self"] * method.has_self
-        params += [f"arg{at}" for at in range(1, len(method.type.params) - method.has_self + 1)]
+        params = ["self"] if method.has_self else []
+        params += [f"arg{at}" for at in range(1, len(method.type.params) - len(params) + 1)]
         labels = []
         if method.span is not None and trait.source is not None:
             labels = [Label(method.span, "required by the interface here", trait.source)]

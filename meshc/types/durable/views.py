@@ -104,7 +104,7 @@ def _check_name(cx: Context, service: ServiceInfo, name: str, row: StructInfo, s
         if name.startswith(prefix):
             problem = f"{owner} reserves the names that start with `{prefix}`"
     if problem:
-        help_ = f"rename `{row.name}`" + " in its `@stored`" * row.has_stored_name
+        help_ = f"rename `{row.name}`" + (" in its `@stored`" if row.has_stored_name else "")
         report(cx, f"a view cannot have the name `{name}`", span, problem, help_)
         return
     for module in (*cx.world.program.having("view_names"), cx.world.current):

@@ -178,7 +178,8 @@ def _report_count(
     cx: Context, env: Env, callee: tree.Expr, name: str, arguments: Sequence[Argument]
 ) -> None:
     _infer_invalid(cx, env, arguments)
-    message = f"expected {'at least ' * (name in VARIADIC)}2 arguments, found {len(arguments)}"
+    expected = "at least 2" if name in VARIADIC else "2"
+    message = f"expected {expected} arguments, found {len(arguments)}"
     cx.error("E0003", message, callee.span, label="wrong number of arguments", helps=[_usage(name)])
 
 

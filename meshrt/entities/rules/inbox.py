@@ -235,7 +235,8 @@ class Inbox:
                     del self._waiting[name]
         self.busy[address] += 1
         self._busy_bytes[name] += len(message.arguments)
-        self._casts += message.due <= 0
+        if message.due <= 0:
+            self._casts += 1
         request = Request(name, key, message.handler, message.signature, message.arguments)
         self._owner.enqueue(Turn(self._types[name], request, inf, message=message), now)
 
@@ -245,7 +246,8 @@ class Inbox:
         address = message.type, message.key
         if status == REDIRECTED:
             self.expect(address, message.due <= 0)
-        self._casts -= message.due <= 0
+        if message.due <= 0:
+            self._casts -= 1
         self._busy_bytes[name] -= len(message.arguments)
         self.busy[address] -= 1
         if not self.busy[address]:

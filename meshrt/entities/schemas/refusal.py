@@ -94,7 +94,9 @@ def _removal(location: Location, evidence: Sequence[Evidence]) -> list[list[str]
         return [["delete", type_, *words, "--forget-ids"] for words in filters]
     if is_workflow:
         # The timers of the runs must stay.
-        names = ["start"] * (kinds != {SIGNAL}) + ["signal"] * (kinds != {RUN})
+        names = [] if kinds == {SIGNAL} else ["start"]
+        if kinds != {RUN}:
+            names.append("signal")
     elif type_ == SCHEDULES:
         names = ["schedule"]
     elif kinds != {MESSAGE}:

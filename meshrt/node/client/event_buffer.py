@@ -97,7 +97,8 @@ class EventBuffer:
         """Remove and return the oldest message or `Gap`. Raises IndexError if there is none."""
         with self._lock:
             item, size = self._items.popleft()
-            self._count -= item.__class__ is not Gap
+            if item.__class__ is not Gap:
+                self._count -= 1
             self._bytes -= size
         return item
 

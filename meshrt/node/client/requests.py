@@ -122,7 +122,7 @@ class Request:
     @property
     def due(self) -> float:
         """The monotonic time at which the client gives up."""
-        return self.deadline + _REPLY_GRACE * self.is_in_flight
+        return self.deadline + _REPLY_GRACE if self.is_in_flight else self.deadline
 
     @property
     def is_in_doubt(self) -> bool:

@@ -367,7 +367,8 @@ _linker: Final = cache(_Linker)
 
 
 def _arity(function: FunctionType) -> int:
-    return function.__code__.co_argcount - _takes_process(function)
+    count = function.__code__.co_argcount
+    return count - 1 if _takes_process(function) else count
 
 
 def _with_convention(original: Any, function: Any) -> Any:

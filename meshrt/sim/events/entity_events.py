@@ -96,7 +96,7 @@ def _change_text(before: str, after: str) -> str:
     while start + end + 1 < min(len(old), len(new)) and old[-end - 1] == new[-end - 1]:
         end += 1
     return " -> ".join(
-        "…" * bool(start) + ", ".join(parts[start : len(parts) - end]) + "…" * bool(end)
+        ("…" if start else "") + ", ".join(parts[start : len(parts) - end]) + ("…" if end else "")
         for parts in (old, new)
     )
 
@@ -174,7 +174,7 @@ def _trace_turn(turn: Turn) -> None:
     _uncommitted.setdefault(sim.running, {})[turn] = sim.record_start(
         sim.running.name,
         "turn",
-        f"runs {_turn_text(turn)}{separator * bool(text)}{text}",
+        f"runs {_turn_text(turn)}{separator if text else ''}{text}",
         subject=entity_text(request.type, request.key),
     )
 

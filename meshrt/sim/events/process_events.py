@@ -109,8 +109,10 @@ def _observe_calls(_module: object) -> None:
 
 def _unread_text(process: Process) -> str:
     messages = [*process.skipped, *process.mailbox]
-    listed = [*map(message_text, messages[:_LISTED]), *["…"][: len(messages) > _LISTED]]
-    return f"{len(messages)} unread message{'s' * (len(messages) > 1)}: {', '.join(listed)}"
+    listed = [*map(message_text, messages[:_LISTED])]
+    if len(messages) > _LISTED:
+        listed.append("…")
+    return f"{len(messages)} unread message{'s' if len(messages) > 1 else ''}: {', '.join(listed)}"
 
 
 @on_kill
@@ -141,6 +143,6 @@ def _interrupted_work(process: Process) -> tuple[str, Position] | None:
         return None
     losses = [_unread_text(process)] if process.unread else []
     if timers:
-        losses.append(f"{len(timers)} pending timer{'s' * (len(timers) > 1)}")
+        losses.append(f"{len(timers)} pending timer{'s' if len(timers) > 1 else ''}")
     text = f"the process {process} died in {function}"
     return text + (f" with {' and '.join(losses)}" if losses else ""), (file, line)

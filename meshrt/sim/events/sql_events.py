@@ -58,7 +58,7 @@ def _outcome_text(sql: str, result: object) -> str:
         rest = f" and {len(rows) - _SHOWN_ROWS} more rows" if len(rows) > _SHOWN_ROWS else ""
         return f" returns {show((sqlite_table(names, rows[:_SHOWN_ROWS]),))}{rest}"
     if isinstance(result, Ok) and operation(sql) in ("INSERT", "UPDATE", "DELETE", "REPLACE"):
-        return f" changes {result._0} row{'s' * (result._0 != 1)}"
+        return f" changes {result._0} row{'' if result._0 == 1 else 's'}"
     return ""
 
 

@@ -144,7 +144,7 @@ def _label(event: Event, source: str, target: str) -> str:
 
 
 def _omission(row: Row) -> str:
-    return f"({row.omitted} event{'s' * (row.omitted > 1)} not shown)"
+    return f"({row.omitted} event{'s' if row.omitted > 1 else ''} not shown)"
 
 
 def _text(row: Row) -> str:
@@ -192,7 +192,7 @@ def _wrap(cells: list[str], width: int) -> list[list[str]]:
         spaces = (at for at in range(width, width // 2, -1) if cells[at] == " ")
         end = next(spaces, width if cells[width] else width - 1)
         lines.append(cells[:end])
-        cells = cells[end + (cells[end] == " ") :]
+        cells = cells[end + 1 :] if cells[end] == " " else cells[end:]
     return [*lines, _clip(cells, width)]
 
 

@@ -91,6 +91,6 @@ def _excerpt(
         if not line or depth < indent:
             return
         if number == first:
-            indent = depth + is_check
+            indent = depth + 1 if is_check else depth
             margin = depth
         yield f"{file}:{number}: {safe_line(line[margin:], 160)}"

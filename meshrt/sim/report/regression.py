@@ -73,8 +73,8 @@ def _script(result: Result, extension: int, is_anchored: bool) -> Script:
         anchored = [fault for fault in faults if fault.is_aimed or (is_anchored and fault.event)]
         timed = [fault for fault in faults if fault not in anchored]
         statements = [_at_event(fault, ms, extension) for fault in anchored]
-        drain = _DRAIN * any(fault.kind == "stop" for fault in anchored)
-        statements += _timeline(timed, ms + drain + extension * bool(faults), extension)
+        drain = _DRAIN if any(fault.kind == "stop" for fault in anchored) else 0
+        statements += _timeline(timed, ms + drain + (extension if faults else 0), extension)
         script.append(tuple(statements))
     return tuple(script)
 

@@ -279,7 +279,7 @@ def _problems(events: _Events) -> _Proposals:
     for age, series in enumerate(reversed(problems[-30:])):
         first = series[0]
         is_echo = len(series) > 3 and earliest[events.shapes[first][1:]] != first
-        rank = 1 + age / 2 + 6 * is_echo
+        rank = 1 + age / 2 + (6 if is_echo else 0)
         yield rank, first
         yield rank + 5, series[-1]
         yield from events.related(first, rank + 2)

@@ -111,7 +111,9 @@ def _tasks(request: Request) -> Iterator[Task]:
             return
         is_checked = index % _CHECK_INTERVAL == 0
         task = Task(Options(request.seeds.start + index), is_checked or bool(request.traces))
-        yield from [task] * (1 + is_checked)
+        yield task
+        if is_checked:
+            yield task
 
 
 def _save(directory: str, seed: int, result: Result) -> None:

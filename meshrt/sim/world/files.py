@@ -211,7 +211,7 @@ def _install() -> None:
     guard.AT_IMPORT.update(dict.fromkeys(_CHANGES, partial(guard.reject_import, "changing a file")))
     guard.AT_IMPORT["open"] = _on_open_at_import
     guard.AT_IMPORT["sqlite3.connect"] = lambda path: _on_open_at_import(
-        path, None, _WRITES * (path != ":memory:")
+        path, None, 0 if path == ":memory:" else _WRITES
     )
     for event in ("os.listdir", "os.scandir"):
         guard.AUDITED[event] = lambda path: check_access(path or ".", writes=False)

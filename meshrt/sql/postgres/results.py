@@ -65,7 +65,7 @@ class _Texts:
 
 
 # psycopg's C loader is four times as fast as fetching each value from Python.
-_transformers: Final = Transformer(_Texts(False)), Transformer(_Texts(True))
+_transformers: Final = {False: Transformer(_Texts(False)), True: Transformer(_Texts(True))}
 
 
 def rows(result: pq.abc.PGresult, rounds_floats: bool, has_exponents: bool = False) -> Variant:

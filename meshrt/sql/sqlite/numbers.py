@@ -198,7 +198,10 @@ class Uses:
         targets, depth, position = {}, 0, 0
         for at in range(stop + 1, len(words)):
             word = words[at]
-            depth += (word == "(") - (word == ")")
+            if word == "(":
+                depth += 1
+            elif word == ")":
+                depth -= 1
             if depth == 0:
                 if word not in (",", ")"):
                     break

@@ -67,7 +67,8 @@ class DistributedTransaction(ServerTransaction):
         opener = DistributedConnection(self.store.url, self.store.name, OPTIONS)
         self._attach(_wait(opener.detach), self.store.url)
         # An explicit collation would keep a database that sorts bytes from using its indexes.
-        self._collation = ' COLLATE "C"' * self.query("SELECT 'a' < 'B'")[0][0]
+        sorts_by_language = self.query("SELECT 'a' < 'B'")[0][0]
+        self._collation = ' COLLATE "C"' if sorts_by_language else ""
         return opener.is_cockroach
 
     def _error(self, state: str, reason: str) -> StoreError:

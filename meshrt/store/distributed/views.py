@@ -117,7 +117,7 @@ class DistributedDialect(PostgresDialect):
                     *[f"REVOKE {p} ON {spare} FROM {r}" for p, r in sorted(grants[spare] - wanted)],
                     *[f"GRANT {p} ON {spare} TO {r}" for p, r in sorted(wanted - grants[spare])],
                     # A member that has lost the race for the last publication may have created it.
-                    *[f"DROP VIEW {former}"] * (former in grants),
+                    *([f"DROP VIEW {former}"] if former in grants else []),
                     f"ALTER VIEW {quote(name)} RENAME TO {former}",
                 ]
             statements.append(f"ALTER VIEW {spare} RENAME TO {quote(name)}")

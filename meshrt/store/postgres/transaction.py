@@ -91,7 +91,8 @@ class ServerTransaction(Transaction):
         finally:
             is_failed = self._connection.info.transaction_status.name == "INERROR"
             if not self._connection.closed:
-                self._run_script("ROLLBACK TO reading; " * is_failed + "RELEASE reading")
+                rollback = "ROLLBACK TO reading; " if is_failed else ""
+                self._run_script(f"{rollback}RELEASE reading")
 
     def count(self, table: Table) -> int:
         return int(self._read(f"SELECT count(*) FROM {table.sql_name}")[0][0])
@@ -202,7 +203,7 @@ def paged_columns(table: Table, collation: str, location: str) -> tuple[str, str
     A large row has only its key, and the expression `location` in a further column.
     """
     keys = [
-        f'"{column.name}"' + collation * (column.type is str)
+        f'"{column.name}"' + (collation if column.type is str else "")
         for column in table.columns[: table.key_length]
     ]
     others = table.columns[table.key_length :]

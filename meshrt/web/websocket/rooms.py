@@ -95,7 +95,8 @@ class Room:
                 pause()
             if peer.unsent:
                 backpressure.drop_if_lagging(peer, HIGH_WATER_MARK)
-            failed += not peer.send_message(message)
+            if not peer.send_message(message):
+                failed += 1
             copied += len(message)
         return failed
 

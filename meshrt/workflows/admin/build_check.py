@@ -244,7 +244,8 @@ class BuildCheck:
 
     def _count(self, type: str, run: DryRun) -> None:
         self.runs += 1
-        self._at_risk[type.removeprefix(TYPE_PREFIX)] += run.is_at_risk
+        if run.is_at_risk:
+            self._at_risk[type.removeprefix(TYPE_PREFIX)] += 1
         if not run.is_finished:
             del self._workflows[type]
         if (problem := run.problem) is not None:

@@ -189,8 +189,10 @@ class Checker:
             return [Problem(f"the replay was skipped, because {_MAX_TIMEOUTS} others timed out")]
         run = DryRun(workflow, id, record, entries, self._lineages[workflow.name])
         run.run_offline(self._timeout)
-        self._timeouts[workflow.name] += not run.is_finished
-        self.at_risk[workflow.name] += run.is_at_risk
+        if not run.is_finished:
+            self._timeouts[workflow.name] += 1
+        if run.is_at_risk:
+            self.at_risk[workflow.name] += 1
         build = workflow.version
         marked = [
             e.operation.name for e in entries if e.operation == Operation(PATCH, e.operation.name)

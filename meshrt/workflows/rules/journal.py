@@ -150,7 +150,8 @@ class Entry(NamedTuple):
             types = str, str, str, bytes, str, bytes, int, int, int, str
             if tuple(map(type, fields))[: len(types)] == types:
                 has_traceback = len(fields) > len(types) and type(fields[len(types)]) is str
-                return Entry(Operation(*fields[:4]), *fields[4 : len(types) + has_traceback])
+                stop = len(types) + 1 if has_traceback else len(types)
+                return Entry(Operation(*fields[:4]), *fields[4:stop])
         except (ValueError, TypeError, msgpack.UnpackException):
             pass
         raise UnreadableState("an entry of the journal is corrupt")

@@ -93,7 +93,7 @@ def timing_problem(cron: str, zone: str) -> str:
     try:
         check(cron, zone)
     except CronError as error:
-        prefix = f"invalid cron expression `{cron}`: " * (error.option == "cron")
+        prefix = f"invalid cron expression `{cron}`: " if error.option == "cron" else ""
         return f"{prefix}{error}"
     return ""
 

@@ -107,11 +107,11 @@ class Slots:
         own = self._running[lane.type]
         room = free = self.limit - self._limited
         if len(self._workflows) > 1 and (others := sum(map(self._is_limited, self._workflows)) - 1):
-            busy = sum(map(self._is_limited, self._running)) - bool(own)
+            busy = sum(map(self._is_limited, self._running)) - (1 if own else 0)
             reserved = min(others - busy, self.limit // _RESERVE)
             # Each slot that it takes raises `own` and lowers `free`.
             room = min(free - reserved, (_THRESHOLD * (free + 1) - own) // (_THRESHOLD + 1))
-            room = max(room, min(free, not own))
+            room = max(room, min(free, 0 if own else 1))
         if share := _share(lane):
             room = min(room, (GROUP_SIZE - self._suspects) // share)
         return max(room, 0)

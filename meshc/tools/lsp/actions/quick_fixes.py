@@ -153,11 +153,11 @@ def _write_handler(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     )
     if service is None:
         return
-    address = not view.analysis.typed.interface.services[service.name].is_keyless
-    if len(call.args) < address or (service.is_entity and call.callee.name == "start"):
+    first = 0 if view.analysis.typed.interface.services[service.name].is_keyless else 1
+    if len(call.args) < first or (service.is_entity and call.callee.name == "start"):
         return
     name = "".join(part[:1].upper() + part[1:] for part in call.callee.name.split("_"))
-    args = call.args[address:]
+    args = call.args[first:]
     typed = [written_type(view.analysis.typed.types.get(arg)) for arg in args]
     params = ", ".join(
         f"{n} :: {t}" if t else n for n, t in zip(_names_for(args), typed, strict=True)
@@ -182,8 +182,8 @@ def _write_methods(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
         for method in impl.trait.methods.values():
             if not method.required or method.name in impl.methods:
                 continue
-            params = ["self"] * method.has_self
-            params += [f"arg{at}" for at in range(1, len(method.type.params) - method.has_self + 1)]
+            params = ["self"] if method.has_self else []
+            params += [f"arg{at}" for at in range(1, len(method.type.params) - len(params) + 1)]
             result = written_type(method.type.result)
             arrow = f" -> {result}" if result else ""
             methods.append(

@@ -34,7 +34,7 @@ def signature_help(view: View, offset: int) -> dict[str, Any] | None:
         return None
     if name.symbol in [Symbol("function", "", function) for function in VARIADIC]:
         overloads = [_start_signature(view, callee, overloads[0])]
-    active = commas + _is_piped(words, callee)
+    active = commas + 1 if _is_piped(words, callee) else commas
     chosen = next(
         (at for at, overload in enumerate(overloads) if len(overload.parameters) > active), 0
     )
@@ -61,7 +61,7 @@ def signature_help(view: View, offset: int) -> dict[str, Any] | None:
 def _start_signature(view: View, callee: int, start: Signature) -> Signature:
     """Return the signature of a start or a schedule for the workflow that it names, if any."""
     names, words = view.analysis.names, view.analysis.names.words
-    position = 1 - _is_piped(words, callee)
+    position = 0 if _is_piped(words, callee) else 1
     for at in range(callee + 2, len(words.kinds)):
         call = _call(words, words.starts[at])
         if call is None or call[0] < callee or (call[0] == callee and call[1] > position):

@@ -139,7 +139,8 @@ def _report(
 def chain_notes(root: str, use: Use, effect: Effect) -> list[str]:
     """Return the notes that explain how the function `root` reaches an effect."""
     chain = [root, *(step.name for step in use.path)]
-    chain += [effect.name] * (chain[-1] != effect.name)
+    if chain[-1] != effect.name:
+        chain.append(effect.name)
     notes = [f"the chain of calls is {' -> '.join(chain)}"] if use.path else []
     if any(step.verb in ("may call", "refers to") for step in use.path):
         notes.append("a function counts as called if the compiler cannot rule out the call")
