@@ -37,10 +37,9 @@ from meshrt.workflows.attempt import SHUTDOWN_TIMEOUT
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.execution import EXECUTIONS, StepFailed
 from meshrt.workflows.records import host
-from meshrt.workflows.registry import Step, Workflow
+from meshrt.workflows.registry import Step, Workflow, clustered_work
 from meshrt.workflows.rules.record import CANCELLED, COMPLETED
 from meshrt.workflows.rules.record import Record as RunRecord
-from meshrt.workflows.step_policy import clustered_work
 
 _IS_TRACING = is_tracing()
 if _IS_TRACING:

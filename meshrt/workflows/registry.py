@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final, NamedTuple, get_args
 
+from meshrt.process.core.reason import Reason
 from meshrt.schema.versions import Version
 from meshrt.workflows.rules.controls import PAUSE, Setting, control_name
 from meshrt.workflows.rules.limits import limiter_of
 from meshrt.workflows.rules.record import TYPE_PREFIX, Limit, Record
 from meshrt.workflows.rules.slots import MAX_RUN_CRASHES
-from meshrt.workflows.step_policy import StepPolicy
 
 
 class Workflow(NamedTuple):
@@ -45,6 +45,49 @@ class Workflow(NamedTuple):
     def type(self) -> str:
         """The entity type of its runs."""
         return TYPE_PREFIX + self.name
+
+
+class StepPolicy(NamedTuple):
+    """The differences between a `@step`, which has the defaults, and `clustered_work`.
+
+    Both kinds use the same dispatcher and executor, which ask the policy wherever they differ.
+
+    Attributes:
+        may_run_forever: Whether an attempt may never return. It then holds no ids and no runs,
+            which would never expire, and has no streams. `Entity.advance` does not wait for it, and
+            an isolated attempt does not stop it.
+        needs_lease: Whether an attempt stops as soon as its member's lease has lapsed. Otherwise it
+            continues until the member is evicted.
+        awaits_threads: Whether the exit of an attempt is reported only when it is quiescent.
+        is_excusable: Whether an attempt that an outage has stopped counts towards no limit.
+        is_repeatable: Whether an attempt that its node has stopped runs again. Otherwise it fails.
+        delays_shutdown: Whether a shutdown lets an attempt finish. Otherwise it kills it at once.
+        explain: A function that returns the error for the exit reason of an attempt, or None for
+            the error of a job.
+    """
+
+    may_run_forever: bool = False
+    needs_lease: bool = False
+    awaits_threads: bool = False
+    is_excusable: bool = True
+    is_repeatable: bool = True
+    delays_shutdown: bool = True
+    explain: Callable[[Reason], str] | None = None
+
+
+def clustered_work(
+    explain: Callable[[Reason], str], *, is_repeatable: bool, delays_shutdown: bool
+) -> StepPolicy:
+    """Return the policy for a `@cluster` function."""
+    return StepPolicy(
+        may_run_forever=True,
+        needs_lease=True,
+        awaits_threads=True,
+        is_excusable=False,
+        is_repeatable=is_repeatable,
+        delays_shutdown=delays_shutdown,
+        explain=explain,
+    )
 
 
 class Step(NamedTuple):

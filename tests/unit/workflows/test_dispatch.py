@@ -18,7 +18,7 @@ from meshrt.store.queries import run_index
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Ok
 from meshrt.workflows import dispatcher
-from meshrt.workflows.step_policy import StepPolicy, clustered_work
+from meshrt.workflows.registry import StepPolicy, clustered_work
 from tests.unit.workflows.program import (
     HOUR,
     Program,

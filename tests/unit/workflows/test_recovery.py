@@ -12,7 +12,7 @@ import pytest
 from meshrt.entities.rules import protocol
 from meshrt.process.core.reason import KILLED
 from meshrt.values import Err, Ok, Some
-from meshrt.workflows.step_policy import clustered_work
+from meshrt.workflows.registry import clustered_work
 from tests.unit.workflows.program import (
     Program,
     RunHandle,

@@ -15,10 +15,9 @@ from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.values import Err, Ok, Panic, Some
 from meshrt.workflows import api
 from meshrt.workflows.definition import define_step
-from meshrt.workflows.registry import TailCall
+from meshrt.workflows.registry import TailCall, clustered_work
 from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.journal import MAX_VALUE
-from meshrt.workflows.step_policy import clustered_work
 from tests.unit.workflows.program import (
     WEEK,
     Program,
