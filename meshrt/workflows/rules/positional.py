@@ -29,7 +29,7 @@ class _Codec(NamedTuple):
     """The encoding of a field with parts.
 
     Attributes:
-        may_be_empty: Whether the term `()` stands for the value `empty`.
+        may_be_empty: Whether the term `()` represents the value `empty`.
     """
 
     position: int
