@@ -44,11 +44,6 @@ class EarlierModules:
         """The traits and impls of the modules that the module imports, even indirectly."""
         return self.interfaces.traits(reachable_from(self.module, self.interfaces.by_name)[:-1])
 
-    @cached_property
-    def all_traits(self) -> Traits:
-        """The traits and impls of all earlier modules."""
-        return self.interfaces.traits(None)
-
 
 class RecordedInterfaces(Interfaces):
     """The interfaces before the module `name`, which record each read with `recorder`."""
@@ -66,11 +61,10 @@ class RecordedInterfaces(Interfaces):
         self._recorder.record((self._root, "having", ("get", attribute)))
         return [self.by_name[name] for name in self._earlier.having[attribute]]
 
-    def traits(self, names: Iterable[str] | None) -> Traits:
-        """Return an index that records each lookup. `names` is None or all imported modules."""
-        fact = "all_traits" if names is None else "imported_traits"
+    def traits(self, names: Iterable[str]) -> Traits:
+        """Return an index that records each lookup. `names` are all imported modules."""
         views: dict[str, Any] = {
-            index: self._recorder.table((self._root, fact, index), table)
+            index: self._recorder.table((self._root, "imported_traits", index), table)
             for index, table in vars(self._earlier.interfaces.traits(names)).items()
         }
         return Traits(**views)

@@ -2,7 +2,6 @@
 
 facts              collects the direct effects and the callees of each body of code
 analysis           propagates these facts over the call graph
-orphan_impls       checks that all modules agree on the impls that the runtime calls
 python_placement   decides which Python calls run in worker processes
 """
 

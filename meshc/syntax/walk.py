@@ -72,17 +72,17 @@ def rebuilt(node: N, change: Callable[[Any], Any]) -> N:
     facts: dict[str, Any] = {}
     for spec in fields(node):
         value = getattr(node, spec.name)
-        new = map_nodes(value, change)
+        new = _map_nodes(value, change)
         if new is not value:
             facts[spec.name] = new
     return replace(node, **facts) if facts else node
 
 
-def map_nodes(value: Any, change: Callable[[Any], Any]) -> Any:
+def _map_nodes(value: Any, change: Callable[[Any], Any]) -> Any:
     """Apply `change` to the nodes in a field value, including those in nested tuples."""
     if isinstance(value, tree.Node):
         return change(value)
     if value.__class__ is tuple:
-        new = tuple([map_nodes(part, change) for part in value])
+        new = tuple([_map_nodes(part, change) for part in value])
         return value if all(map(is_, value, new)) else new
     return value

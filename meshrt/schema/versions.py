@@ -112,16 +112,6 @@ class Version(NamedTuple):
         """Return whether the two evidently replay the same journals."""
         return self._replace(digest=other.digest).to_json() == other.to_json()
 
-    def with_impls(self, digests: Iterable[str]) -> Version:
-        """Return the version of a body that may also run the impls with these digests."""
-        if not (impls := sorted(digests)):
-            return self
-        return self._replace(
-            digest=_hash(self.digest, *impls),
-            structure=_hash(self.structure, *impls),
-            newest=_hash(self.newest, *impls),
-        )
-
     def adds_old_paths_to(self, old: Version) -> bool:
         """Return whether this is evidently `old` with further patches around its code."""
         keeps_patches = {*old.patches} <= {*self.patches} and {*old.effective} <= {*self.effective}

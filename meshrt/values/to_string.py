@@ -117,8 +117,7 @@ def untyped_text(impl: Callable[[Any], str], value: Any) -> str | None:
 
     The impl of a generic type may need its type arguments, or may not fit them.
     """
-    is_built_in = getattr(value, "mesh_type", "") in ("Option", "Result")
-    if not is_built_in and getattr(value, "mesh_parameters", 0) == 0:
+    if getattr(value, "mesh_parameters", 0) == 0:
         return impl(value)
     try:
         return None if NEEDS_TYPES and _needs_types(value) else impl(value)

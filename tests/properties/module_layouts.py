@@ -1,8 +1,8 @@
 """Layouts of a single-file program as several modules, and unused modules that imitate it.
 
 `tests.fuzz.soundness.layout` splits generated programs in their written order, so each module sees
-all earlier impls. Here a module imports only the definitions that it needs, and the impls for the
-types and interfaces that it can reach.
+all earlier impls. Here a module imports only the definitions that it needs, and the impls of the
+program's own interfaces that it can reach. An impl of a built-in trait needs no import.
 """
 
 from __future__ import annotations
@@ -15,8 +15,10 @@ from random import Random
 from meshc.source import Source
 from meshc.syntax import parse, tree
 from meshc.syntax.token_kinds import KEYWORDS
+from meshc.syntax.walk import descendants
 from meshc.types.declarations.call_graph import strongly_connected_components
 from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
+from meshrt.library.types import LIBRARY_TYPES
 
 _TYPES = (tree.StructDef, tree.SumDef, tree.AliasDef)
 _IMPORTED = (tree.FunctionDef, tree.ActorDef, tree.ServiceDef, tree.SupervisorDef)
@@ -59,6 +61,7 @@ def items_of(source: str) -> list[_Item] | None:
         words = {*re.findall(r"\w+", text), *re.findall(r"\.\w+", text)}
         items.append(_Item(node, text, words))
     _link_names(items)
+    _link_owners(items)
     _link_impls(items)
     return items
 
@@ -94,17 +97,58 @@ def _link_names(items: list[_Item]) -> None:
             item.needs |= users | lets
 
 
+def _is_built_in(node: tree.Node) -> bool:
+    return isinstance(node, tree.ImplDef) and node.trait[-1] in BUILT_IN_TRAITS
+
+
+def _link_owners(items: list[_Item]) -> None:
+    """Keep each type in one module with the code that the language requires there.
+
+    That is its impls of built-in traits, and all its users if the type of a field is inferred.
+    """
+    types = [item for item in items if isinstance(item.node, _TYPES)]
+    generic = {name for name, type_ in LIBRARY_TYPES.items() if type_.parameters} - {"Pid"}
+    generic |= {item.name for item in types if getattr(item.node, "type_params", ())}
+    generic.add("Tuple")
+    for item in items:
+        if _is_built_in(item.node):
+            for type_ in _named_types(item.text.partition(" do")[0], types):
+                type_.needs.add(item)
+        elif isinstance(item.node, tree.StructDef | tree.SumDef):
+            parts = (part for type_ in (item, *item.needs) for part in _parts(type_))
+            if any(_is_inferred(part, generic) for part in parts):
+                item.needs |= {user for user in items if item in user.reachable()}
+
+
+def _named_types(text: str, types: list[_Item]) -> list[_Item]:
+    """Return the structs and sum types that `text` names, also through aliases."""
+    named = [item for item in types if item.name in re.findall(r"\w+", text)]
+    others = [item for item in types if item not in named]
+    aliases = [item for item in named if isinstance(item.node, tree.AliasDef)]
+    through = [type_ for alias in aliases for type_ in _named_types(alias.text, others)]
+    return [item for item in named if item not in aliases] + through
+
+
+def _parts(item: _Item) -> list[tree.Node]:
+    return [*descendants(item.node)] if isinstance(item.node, _TYPES) else []
+
+
+def _is_inferred(node: tree.Node, generic: set[str]) -> bool:
+    """Return whether a node is a field without a type, or a generic type without arguments."""
+    if isinstance(node, tree.TypeName):
+        return node.path[-1] in generic and not node.args
+    return isinstance(node, tree.StructField) and node.annotation is None
+
+
 def _link_impls(items: list[_Item]) -> None:
     named = {
         item.name: item for item in items if isinstance(item.node, (*_TYPES, tree.InterfaceDef))
     }
     subjects: dict[_Item, set[_Item]] = {}
     for item in items:
-        if not isinstance(impl := item.node, tree.ImplDef):
+        if not isinstance(impl := item.node, tree.ImplDef) or _is_built_in(impl):
             continue
-        trait, target = impl.trait[-1], named.get(impl.target[-1])
-        is_built_in = trait in BUILT_IN_TRAITS
-        subjects[item] = {s for s in (target, None if is_built_in else named.get(trait)) if s}
+        subjects[item] = {named[n] for n in (impl.target[-1], impl.trait[-1]) if n in named}
     code = [item for item in items if not isinstance(item.node, tree.SumDef | tree.AliasDef)]
     is_changed = True
     while is_changed:
@@ -173,37 +217,24 @@ def imitation(items: list[_Item], random: Random) -> str:
     lines += [f"pub struct {type_} do", *fields, "end deriving()"]
     lines += [f"impl Add for {type_} do", "  type Output = Int", "  fn add(self, other) = 0", "end"]
     # This impl makes the whole program pass the dictionaries that it otherwise omits.
-    lines += ["impl Display for Atom do", '  fn to_string(self) = "unused"', "end"]
+    lines += ["struct Unused<T> do", "  value :: T", "end", "type UnusedInt = Unused<Int>"]
+    lines += ["impl Display for UnusedInt do", '  fn to_string(self) = "unused"', "end"]
     lines += ['let announced = println("this module is not imported")']
     lines += ["actor idle() do", "  receive do _ -> () end", "end"] * random.randrange(2)
     return "\n".join(lines) + "\n"
 
 
 _BUILT_IN_NAMES = ("List", "String", "Int", "Map", "Bool", "Fun")
-_ORPHANS = (
-    'impl Display for {} do\n  fn to_string(self) -> String = "orphan"\nend\n',
-    'impl Debug for {} do\n  fn inspect(self) -> String = "orphan"\nend\n',
-    "impl Eq for {} do\n  fn eq(self, other) -> Bool = true\nend\n",
-    "impl Hash for {} do\n  fn hash(self) -> Int = 0\nend\n",
-    "impl Ord for {} do\n  fn lt(self, other) -> Bool = true\nend\n",
-    "impl Iterator for {} do\n  type Item = Int\n  fn next(self) -> Int? = None\nend\n",
-)
 
 
-def orphan(modules: list[list[_Item]], names: list[str], random: Random) -> str:
-    """Return a module with an impl for a type of another module. The module may be invalid.
-
-    It is either a new impl of a built-in trait, or a copy of an impl that it does not import.
-    """
+def rival_impl(modules: list[list[_Item]], names: list[str], random: Random) -> str:
+    """Return a module with a copy of an impl that it does not import. The module may be invalid."""
     homes = {item: name for name, items in zip(names[:-1], modules, strict=False) for item in items}
     impls = [item for item in homes if isinstance(item.node, tree.ImplDef)]
-    if impls and random.random() < 0.5:
-        impl = random.choice(impls)
-        imported = sorted({homes[item] for item in impl.needs} - {homes[impl]})
-        text = re.sub(r'"[\w ]*"', '"orphan"', impl.text)
-    else:
-        types = [item for item in homes if isinstance(item.node, tree.StructDef | tree.SumDef)]
-        type_ = random.choice([*types, None])
-        imported = [homes[type_]] if type_ else []
-        text = random.choice(_ORPHANS).format(type_.name if type_ else "Option")
+    impls = [item for item in impls if not _is_built_in(item.node)]
+    if not impls:
+        return ""
+    impl = random.choice(impls)
+    imported = sorted({homes[item] for item in impl.needs} - {homes[impl]})
+    text = re.sub(r'"[\w ]*"', '"rival"', impl.text)
     return "".join(f"import {name}\n" for name in imported) + text

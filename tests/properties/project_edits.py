@@ -74,6 +74,7 @@ end
 
 «¦impl Sized for Point do\n  fn size(self) -> Int = self.x\nend»
 
+«¦impl Display for Box do\n  fn to_string(self) -> String = "box"\nend»
 pub fn origin() = Point { x: «0¦1» }
 pub fn same(a :: Point, b :: Point) = a.x == b.x«¦ and a == b»
 pub fn measure<T>(value :: T) -> Int where T: Sized = value.«size¦double»()
@@ -93,7 +94,7 @@ end
     "jobs": """\
 import Base
 «¦import Geometry»
-«¦impl Add for String do\n  fn add(self, other) = self\nend»
+«¦!impl Add for String do\n  fn add(self, other) = self\nend»
 fn twice(a) = a + a
 pub fn doubled() = twice(«1¦!"a"»)
 
@@ -126,7 +127,6 @@ import Base
 import Geometry
 import Jobs
 
-«¦impl Display for Box do\n  fn to_string(self) -> String = "box"\nend»
 «¦fn unused() = 1¦!fn log() = Log.add(Log.start(), 1)¦!fn log() = Log.add(Log.start(), 0.5)»
 
 fn «main¦!start»() do
@@ -146,11 +146,8 @@ EXTRAS = (
     "pub struct Other do\n  x :: String\nend\nlet first = 1\n",
     "import Base\nimpl Sized for Int do\n  fn size(self) -> Int = 2\nend\n",
     "import Base\nimpl Hash for Mode do\n  fn hash(self) -> Int = 2\nend\n",
-    'import Base\nimpl Display for Mode do\n  fn to_string(self) = "extra"\nend\n',
-    "impl Eq for Option do\n  fn eq(self, other) -> Bool = true\nend\n",
     "interface Holder do\n  fn contains(self, item :: Int) -> Bool\nend\n",
     'import Base\n@workflow pub fn flow() -> String = "${[Fast]}"\n',
-    'import Base\nimpl Display for Mode do\n  fn to_string(self) = "${Random.int(1..7)}"\nend\n',
 )
 CHOICE = re.compile("«(.*?)»", re.DOTALL)
 

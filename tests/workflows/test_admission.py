@@ -66,34 +66,3 @@ def test_body_that_loops_in_the_check_does_not_hang_the_start(tmp_path: Path) ->
     run(tmp_path, store, source)
     loop = '  while Workflow.id() == "1" do\n    ()\n  end\n  mail(subject)'
     assert run(tmp_path, store, source.replace("  mail(subject)", loop)).stdout == "old\n"
-
-
-@pytest.mark.slow
-def test_version_covers_an_impl_in_a_later_module(tmp_path: Path) -> None:
-    (tmp_path / "mesh.toml").write_text('[package]\nname = "shop"\nversion = "0.1.0"\n')
-    (tmp_path / "orders.mpl").write_text("""
-pub struct Item do
-  count :: Int
-end
-
-@step fn mail(text :: String) = println(text)
-
-@workflow pub fn order() do
-  mail("${[Item { count: 1 }]}")
-  Workflow.sleep(86400000)
-end
-""")
-    source = """
-from Orders import Item, order
-
-impl Display for Item do
-  fn to_string(self) -> String = "old"
-end
-
-fn main() do
-  Workflow.start("a", order)
-end
-"""
-    store = f"sqlite:{tmp_path}/store.db"
-    assert run(tmp_path, store, source).stdout == "[old]\n"
-    assert "cannot start" in run(tmp_path, store, source.replace("old", "new")).stderr

@@ -36,11 +36,11 @@ def impls(module: ModuleContext) -> Statements:
     out: Statements = []
     for impl, info in zip(module.typed.impls, module.typed.interface.impls, strict=True):
         before = f.py.at(impl.definition.span)
-        is_orphan = impl.target.module != module.typed.name
-        # A module that the program does not import must not change how its values behave.
-        is_unused = is_orphan and module.typed.name in module.effects.unused_modules
-        if impl.is_registered and impl.methods and not is_unused:
+        if impl.is_registered and impl.methods:
             out.append(_implement(f, impl))
+        # An unused module can implement an interface of the program for a type of the program.
+        is_foreign = impl.target.module != module.typed.name
+        is_unused = is_foreign and module.typed.name in module.effects.unused_modules
         dictionary = module.typed.dispatch.get(impl.definition)
         if dictionary is not None and _is_called(f, impl):
             out += _add(f, impl, dictionary, is_fallback=is_unused)
@@ -68,12 +68,10 @@ def _is_called(f: Lowerer, impl: Impl) -> bool:
 def _implement(f: Lowerer, impl: Impl) -> ast.stmt:
     """Return the statement that registers an impl of a built-in trait with the runtime."""
     py = f.py
-    name = impl.target.name
-    if impl.target.module is not None:
-        name = impl.target.stored_name
-        if impl.target.module != f.module.typed.name:
-            # The runtime finds the type by name, so its module must be loaded first.
-            f.module.import_module(impl.target.module)
+    assert impl.target.module is not None
+    if impl.target.module != f.module.typed.name:
+        # In the REPL, an earlier input defines the type. The runtime finds it by name.
+        f.module.import_module(impl.target.module)
     keys: list[ast.expr | None] = []
     values: list[ast.expr] = []
     for method, ref in impl.methods.items():
@@ -81,7 +79,7 @@ def _implement(f: Lowerer, impl: Impl) -> ast.stmt:
         keys.append(py.constant(method))
         values.append(suspending(f, function) if suspends(f, ref) else function)
     methods = ast.Dict(keys, values, **py.place)
-    arguments = [py.constant(name), py.constant(impl.trait), methods]
+    arguments = [py.constant(impl.target.stored_name), py.constant(impl.trait), methods]
     return py.expression(py.call(f.runtime("meshrt.values", "implement"), arguments))
 
 

@@ -86,17 +86,6 @@ def covers(impl: ImplInfo, type_: Type) -> bool:
     )
 
 
-def when_covered(
-    cx: Context, impls: list[ImplInfo], type_: Type, resume: Callable[[], None], span: Span
-) -> None:
-    """Call `resume` when a type selects either an impl or the built-in behaviour."""
-
-    def undecided() -> list[ImplInfo | None]:
-        return [None, *(i for i in impls if fits(i.target, type_) and not covers(i, type_))]
-
-    when_decided(cx, [type_], undecided, lambda _: resume(), span)
-
-
 def select_impl(
     cx: Context,
     key: str,

@@ -80,6 +80,12 @@ class Origins:
         path = self._path(span)
         return path[-1] if path and path[-1].span == span else None
 
+    def operation(self, span: Span) -> tree.Node:
+        """Return the node that has the expression at `span` as an operand, or its statement."""
+        path = [self._module, *self._path(span)]
+        is_statement = len(path) < 2 or isinstance(path[-2], tree.Block | tree.Module)
+        return path[-1] if is_statement else path[-2]
+
     def value_of(self, node: tree.Name) -> tree.Expr | None:
         """Return the value of the unannotated `let` that binds only this name, or None."""
         label = self._of_name(node, self._path(node.span))

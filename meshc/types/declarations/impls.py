@@ -1,6 +1,6 @@
 """Declaration of impls, and validation against their traits.
 
-This pass reports E0007, E0026, E0040 and E0041 before any body is checked.
+This pass reports E0007, E0026, E0040, E0041 and E0095 before any body is checked.
 """
 
 from __future__ import annotations
@@ -15,7 +15,6 @@ from meshc.syntax.tree import Span
 from meshc.syntax.walk import children
 from meshc.types.constraints.impl_lookup import find_trait, fits
 from meshc.types.constraints.solver import Context
-from meshc.types.constraints.traits import has_builtin_impl
 from meshc.types.declarations.annotations import (
     alias_target,
     exported_elsewhere,
@@ -28,9 +27,8 @@ from meshc.types.declarations.annotations import (
 from meshc.types.declarations.bounds import declare_bounds
 from meshc.types.declarations.declarations import clause_groups, report_scattered
 from meshc.types.declarations.interfaces import takes_self, undefined_letters
-from meshc.types.environment.builtin_traits import RUNTIME_TRAITS
+from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS, RUNTIME_TRAITS
 from meshc.types.environment.declarations import (
-    BUILT_IN_SUMS,
     AliasInfo,
     StructInfo,
     SumInfo,
@@ -50,6 +48,7 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    all_subterms,
     substitute,
     tuple_of,
 )
@@ -96,6 +95,8 @@ def _declare(cx: Context, item: tree.ImplDef) -> ImplInfo | None:
     impl = ImplInfo(trait, args, target, variables, item, cx.source, header, params, cx.scope.name)
     _identify(cx, impl, target)
     unique = _is_unique(cx, impl)
+    if unique:
+        _check_placement(cx, impl)
     for name, annotation in item.associated:
         params[f"Self.{name}"] = impl.associated[name] = written_type(cx, annotation, params)
     impl.has_bound_types = any(b.types() for v in variables for b in v.bounds or ())
@@ -127,10 +128,8 @@ def _identify(cx: Context, impl: ImplInfo, target: TCon) -> None:
 
 def _is_registered(cx: Context, impl: ImplInfo) -> bool:
     """Return whether the runtime can call `impl` for every value of its target's classes."""
-    module, name = impl.head
-    # The runtime uses the other library classes too, and Python classes keep their own behaviour.
-    is_program_class = module is not None or (name in BUILT_IN_SUMS and not impl.is_partial)
-    if impl.trait.key not in RUNTIME_TRAITS or impl.python_class or not is_program_class:
+    # A Python class keeps its own behaviour.
+    if impl.trait.key not in RUNTIME_TRAITS or impl.python_class:
         return False
     # The values with other type arguments keep their derived format.
     if impl.is_partial and impl.trait.key in ("Display", "Debug"):
@@ -262,6 +261,30 @@ def _warn_undeclared(cx: Context, item: tree.ImplDef, trait: TraitInfo) -> None:
     )
 
 
+def _check_placement(cx: Context, impl: ImplInfo) -> None:
+    """Report an impl of a built-in trait that is outside the module of its type (E0095).
+
+    Such an impl belongs in the module that defines its type, or a type in the trait's argument.
+    All code that can name these types imports that module, so all code agrees on
+    the impl, and so does the runtime. This is Rust's orphan rule.
+    """
+    if impl.trait.key not in BUILT_IN_TRAITS:
+        return
+    types = (impl.target, *all_subterms(impl.args))
+    homes = sorted({part.module for part in types if isinstance(part, TCon) and part.module})
+    # The inputs of the REPL count as one module.
+    if any(home == impl.module or cx.world.modules[home].is_repl_input for home in homes):
+        return
+    advice = "wrap the value in a struct of this module, and implement the interface for that"
+    label = "no module defines this type, because it is built in"
+    if homes:
+        places = " or ".join(f"`{home}`" for home in homes)
+        label, advice = f"this belongs in {places}", f"move the impl there, or {advice}"
+    if not any(part is ERROR for part in types):
+        message = f"`impl {impl.title}` is not in the module of its type"
+        cx.error("E0095", message, impl.header, label=label, helps=[advice])
+
+
 def _is_unique(cx: Context, impl: ImplInfo) -> bool:
     """Return whether `impl` is the type's only implementation of the trait, or else report
     E0026.
@@ -291,8 +314,6 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
         return report(f"already derived by {how}", labels, _deriving_help(cx, info, trait.key))
     if is_foreign and trait.key in (derives or ()):
         return report("already implemented by the Python class", [], ["remove this impl"])
-    if target.module is None and has_builtin_impl(target, trait.key):
-        return report("already has a built-in implementation", [], ["remove this impl"])
     return True
 
 

@@ -302,7 +302,6 @@ def _resolve_structure(cx: Context, root: Dictionary, span: Span) -> None:
 def _is_found_by_class(cx: Context, impl: ImplInfo) -> bool:
     """Return whether the class of a receiver selects each method of an impl."""
     if impl.trait.key in OPTIONAL_TRAITS:
-        # Another orphan impl can be registered for other type arguments.
         return impl.is_registered and not impl.is_partial
     return all(map(impl.has_self, _names(impl))) and not cx.world.traits.has_rival(impl)
 

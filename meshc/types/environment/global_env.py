@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-from collections import ChainMap
-from collections.abc import Container, Iterable, Mapping
-from copy import copy
-from functools import cached_property
+from collections.abc import Iterable, Mapping
 
 from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
 from meshc.types.environment.declarations import (
@@ -33,12 +30,12 @@ class Interfaces:
         """Return the interfaces in which an attribute is true or not empty."""
         return [module for module in self.by_name.values() if getattr(module, attribute)]
 
-    def traits(self, names: Iterable[str] | None) -> Traits:
-        """Return a new index of the traits and impls of some modules, or of all for None."""
+    def traits(self, names: Iterable[str]) -> Traits:
+        """Return a new index of the traits and impls of some modules."""
         traits = Traits()
         for trait in BUILT_IN_TRAITS.values():
             traits.add_trait(trait)
-        for name in self.by_name if names is None else names:
+        for name in names:
             for trait in self.by_name[name].traits.values():
                 traits.add_trait(trait)
             for impl in self.by_name[name].impls:
@@ -58,7 +55,6 @@ class GlobalEnv:
         others: The modules that it imports, directly or indirectly. No other module can change
             its meaning.
         modules: The module itself and the `others`.
-        unused: See `ModuleScope.unused`.
     """
 
     def __init__(self, current: Interface, program: Interfaces, *, sees_all: bool = False) -> None:
@@ -67,18 +63,7 @@ class GlobalEnv:
         names = program.by_name if sees_all else reachable_from(current, program.by_name)[:-1]
         self.others = {name: program.by_name[name] for name in names}
         self.modules: Mapping[str, Interface] = {current.name: current, **self.others}
-        self.traits = program.traits(None if sees_all else self.others)
-        self.unused: Container[str] = ()
-
-    @cached_property
-    def whole(self) -> GlobalEnv:
-        """The environment with the impls of all checked modules, which the runtime may call."""
-        world = copy(self)
-        world.modules = ChainMap(self.modules, self.program.by_name)  # type: ignore[arg-type]
-        world.traits = self.program.traits(None)
-        for impl in self.current.impls:
-            world.traits.add_impl(impl)
-        return world
+        self.traits = program.traits(self.others)
 
     def service(self, ref: ClientRef) -> ServiceInfo:
         """Return the service that a client function belongs to."""

@@ -8,6 +8,7 @@ from functools import cache
 from pathlib import Path
 from random import Random
 
+from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
 from tests.fuzz.differential.generator import generate_program, indent
 from tests.fuzz.generators.random_recursion import random_recursion
 from tests.fuzz.generators.random_state import random_state
@@ -93,6 +94,7 @@ def _generated(rng: Random, *, in_modules: bool) -> Case:
         # Types with the same name need modules of their own.
         biases = [3 if part.startswith(("pub struct", "pub type")) else 1 for part in parts]
         places = rng.choices(range(len(parts)), biases, k=rng.randint(3, 5))
+        places = [at for at in places if not _separates_impl(parts, at)]
         parts = [part + BOUNDARY * (at in places) for at, part in enumerate(parts)]
     parts.append(indent("\n".join(["fn main() do", *generator.lines, "()", "end"])))
     return Case(
@@ -113,3 +115,10 @@ def corpus() -> list[str]:
         if path.with_suffix(".out").exists() and path.stat().st_size <= _MAX_CORPUS_BYTES
     ]
     return [text for text in sources if not (_IMPURE.search(text) or _LARGE_COUNT.search(text))]
+
+
+def _separates_impl(parts: list[str], at: int) -> bool:
+    """Return whether a module that ends after `at` lacks a built-in trait's impl for its type."""
+    types = re.findall(r"(?m)^(?:pub )?(?:struct|type) (\w+)", "".join(parts[: at + 1]))
+    impls = re.findall(r"(?m)^impl (\w+).* for (\w+)", "".join(parts[at + 1 :]))
+    return any(trait in BUILT_IN_TRAITS and target in types for trait, target in impls)

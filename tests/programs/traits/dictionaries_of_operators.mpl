@@ -32,10 +32,6 @@ impl Display for Wrapper do
   fn to_string(self) = "${self.items.sum()}"
 end
 
-impl Add for String do
-  fn add(self, other) = other <> self
-end
-
 struct Amount<T> do
   value :: T
 end
@@ -60,8 +56,6 @@ fn compared(a, b) = [a == b, a != b, a < b, a <= b, a > b, a >= b]
 
 fn combined(a, b) = -(a + b) + a
 
-fn plus(a, b) = a + b
-
 fn wrapped(items) = "${Wrapper { items }}"
 
 fn main() do
@@ -69,7 +63,7 @@ fn main() do
   let one = Ledger { amounts: [0.5, 0.5] }
   println("${show(empty)}, ${show(1)}, ${by_method(empty, one)}, ${by_method(2, 1)}")
   println("${compared(empty, one)} ${compared(1.0, 0.0 / 0.0)}")
-  println("${combined(empty, empty).inspect()} ${combined(1, 2)} ${plus("a", "b")}")
+  println("${combined(empty, empty).inspect()} ${combined(1, 2)}")
   println("${wrapped([1.5].take(0))} ${wrapped([1])} ${show(Wrapper { items: [1.5].take(0) })}")
   println("${show(Amount { value: 250 })} ${show(Amount { value: "a" })} ${Amount { value: true }}")
 end

@@ -60,16 +60,7 @@ end
 
 fn listed(amounts) = "${[Ledger { amounts }]}"
 
-impl Display for Atom do
-  fn to_string(self) = "atom"
-end
-
-impl Display for Tuple do
-  fn to_string(self) = "tuple"
-end
-
 fn main() do
-  println("${[:ok]} ${[(1, 2)]} ${(1, 2)}")
   let floats = Ledger { amounts: [1.5] }
   println("${Some(floats)}")
   println(listed([1.5]))

@@ -13,16 +13,10 @@ impl Reply for String do
   fn status(self) = 200
 end
 
-impl Default for Unit do
-  fn default() = ()
-end
-
 fn respond<T>(reply :: T) -> String where T: Reply = reply.line()
 
-fn make<T>() -> T where T: Default = default()
-
 fn main() do
-  let nothing :: () = make()
+  let nothing = ()
   println("${nothing.status()} ${Reply.status(())}")
   println("${respond(())}, ${respond("text")}")
 end

@@ -1,28 +1,3 @@
-# An impl of a built-in trait for a standard library type applies to direct uses of a value.
-impl Display for Queue do
-  fn to_string(self) -> String do
-    "a queue of ${Queue.size(self)}"
-  end
-end
-
-impl Display for Atom do
-  fn to_string(self) -> String do
-    "an atom"
-  end
-end
-
-impl Eq for Map do
-  fn eq(self, other) -> Bool do
-    Map.size(self) == Map.size(other)
-  end
-end
-
-impl Display for HttpResponse do
-  fn to_string(self) -> String do
-    "status ${self.status}"
-  end
-end
-
 # Standard library types that the program constructs, and types with several runtime classes.
 interface Shown do
   fn shown(self) -> String
@@ -57,8 +32,6 @@ fn show_it<T>(x :: T) -> String where T: Shown do
 end
 
 fn main() do
-  println("${Queue.push(Queue.new(), 1)} ${:ok}")
-  println("${%{1 => 2} == %{3 => 4}}")
   println(show_it(HTTP.response(200, "a")))
   println(show_it(HTTP.file("a")))
   println(show_it(HTTP.router()))

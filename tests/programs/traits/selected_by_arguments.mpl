@@ -51,12 +51,20 @@ impl From<String> for Audit do
   fn from(text) = Audit { n: String.length(text) }
 end
 
-impl Default for Numbers do
-  fn default() = [7]
+struct Seed<T> do
+  value :: T
 end
 
-impl Default for Words do
-  fn default() = ["seven"]
+type NumberSeed = Seed<Int>
+
+type WordSeed = Seed<String>
+
+impl Default for NumberSeed do
+  fn default() = Seed { value: 7 }
+end
+
+impl Default for WordSeed do
+  fn default() = Seed { value: "seven" }
 end
 
 # Each impl chooses the argument that `List` omits.
@@ -98,6 +106,6 @@ fn main() do
   let other :: Audit = convert("abc")
   println("${audit.n} ${other.n} ${both(audit)} ${audit.twice("x")}")
   println("${repeat(audit, 1)} ${repeat(audit, "y")}")
-  let words :: List = default()
-  println("${String.join(words, "")} ${first_item(1) + 1} ${first_item("a") <> "b"}")
+  let seed :: Seed = default()
+  println("${String.trim(seed.value)} ${first_item(1) + 1} ${first_item("a") <> "b"}")
 end

@@ -44,10 +44,6 @@ type Chain<T> do
   Link(T, Chain<T>)
 end deriving(Eq, Ord, Hash)
 
-impl Ord for Map do
-  fn lt(self, other) = self.size() < other.size()
-end
-
 # A type with only an impl of Eq has one hash, which needs no dictionary.
 struct Mass<U> do
   n :: Int
@@ -90,7 +86,6 @@ fn main() do
   println("${compare(m(1), m(2))} ${compare(km(1), km(2))} ${ordering([m(1)], [m(20)])}")
   println("${[m(1)].hash() == [m(2)].hash()} ${(km(1), 0).hash() == (km(2), 0).hash()}")
 
-  println("${[%{1 => 2}] < [%{}]} ${List.sort([%{1 => 2}, %{}])} ${compare(%{1 => 2}, %{1 => 2})}")
   let far = [km(1), km(3), km(2)]
   println("${ns(List.sort(far))} ${ns(List.sort([m(30), m(12), m(11)]))}")
   println("${List.sort_by([1, 3, 2], km)} ${List.min_by([1, 3, 2], km)} ${List.max_by([1, 3], km)}")

@@ -39,26 +39,6 @@ impl Iterable for Scores do
   fn iter(self) = self.by_name
 end
 
-impl Iterable for Int do
-  type Item = Int
-  type Iter = Range
-  fn iter(self) = 0..self
-end
-
-type Pair = (Int, Int)
-
-impl Iterable for Pair do
-  type Item = Int
-  type Iter = List<Int>
-  fn iter(self) = [Tuple.first(self), Tuple.second(self)]
-end
-
-impl Neg for Pair do
-  fn neg(self) = (-Tuple.first(self), -Tuple.second(self))
-end
-
-fn negated(value) = -value
-
 fn doubled<C>(items :: C) where C: Iterable<Int> = for item in items do
   item * 2
 end
@@ -76,7 +56,5 @@ fn main() do
   println("${List.collect(Iter.zip(numbers, lists))} ${Set.collect(numbers)}")
   println("${List.collect(Iter.flat_map([1, 2], fn _ -> numbers end))}")
   println("${List.collect(Iter.from([7, 8]).zip(lists))} ${[numbers].map(Iter.count)}")
-  println("${for n in 3 do n * 2 end} ${doubled(2)} ${Iter.sum(4)}")
-  println("${for n in (1, 2) do n end} ${doubled(-(1, 2))} ${negated((3, 4))}")
   println("${List.collect(Scores { by_name: %{"a" => 1} })}")
 end

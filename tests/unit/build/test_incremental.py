@@ -117,7 +117,7 @@ def extended(sources: dict[str, str], **additions: str) -> dict[str, str]:
 
 def test_file_that_nothing_imports_affects_no_other_module() -> None:
     built(SHAPES)
-    text = "import Base\n" + SIZED.format("Tag") + DISPLAY.format("Tag")
+    text = "import Base\n" + SIZED.format("Tag")
     for name in ("Aside", "Zone"):
         build = verified_build(inputs_of(SHAPES | {name.lower(): text}))
         assert work(build) == (name, "")

@@ -12,11 +12,7 @@ from meshc.build.module_store import ModuleStore
 from meshc.tools.testing.targets import program_of, project_modules
 from tests.support import forking
 
-SHOP = """pub struct Item do
-  name :: String
-end
-
-let seen = %{}
+SHOP = """let seen = %{}
 
 pub fn remembered() = seen
 
@@ -24,7 +20,7 @@ pub fn called(action) -> Int do
   action(2)
 end
 
-pub fn label(item :: Item) -> String do
+pub fn label(item) -> String do
   "<${item}>"
 end
 """
@@ -43,11 +39,14 @@ test("waits") do
 end
 """,
     "shows": """import Shop
-impl Display for Item do
+struct Ware do
+  name :: String
+end
+impl Display for Ware do
   fn to_string(self) = "item " <> self.name
 end
 test("shows") do
-  assert_eq(Shop.label(Item { name: "tea" }), "<item tea>")
+  assert_eq(Shop.label(Ware { name: "tea" }), "<item tea>")
 end
 """,
     "texts": """import Shop

@@ -74,8 +74,3 @@ def test_each_variant_has_an_independent_shape() -> None:
     assert old["Dot"] == new["Dot"] == ""
     assert old["Circle"] == new["Circle"] != ""
     assert old["Box"] != new["Box"]
-
-
-def test_shape_of_a_generic_type_without_arguments_is_deterministic() -> None:
-    text = "struct Box<T> do\n  item :: T\nend\nstruct It do\n  a :: Box\n  b :: Box\nend\n"
-    assert shapes(text)["It"] == shapes(text)["It"]

@@ -332,20 +332,6 @@ def test_the_project_is_not_run_until_an_input_needs_it(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_impl_of_a_module_that_no_input_imports_applies_inside_collections(tmp_path: Path) -> None:
-    display = 'impl Display for Tag do\n  fn to_string(self) -> String = "tag"\nend\n'
-    files = {
-        "main.mpl": "",
-        "base.mpl": "pub struct Tag do\n  x :: Int\nend\npub fn tag() = Tag { x: 1 }\n",
-        "format.mpl": f"import Base\n{display}",
-    }
-    write_files(tmp_path, files)
-    shown = 'println("${Base.tag()} ${[Base.tag()]}")\n'
-    done = repl(f"import Base\n{shown}import Format\n{shown}", tmp_path)
-    assert [line for line in done.stdout.splitlines() if "[" in line] == ["tag [tag]"] * 2
-
-
-@pytest.mark.slow
 def test_reload_uses_new_code_and_counts_processes_on_old_code(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = println(1)\n")
     module = tmp_path / "tax.mpl"

@@ -118,11 +118,6 @@ HIDDEN_EFFECTS = {
     "Display of a field": ('"${Crate { dice: [] }}"', DISPLAY, RANDOM),
     "Display in a generic function": (f"text([{DIE}])", DISPLAY + 'fn text(x) = "${x}"', RANDOM),
     "Display in the library": (f"[[{DIE}]].map(String.from)", DISPLAY, RANDOM),
-    "Display of a built-in type": (
-        '"${Workflow.now()}"',
-        impl("Display", 'to_string(self) -> String = "${roll()}"', "DateTime"),
-        RANDOM,
-    ),
     "Debug": (f"IO.inspect({DIE})", impl("Debug", 'inspect(self) -> String = "${roll()}"'), RANDOM),
     "Eq": (f"Some({DIE}) == None", EQ, RANDOM),
     "Eq in the library": (f"[{DIE}] |> List.dedup()", EQ, RANDOM),

@@ -16,7 +16,6 @@ STORE = "interface Store do fn put(self, key :: Int) -> Int end\nimpl Store for 
 PICK = "interface Pick do fn pick(self, x :: U) -> U end\nimpl Pick for "
 DISPLAY = 'impl Display for Box where T: Area do fn to_string(self) = "${self.value.area()}" end\n'
 EQ = "impl Eq for Box do fn eq(self, other) = self.value.area() == other.value.area() end\n"
-ORD = "impl Ord for Map do fn lt(self, other) = true end\n"
 BAD = 'Box { value: "s" }'
 
 

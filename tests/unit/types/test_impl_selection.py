@@ -6,6 +6,10 @@ from typing import Any
 
 import pytest
 
+from meshc.build.pipeline import CompilationFailed
+from meshc.source import Source
+from meshc.tools.repl.session import Session
+
 LIBRARY = """
 @ lib.mpl
 pub interface Handles<E> do
@@ -30,7 +34,6 @@ impl Handles<String> for Bool do fn handle(self, event) = "text" end
 """
 NUMBERS = 'impl Describe for Numbers do fn describe(self) = "numbers" end\n'
 WORDS = 'impl Describe for Words do fn describe(self) = "words" end\n'
-DISPLAY = 'impl Display for Numbers do fn to_string(self) = "numbers" end\n'
 OWN_DISPLAY = """
 struct Cell<T> do
   item :: T
@@ -53,7 +56,6 @@ impl Display for Count do fn to_string(self) = "count" end
             'fn f() = description(%{1 => "a"})',
             "E0006",
         ),
-        (DISPLAY + 'fn f(x) = "${Box { item: x }}"\nfn g() = f(true)', "E0001"),
         (OWN_DISPLAY + 'fn f(x) = "${[Cell { item: x }]}"\nfn g() = f(true)', "E0001"),
         (
             "interface First do\n  type Item\n  fn first(self) -> Self.Item\nend\n"
@@ -93,3 +95,29 @@ def test_overlapping_impls_conflict_where_both_are_imported(
     main = f"import First\n{imports}fn main() = ()\n"
     checked = check_project(f"{LIBRARY.lstrip()}{main}@ first.mpl\n{module}@ second.mpl\n{module}")
     assert [diagnostic.code for diagnostic in checked.diagnostics] == codes
+
+
+def test_inputs_of_the_repl_count_as_one_module() -> None:
+    session = Session()
+
+    def enter(text: str) -> None:
+        source = Source("<repl>", text)
+        for part in session.parts(source):
+            session.accept(session.prepare(source, part))
+
+    display = 'impl Display for {} do fn to_string(self) = "text" end'
+    enter("struct Tag do x :: Int end")
+    enter(display.format("Tag"))
+    with pytest.raises(CompilationFailed) as failure:
+        enter(display.format("Atom"))
+    assert [error.code for error in failure.value.diagnostics] == ["E0095"]
+
+
+def test_value_of_an_earlier_input_of_the_repl_stays_generic() -> None:
+    session = Session()
+    for text in ('let show = fn x -> "${x}" end', 'show(1) <> show("a")'):
+        source = Source("<repl>", text)
+        (part,) = session.parts(source)
+        prepared = session.prepare(source, part)
+        session.accept(prepared)
+    assert prepared.type == "String"

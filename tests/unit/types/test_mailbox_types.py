@@ -196,7 +196,7 @@ def test_a_pid_that_is_written_with_its_service_checks_messages(check: Check, se
 
 def test_values_without_state_are_generalized(check: Check) -> None:
     body = f"""
-        let p = spawn(show)
+        let p :: Pid = spawn(show)
         {TWO_TYPES}
         let server = spawn(echo)
         send(server, (1, spawn(keep, [])))

@@ -102,13 +102,6 @@ def test_views_of_different_modules_need_different_names() -> None:
     assert "two views have the name `http_log`" in error
 
 
-def test_impl_that_the_digest_cannot_cover_is_an_error() -> None:
-    orders = viewing('"${[S { n }]}"', "pub struct S do n :: Int end")
-    impl = 'from Orders import S\nimpl Display for S do fn to_string(self) -> String = "" end'
-    (error,) = errors_of(main=impl, orders=orders)
-    assert "may call an impl in a module that `Orders` does not import" in error
-
-
 def test_relation_is_named_in_snake_case() -> None:
     names = ["Main.OpenOrder", "Shop.Audit.HTTPLog", "Top10List", "Main.OrderV2"]
     assert [*map(relation_name, names)] == ["open_order", "http_log", "top10_list", "order_v2"]

@@ -7,14 +7,13 @@ from collections.abc import Iterator
 from meshc.diagnostics.diagnostic import Label
 from meshc.source import Span
 from meshc.types.constraints.solver import Context
-from meshc.types.declarations.reachable_code import Modules, Step, Use, definitions_of
-from meshc.types.durable.determinism.code_digest import code_digest
+from meshc.types.declarations.reachable_code import Modules, Step, Use
 from meshc.types.durable.determinism.effects import Effect, class_of, effect_of
 from meshc.types.durable.determinism.outline import version_of
 from meshc.types.durable.determinism.placement import report_misplaced
 from meshc.types.durable.determinism.possible_code import PossibleCode, initializers, is_checked
 from meshc.types.durable.determinism.top_level_values import startup_effects
-from meshc.types.environment.refs import FunctionRef, GlobalRef, library_name
+from meshc.types.environment.refs import GlobalRef, library_name
 from meshc.types.typed import Function, TypedModule
 from meshrt.library.determinism import Determinism
 
@@ -27,56 +26,19 @@ def check_determinism(cx: Context, modules: Modules) -> None:
     for workflow in _workflows(cx.typed):
         # A helper can have many effects, and moving its call into a step corrects all of them.
         reported: set[Span] = set()
-        for use, effect in _violations(cx, modules, cx.typed, workflow):
+        for use, effect in _violations(cx, modules, workflow):
             labels = use.labels(_label(effect))
             if labels[0].span not in reported:
                 reported.add(labels[0].span)
                 _report(cx, workflow, use, effect, labels)
         for declared in cx.typed.workflows:
             if declared.definition is workflow.clauses[0]:
-                code = PossibleCode(cx.world.whole, modules).add_clauses(workflow.clauses, cx.typed)
+                code = PossibleCode(cx.world, modules).add_clauses(workflow.clauses, cx.typed)
                 declared.may_compensate = any(
                     library_name(use.ref).partition("/")[0] == "Workflow.on_failure" for use in code
                 )
                 if not reported:
-                    declared.version = version_of(cx.world.whole, modules, declared.ref).to_json()
-    _check_foreign_impls(cx, modules)
-
-
-def _check_foreign_impls(cx: Context, modules: Modules) -> None:
-    """Check the workflows of earlier modules again if this one has impls for their types.
-
-    Dispatch at run time finds these impls, although the earlier modules cannot see them.
-    """
-    name = cx.scope.name
-    impls = [impl for impl in cx.world.current.impls if impl.head[0] != name]
-    for other in [m.name for m in cx.world.program.having("uses_workflows")] if impls else ():
-        if not is_checked(modules, other):
-            continue
-        for declared in modules[other].workflows:
-            code = PossibleCode(cx.world.whole, modules)
-            refs = (
-                use.ref
-                for use in code.add_clauses(
-                    definitions_of(modules[other], declared.ref), modules[other]
-                )
-            )
-            if own := dict.fromkeys(
-                r for r in refs if isinstance(r, FunctionRef) and r.module == name
-            ):
-                methods = [definitions_of(cx.typed, ref) for ref in own]
-                digest = code_digest(cx.world.whole, modules, methods, None)
-                cx.typed.workflow_impls[declared.stored_name] = digest
-        for workflow in _workflows(modules[other]):
-            if any(_violations(cx, modules, modules[other], workflow, hidden_module=name)):
-                continue
-            for use, effect in _violations(cx, modules, modules[other], workflow):
-                labels = use.labels(_label(effect))
-                local = [label for label in labels if label.source is cx.typed.source]
-                first = local[0] if local else Label(impls[0].header, "the workflow may use this")
-                rest = [label for label in labels if label is not first]
-                _report(cx, workflow, use, effect, [first, *rest])
-                break
+                    declared.version = version_of(cx.world, modules, declared.ref).to_json()
 
 
 def _workflows(module: TypedModule) -> list[Function]:
@@ -84,16 +46,12 @@ def _workflows(module: TypedModule) -> list[Function]:
 
 
 def _violations(
-    cx: Context,
-    modules: Modules,
-    module: TypedModule,
-    workflow: Function,
-    hidden_module: str | None = None,
+    cx: Context, modules: Modules, workflow: Function
 ) -> Iterator[tuple[Use, Effect | None]]:
     """Yield each use that the body must not make. The effect is None if only a step may make it."""
-    search = PossibleCode(cx.world.whole, modules, hidden_module=hidden_module)
+    search = PossibleCode(cx.world, modules)
     values: set[GlobalRef] = set()
-    for use in search.add_clauses(workflow.clauses, module):
+    for use in search.add_clauses(workflow.clauses, cx.typed):
         ref = use.ref
         effect = effect_of(cx.world, use)
         if effect is not None:

@@ -73,7 +73,6 @@ class PossibleCode:
         world: The declarations that are visible to the module that is being checked.
         modules: The modules whose code is followed.
         with_values: Whether to enter the functions that are mentioned without being called.
-        hidden_module: A module whose impls the search ignores.
         children_of: Returns the children of a node that the search visits.
     """
 
@@ -83,14 +82,12 @@ class PossibleCode:
         modules: Modules,
         *,
         with_values: bool = True,
-        hidden_module: str | None = None,
         children_of: Callable[[TypedModule, tree.Node], list[tree.Node]] = lambda _, n: children(n),
     ) -> None:
         self._children_of = children_of
         self._world = world
         self._modules = modules
         self._with_values = with_values
-        self._hidden_module = hidden_module
         # An entry without a `ref` is a clause or an initializer. Any other is an implicit call.
         self._queue: deque[Use] = deque()
         self._entered: set[tree.Node] = set()
@@ -175,9 +172,6 @@ class PossibleCode:
         """Schedule the functions that a node calls without naming them."""
         node, module = use.node, use.module
         self._pass(use, self._passed.callees(use))
-        if module.generalizes_by_class:
-            needed = [*module.dictionaries.get(node, ()), module.dispatch.get(node)]
-            self._look_up(use, (d for d in needed if d and free_variables([d.type])))
         if isinstance(node, tree.Interpolation):
             for part in node.parts:
                 if not isinstance(part, str):
@@ -227,9 +221,7 @@ class PossibleCode:
         """Schedule the methods that a dispatch selects for values of `classes`."""
         trait, method = dispatch
         for impl in self._world.traits.impls_of(trait):
-            if impl.class_name not in classes or impl.module == self._hidden_module:
-                continue
-            if impl.module in self._world.unused:
+            if impl.class_name not in classes:
                 continue
             if method is not None:
                 self._call_method(use, impl, method)

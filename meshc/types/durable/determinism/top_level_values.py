@@ -10,7 +10,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from meshc.syntax import tree
-from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Use, definitions_of
 from meshc.types.durable.determinism.effects import Effect, class_of, name_of
 from meshc.types.durable.determinism.possible_code import (
@@ -19,6 +18,7 @@ from meshc.types.durable.determinism.possible_code import (
     is_checked,
     parts_of,
 )
+from meshc.types.environment.declarations import Interface
 from meshc.types.environment.global_env import GlobalEnv, Interfaces
 from meshc.types.environment.refs import (
     ClientRef,
@@ -63,25 +63,6 @@ def _advice(name: str) -> str:
     return f"replace the top-level `let {name}` with a function, and call that"
 
 
-def check_earlier_lets(cx: Context, modules: Modules) -> None:
-    """Report a `let` of this module that an earlier one's `let` reads through an orphan impl."""
-    name = cx.scope.name
-    impls = [i for i in cx.world.current.impls if i.is_registered and i.head[0] != name]
-    for other in cx.world.others if impls and cx.typed.globals else ():
-        search = PossibleCode(cx.world.whole, modules, with_values=False)
-        for let in modules[other].globals if is_checked(modules, other) else ():
-            search.add(let.value, modules[other])
-        for use in search:
-            if isinstance(use.ref, GlobalRef) and use.ref.module == name:
-                cx.error(
-                    "E0004",
-                    f"`{use.ref.name}` is not initialized yet when {other} uses it",
-                    use.node.span,
-                    label=f"the `let`s of {other} run first, and reach this through an impl",
-                    helps=[_advice(use.ref.name)],
-                )
-
-
 def lets_of_workflows(modules: Sequence[TypedModule]) -> set[tree.Let]:
     """Return the top-level `let`s that the bodies of a checked program's workflows may read."""
     world, all_modules = program_world(modules)
@@ -95,9 +76,9 @@ def lets_of_workflows(modules: Sequence[TypedModule]) -> set[tree.Let]:
 
 def program_world(modules: Sequence[TypedModule]) -> tuple[GlobalEnv, Modules]:
     """Return the arguments of a `PossibleCode` that searches a whole checked program."""
-    *others, last = modules
-    world = GlobalEnv(last.interface, Interfaces({m.name: m.interface for m in others})).whole
-    return world, Modules(last, {module.name: module for module in modules})
+    interfaces = Interfaces({module.name: module.interface for module in modules})
+    world = GlobalEnv(Interface(""), interfaces, sees_all=True)
+    return world, Modules(modules[-1], {module.name: module for module in modules})
 
 
 def lets_read_by(modules: Modules, code: Iterable[Use]) -> set[tree.Let]:

@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
-from meshc.diagnostics.diagnostic import Label
 from meshc.source import Span
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Step, Use, definitions_of
@@ -56,7 +55,6 @@ def check_views(cx: Context, modules: Modules) -> None:
                     helps=[effect.advice],
                 )
         _set_digests(cx, modules, entity, view)
-    _check_foreign_impls(cx, modules)
 
 
 def _views(module: TypedModule) -> Iterator[tuple[str, EntityInfo, ViewInfo]]:
@@ -67,7 +65,7 @@ def _views(module: TypedModule) -> Iterator[tuple[str, EntityInfo, ViewInfo]]:
 
 def _violations(cx: Context, modules: Modules, view: ViewInfo) -> Iterator[tuple[Use, Effect]]:
     values: set[GlobalRef] = set()
-    for use in PossibleCode(cx.world.whole, modules).add_clauses(view.clauses, cx.typed):
+    for use in PossibleCode(cx.world, modules).add_clauses(view.clauses, cx.typed):
         ref = use.ref
         if (effect := _effect(cx, modules, use)) is not None:
             yield use, effect._replace(advice=_USE_HANDLER)
@@ -109,40 +107,9 @@ def _set_digests(cx: Context, modules: Modules, entity: EntityInfo, view: ViewIn
     stored_fields = view.row.stored_fields if view.row else {}
     sources = [stored_fields.get(name, name) for name, _, _ in view.columns]
     relation = view.name, types, view.columns, sources, view.indexes
-    view.digest = code_digest(cx.world.whole, modules, functions, relation)
+    view.digest = code_digest(cx.world, modules, functions, relation)
     if view.row is not None:
         view.column_digests = {
-            name: column_digest(cx.world.whole, modules, functions, entity, view.row, name)
+            name: column_digest(cx.world, modules, functions, entity, view.row, name)
             for name, _, _ in view.columns
         }
-
-
-def _check_foreign_impls(cx: Context, modules: Modules) -> None:
-    """Report an impl of this module that the view of an earlier module may call.
-
-    Dispatch at run time finds such an impl, but the view's digest cannot cover it.
-    """
-    current = cx.scope.name
-    impls = [impl for impl in cx.world.current.impls if impl.head[0] != current]
-    for other in [m.name for m in cx.world.program.having("view_names")] if impls else ():
-        if not is_checked(modules, other):
-            continue
-        for name, _, view in _views(modules[other]):
-            search = PossibleCode(cx.world.whole, modules)
-            for use in search.add_clauses(view.clauses, modules[other]):
-                if isinstance(use.ref, FunctionRef) and use.ref.module == current:
-                    _report_foreign_impl(cx, f"{other}.{name}", other, use, use.ref)
-                    break
-
-
-def _report_foreign_impl(cx: Context, entity: str, module: str, use: Use, ref: FunctionRef) -> None:
-    method = definitions_of(cx.typed, ref)[0]
-    labels: list[Label] = use.labels(f"this may call `{method.name}`")
-    cx.error(
-        "E0087",
-        f"the view of `{entity}` may call an impl in a module that `{module}` does not import",
-        method.name_span,
-        label="a change of this method would leave the view's rows stale",
-        labels=labels,
-        helps=[f"move the impl into the module of its type, or into one that `{module}` imports"],
-    )

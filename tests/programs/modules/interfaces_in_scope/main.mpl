@@ -1,5 +1,4 @@
-# Neither an interface inside a dependency nor a module that nothing imports changes this program.
-import Point
+# An interface inside a dependency does not change this program.
 import Textkit
 
 fn allowed(roles, role) = roles.contains(role)
@@ -14,5 +13,4 @@ fn main() do
   println(
     "${allowed(roles, "admin")} ${roles.contains("admin")} ${Textkit.mentions(roles, "admin")}"
   )
-  println("${[Point { x: 1 }]}")
 end

@@ -1,4 +1,0 @@
-import Labels
-import Words
-
-fn main() = println("${Labels.title()} ${[Word { text: "a" }]}")

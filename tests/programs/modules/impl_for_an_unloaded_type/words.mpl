@@ -1,3 +1,0 @@
-pub struct Word do
-  text :: String
-end deriving(Debug)

@@ -1,7 +1,0 @@
-pub struct Point do
-  x :: Int
-end
-
-let origin = "${[Point { x: 0 }]}"
-
-pub fn text() = origin
