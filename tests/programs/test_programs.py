@@ -38,13 +38,16 @@ import pytest
 
 from meshc.build.pipeline import CompilationFailed, analyse_program, compile_program
 from meshc.build.program import ENTRY_MODULE
+from meshc.cli.commands.check import check
 from meshc.diagnostics import render, render_json
 from meshc.discovery import discover
+from meshc.reporting.reporter import Reporter
+from meshc.tools.ide.workspace import Workspace
 from meshrt.testing import assertions
 from tests.fuzz.differential import compare
 from tests.mutations.entries import ROOT
 from tests.mutations.entries import load as load_mutations
-from tests.support import forking
+from tests.support import forking, tiers
 
 PROGRAMS = Path(__file__).parent
 TIMEOUT = 60
@@ -346,6 +349,31 @@ def test_rejected_program(program: Path, monkeypatch: pytest.MonkeyPatch) -> Non
             inside = Path(span["file"]).stat().st_size if "file" in span else size
             assert 0 <= span["start"] <= span["end"] <= inside
             assert report["code"] == "P0001" or span["end"] - span["start"] < size
+
+
+@pytest.mark.parametrize("program", tiers.sampled(_programs(".codes"), every=12), ids=_name)
+def test_editor_reports_the_same_as_check_and_build(
+    program: Path, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.chdir(program.parent)
+    workspace = Workspace(discover(program.name))
+    edited = []
+    for analysis in workspace.analyses().values():
+        # The editor shows a diagnostic in the file whose analysis has it.
+        assert all(found.source is analysis.source for found in analysis.diagnostics)
+        edited += map(render_json, analysis.diagnostics)
+    assert workspace.problem is None
+
+    check(discover(program.name), Reporter(json=True))
+    checked = [line for line in capfd.readouterr().err.splitlines() if '"C0001"' not in line]
+    assert edited == checked
+
+    # `meshc check` uses a workspace for a single file, so compare with the compiler too.
+    try:
+        built = compile_program(discover(program.name))[1]
+    except CompilationFailed as failed:
+        built = failed.diagnostics
+    assert edited == [*map(render_json, built)]
 
 
 CHECKED_VIA_CLI = (
