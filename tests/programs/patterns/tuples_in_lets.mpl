@@ -1,5 +1,6 @@
 # `let (a, b) = …` in every position where it is allowed.
 let (lo, hi) = (1, 10)
+
 fn range() = (lo, hi)
 
 let (x, (y, _)) = (1, ("two", 3.0))

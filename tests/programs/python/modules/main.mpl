@@ -2,8 +2,7 @@ from Numbers import Fraction, Share, Deque, fraction, deque, pop
 
 type Ratio = Fraction
 
-@python("textwrap.shorten(text, width)", :here)
-fn short(text :: String, width :: Int) -> String
+@python("textwrap.shorten(text, width)", :here) fn short(text :: String, width :: Int) -> String
 
 @python("string.Template") type Template
 @python("string.Template", :here) fn template(text :: String) -> Template
