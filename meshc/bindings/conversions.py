@@ -111,7 +111,7 @@ class InboundConversions(Conversions):
         result, function = self.f.names.claim("result"), self.f.names.claim("function")
         convert = f"lambda {result}: {self.result(type_.result, result)}"
         if self.crosses_threads:
-            caller = self.runtime("in_process", "meshrt.python.inbound_calls")
+            caller = self.runtime("in_process", "meshrt.python.hosting.inbound_calls")
         else:
             caller = self.runtime("in_place", "meshrt.python.exception_mapping")
         called = f"{caller}({', '.join([convert, function, *arguments])})"
@@ -127,14 +127,14 @@ class InboundConversions(Conversions):
         names = [self.f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
         arguments = [self.to_python(t, name) for t, name in zip(type_.params, names, strict=True)]
         result, function = self.f.names.claim("result"), self.f.names.claim("function")
-        wait = self.runtime("awaited", "meshrt.python.awaitables")
+        wait = self.runtime("awaited", "meshrt.python.calls.awaitables")
         awaited = f"{wait}({result}, {self.kept_class(type_.result)})"
         convert = (
             f"lambda {result}: {bind_early(result, awaited, self.received(type_.result, result))}"
         )
         checked = f"{self.runtime('to_function')}({value})"
         if self.crosses_threads:
-            aside = self.runtime("aside", "meshrt.python.thread")
+            aside = self.runtime("aside", "meshrt.python.calls.thread")
             listed = "".join(f"{part}, " for part in arguments)
             return f"{aside}({checked}, lambda {', '.join(names)}: ({listed}), {convert})"
         called = self.runtime("call_callback", "meshrt.python.exception_mapping")

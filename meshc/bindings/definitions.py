@@ -103,7 +103,7 @@ class Definitions:
 
         tags = hint(module, map_of(STRING, STRING), "given")
         options = {"priority": "int", "delay": self._duration_hint(), "tags": tags}
-        connection = ("transaction", module.runtime("meshrt.python.databases", "Connection"))
+        connection = ("transaction", module.runtime("meshrt.python.steps.databases", "Connection"))
         # A parameter keeps its name, so a new option never changes the meaning of a call.
         routine = FunctionBuilder(
             module,
@@ -117,7 +117,7 @@ class Definitions:
         )
         *_, routine.transaction = routine.options
         run_id, *arguments = routine.arguments()
-        start = module.runtime("meshrt.workflows.api", "start")
+        start = module.runtime("meshrt.durable.workflows.operations.api", "start")
         keywords = map("{}={}".format, options, routine.options)
         called = f"{module.runtime(WORKFLOWS, 'with_options')}({start}, {', '.join(keywords)})"
         body = routine.call(run, called, [run_id, workflow, *arguments])
@@ -125,7 +125,7 @@ class Definitions:
         methods = [routine.definition("start", result, body, self.hidden, doc)]
 
         routine = self._routine(function.name, parameters[:1])
-        handle = module.runtime("meshrt.workflows.api", "handle")
+        handle = module.runtime("meshrt.durable.workflows.operations.api", "handle")
         body = routine.call(run, handle, [*routine.arguments(), workflow])
         methods.append(routine.definition("handle", result, body, self.hidden))
         methods += self._searches(function.name, workflow, run)
@@ -160,7 +160,7 @@ class Definitions:
         routine = FunctionBuilder(
             module, name, [], crosses_threads=True, is_request=True, options=filters
         )
-        count = module.runtime("meshrt.workflows.listing", "count")
+        count = module.runtime("meshrt.durable.workflows.operations.listing", "count")
         called = f"{module.runtime(WORKFLOWS, 'with_options')}({count}, {keywords(routine)})"
         body = routine.call(INT, called, [workflow])
         doc = "Return the number of the matching runs."
@@ -182,7 +182,7 @@ class Definitions:
             ("schedules", request([("after", STRING), ("limit", INT)]), _SCHEDULES),
         ):
             routine.required = {keywords[0][0]}
-            function = module.runtime("meshrt.workflows.schedule_api", method)
+            function = module.runtime("meshrt.durable.workflows.operations.schedule_api", method)
             values = ", ".join([function, *map("{}={}".format, options, routine.options)])
             arguments = routine.arguments()
             arguments.insert(2 if method == "schedules" else 1, workflow)
@@ -216,7 +216,7 @@ class Definitions:
         """Return code for a compiled function as a value, wrapped in `Suspending` if necessary."""
         if unit not in self.module.effects.suspending:
             return raw
-        return f"{self.module.runtime('meshrt.process', 'Suspending')}({raw})"
+        return f"{self.module.runtime('meshrt.process.api', 'Suspending')}({raw})"
 
     # ------------------------------------------------------------------ types
 
@@ -321,7 +321,7 @@ class Definitions:
             node.name, name_parameters([node.params], type_.params), crosses_threads=True
         )
         entry = module.definition(module.typed.name, ("actor", node.name))
-        spawn = module.runtime("meshrt.process", "spawn")
+        spawn = module.runtime("meshrt.process.api", "spawn")
         body = routine.call(type_.result, spawn, [entry, *routine.arguments()])
         spawn_method = routine.definition(
             "spawn", hint(module, type_.result, "got"), body, self.hidden
@@ -370,7 +370,7 @@ class Definitions:
             method = public_name(client_name) + ("_" if client_name in ("pid", "named") else "")
             doc = with_raises(module, None, type_.result)
             lines.append(ast.unparse(routine.definition(method, result, body, self.hidden, doc)))
-        base = module.runtime("meshrt.python.client", "Client")
+        base = module.runtime("meshrt.python.clients.client", "Client")
         return self._named_class(f"{public}({base})", lines)
 
     def _duration_hint(self) -> str:
@@ -409,7 +409,7 @@ class Definitions:
                 is_request=True,
                 options=options,
             )
-            request = module.runtime("meshrt.python.client", "entity_request")
+            request = module.runtime("meshrt.python.clients.client", "entity_request")
             called = module.definition(module.typed.name, ("client", name, client_name))
             keywords = [
                 f"{option}={handler_params}"

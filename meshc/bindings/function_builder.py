@@ -102,14 +102,14 @@ class FunctionBuilder:
 
     def in_process(self, convert: str, function: str, arguments: list[str]) -> str:
         """Return an expression that calls `function` in a new process, or as a client."""
-        source, name = "meshrt.python.inbound_calls", "in_process"
+        source, name = "meshrt.python.hosting.inbound_calls", "in_process"
         if self.transaction:
-            source, name = "meshrt.workflows.transactional_start", "start_in"
+            source, name = "meshrt.durable.workflows.operations.transactional_start", "start_in"
             convert = f"{self.transaction}, {convert}"
         elif self.is_request:
-            source, name = "meshrt.python.cluster_calls", "in_cluster"
+            source, name = "meshrt.python.hosting.cluster_calls", "in_cluster"
         elif self.is_service:
-            source, name = "meshrt.python.client", "call_service"
+            source, name = "meshrt.python.clients.client", "call_service"
         caller = self.module.runtime(source, f"{name}_async" if self.awaits else name)
         called = f"{caller}({', '.join([convert, function, *arguments])})"
         return f"await {called}" if self.awaits else called

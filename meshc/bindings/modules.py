@@ -20,7 +20,7 @@ from meshc.ranges.analysis import Ranges
 from meshc.syntax import tree
 from meshc.syntax.soft_keywords import is_test_file
 from meshc.types.typed import TypedModule
-from meshrt.loading.loader import WRAPPER_ROOT
+from meshrt.system.loading.loader import WRAPPER_ROOT
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,7 +32,7 @@ class Binding:
 
 
 def wrapper_sources(effects: Effects, inputs: Inputs) -> dict[str, str]:
-    """Return the input of `meshrt.loading.loader.compile_wrappers` for a program."""
+    """Return the input of `meshrt.system.loading.loader.compile_wrappers` for a program."""
     return {
         binding.name: ast.unparse(binding.source)
         for binding in bindings(effects, inputs, WRAPPER_ROOT)
@@ -68,7 +68,7 @@ def _import_submodules(source: ast.Module, root: str, places: list[str]) -> None
     for position, group in ((len(source.body), places[at + 1 :]), (2, places[:at])):
         if group:
             source.body[position:position] = ast.parse(
-                "from meshrt.python.name_lookup import import_wrappers as __mesh_import__\n"
+                "from meshrt.python.imports.name_lookup import import_wrappers as __mesh_import__\n"
                 f"__mesh_import__({[root + place for place in group]!r})"
             ).body
 
@@ -139,7 +139,7 @@ class _Module:
         definitions = [statement for statement in body if statement is not None]
         self.exported = {name for statement in definitions for name in _defined_names(statement)}
         if make.bound_classes:
-            lazy = module.runtime("meshrt.python.name_lookup", "lazy_classes")
+            lazy = module.runtime("meshrt.python.imports.name_lookup", "lazy_classes")
             arguments = python_name(typed.name), make.bound_classes
             definitions += ast.parse(f"__getattr__ = {lazy}{arguments!r}").body
             self.exported.update(make.bound_classes)
@@ -149,13 +149,13 @@ class _Module:
             definitions[:0] = ast.parse(f"from {module.paths[typed.name]} import {listed}").body
             self.exported |= plain or set()
         if is_test_file(typed.source.path):
-            missing = module.runtime("meshrt.python.project_package", "missing_from_test")
+            missing = module.runtime("meshrt.python.imports.project_package", "missing_from_test")
             definitions += ast.parse(f"__getattr__ = {missing}").body
         return ast.Module([*self._head(make.left_out), *definitions], [])
 
     def _start(self) -> ast.stmt:
         """Return the statement that loads the program when the package is imported."""
-        load = self.module.runtime("meshrt.python.name_lookup", "load_program")
+        load = self.module.runtime("meshrt.python.imports.name_lookup", "load_program")
         modules = [*map(python_name, self.effects.modules)]
         return ast.parse(f"{load}({modules!r})").body[0]
 

@@ -22,12 +22,12 @@ _SCALARS = {"Int": "int", "Float": "float", "String": "str", "Bool": "bool", "By
 _ABSTRACT = {"List": "Sequence", "Map": "Mapping", "Set": "Set"}
 _CONCRETE = {"List": "list", "Map": "dict", "Set": "set"}
 
-WORKFLOWS = "meshrt.workflows.python"
+WORKFLOWS = "meshrt.durable.workflows.python"
 """The module with the Python classes of the types of workflows."""
 
-GROUPS = "meshrt.python.group_handle"
-STREAMS = "meshrt.python.stream_handle"
-NAMES = "meshrt.python.name_handle"
+GROUPS = "meshrt.python.clients.group_handle"
+STREAMS = "meshrt.python.clients.stream_handle"
+NAMES = "meshrt.python.clients.name_handle"
 
 # The module and class name for each type. The module is empty for built-in classes.
 _OBJECTS = {
@@ -35,7 +35,7 @@ _OBJECTS = {
     "DateTime": ("datetime", "datetime"),
     "Decimal": ("decimal", "Decimal"),
     "Name": (NAMES, "NameHandle"),
-    "Pid": ("meshrt.python.pid_handle", "PidHandle"),
+    "Pid": ("meshrt.python.conversion.pid_handle", "PidHandle"),
     "RunState": (WORKFLOWS, "RunState"),
     "RunStatus": (WORKFLOWS, "RunStatus"),
     "ScheduleInfo": (WORKFLOWS, "ScheduleInfo"),
@@ -72,7 +72,7 @@ def hint(module: BindingContext, type_: Type, way: Way) -> str:
 
 def declared_hint(module: BindingContext, info: StructInfo) -> str:
     """Return the hint of a bound struct: a call that imports the class when it is evaluated."""
-    find = module.runtime("meshrt.python.name_lookup", "declared_class")
+    find = module.runtime("meshrt.python.imports.name_lookup", "declared_class")
     return f"{find}({info.bound_class!r}, {python_name(str(info.module))!r})"
 
 

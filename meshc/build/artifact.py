@@ -29,9 +29,9 @@ from meshc import __version__
 from meshc.build.program import ENTRY_MODULE, Program
 from meshc.confinement import writable
 from meshc.discovery import ProjectError
-from meshrt.loading.loader import PACKAGE, PYTHON_ATTRIBUTE
-from meshrt.loading.module_aliases import alias_code, aliases
 from meshrt.system.atomic_files import write_atomically
+from meshrt.system.loading.loader import PACKAGE, PYTHON_ATTRIBUTE
+from meshrt.system.loading.module_aliases import alias_code, aliases
 from meshrt.system.ownership import is_shared
 
 _MAIN = """\
@@ -55,7 +55,7 @@ try:
         from meshrt.system.init_process import fork_under_init
 
         fork_under_init()
-    from meshrt.loading.loader import install_built
+    from meshrt.system.loading.loader import install_built
     from meshrt.program.startup import finish, start
 except ImportError as problem:
     sys.exit(
@@ -92,7 +92,7 @@ _EPOCH = (1980, 1, 1, 0, 0, 0)
 def files_of(program: Program, packages: Sequence[str] = ()) -> dict[str, bytes]:
     """Return the contents of a program's `.pyc` files and `__main__.py`, keyed by path.
 
-    The files include the modules' aliases (`meshrt.loading.module_aliases`). A module that has
+    The files include the modules' aliases (`meshrt.system.loading.module_aliases`). A module that has
     submodules becomes the `__init__.pyc` of its directory. `packages` are the directories of the
     program's dependencies, relative to the project, in which it also looks for Python modules.
     """

@@ -23,7 +23,12 @@ from meshc.discovery import MANIFEST, discover, project_root
 from meshc.manifest.graph import manifest_in
 from meshc.manifest.installed import package_roots
 from meshc.source_directories import source_entries
-from meshrt.loading.source_snapshot import SOURCE_SUFFIXES, SourceSnapshot, canonical, written
+from meshrt.system.loading.source_snapshot import (
+    SOURCE_SUFFIXES,
+    SourceSnapshot,
+    canonical,
+    written,
+)
 
 SECONDS = 0.3
 """The shortest polling interval."""

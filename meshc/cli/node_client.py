@@ -11,16 +11,16 @@ from collections.abc import Callable
 
 from meshc.cli.output.text import failure, json_text, try_write
 from meshc.cli.parser import UsageError
-from meshrt.node.admin_client import AdminRequestError
-from meshrt.node.wire import names
-from meshrt.node.wire.cookies import (
+from meshrt.cluster.admin.admin_client import AdminRequestError
+from meshrt.cluster.wire import names
+from meshrt.cluster.wire.cookies import (
     CookieFiles,
     NoCookie,
     configured_cookie,
     launcher_cookie_file,
     read_cookie,
 )
-from meshrt.node.wire.peer_log import printable
+from meshrt.cluster.wire.peer_log import printable
 from meshrt.system.settings import CLUSTER_COOKIE, CLUSTER_COOKIE_FILE
 from meshrt.system.terminal import CLEAR_SCREEN
 
@@ -54,7 +54,7 @@ def cookie_source(options: argparse.Namespace, target: str) -> Callable[[], str]
 
 def client_cookie_source(options: argparse.Namespace, addresses: str) -> Callable[[], str]:
     """Return the `cookie_source` for the addresses of a client. Also raises `UsageError`."""
-    from meshrt.node.client.target import InvalidTarget, parse_addresses
+    from meshrt.cluster.clients.client.target import InvalidTarget, parse_addresses
 
     try:
         host, port = parse_addresses(addresses)[0].address

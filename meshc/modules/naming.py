@@ -7,7 +7,7 @@ from functools import cache
 from keyword import iskeyword
 
 from meshc.syntax import tree
-from meshrt.loading.module_aliases import SEPARATOR
+from meshrt.system.loading.module_aliases import SEPARATOR
 
 Stored = tree.StructDef | tree.SumDef | tree.ServiceDef | tree.FunctionDef
 """A top-level definition that can have `@stored`."""
@@ -53,7 +53,7 @@ def python_name(mesh_name: str) -> str:
     """Return the name of the Python module that a Mesh module compiles to.
 
     `Stock.PriceList` becomes `mesh.stock__price_list`, which is a direct child of `mesh` (see
-    `meshrt.loading.module_aliases`). The last component is always an identifier and never a
+    `meshrt.system.loading.module_aliases`). The last component is always an identifier and never a
     keyword.
     """
     words = "".join(map(_escape_character, re.sub(r"(?<=[^.])(?=[A-Z])", "_", mesh_name).lower()))

@@ -9,12 +9,12 @@ from typing import Any
 import pytest
 
 from meshc.pytest_plugin.members import Members, Setup
-from meshrt.node.client.background import BackgroundClient
-from meshrt.node.client.current import HOST_CLIENT, RefusingClient
-from meshrt.node.client.target import parse_target
-from meshrt.process import Process, Suspending
-from meshrt.python.connection import wait_for_node
-from meshrt.python.inbound_calls import in_process
+from meshrt.cluster.clients.client.background import BackgroundClient
+from meshrt.cluster.clients.client.current import HOST_CLIENT, RefusingClient
+from meshrt.cluster.clients.client.target import parse_target
+from meshrt.process.api import Process, Suspending
+from meshrt.python.clients.connection import wait_for_node
+from meshrt.python.hosting.inbound_calls import in_process
 from meshrt.std import node
 from meshrt.system.settings import CLUSTER_COOKIE, CLUSTER_COOKIE_FILE, CONNECT, TOKEN, TOKEN_FILE
 

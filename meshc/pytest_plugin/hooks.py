@@ -134,7 +134,7 @@ def mesh(request: pytest.FixtureRequest) -> Iterator[Any]:
     check_settings()
     import meshrt.python
     from meshc.pytest_plugin.runtime import Runtime
-    from meshrt.node.client.current import PROGRAM_CLIENT
+    from meshrt.cluster.clients.client.current import PROGRAM_CLIENT
     from meshrt.process.core.entity_runtime import is_node_or_host
     from meshrt.process.core.test_mode import TEST_MODE
 
@@ -151,11 +151,11 @@ def mesh(request: pytest.FixtureRequest) -> Iterator[Any]:
 
 def _check_stored_messages() -> None:
     """Raise `MeshPanic` if a cast between the test's entities, or a timer, has failed."""
-    runtime = sys.modules.get("meshrt.entities.runtime")
+    runtime = sys.modules.get("meshrt.durable.entities.runtime")
     if runtime is not None and runtime.running_driver():
-        from meshrt.entities.testing import finish_test
-        from meshrt.process import Suspending
-        from meshrt.python.inbound_calls import in_process
+        from meshrt.durable.entities.testing import finish_test
+        from meshrt.process.api import Suspending
+        from meshrt.python.hosting.inbound_calls import in_process
 
         in_process(lambda result: result, Suspending(finish_test))
 

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 
 import pytest
 
-from meshrt.node.client.current import HOST_CLIENT
+from meshrt.cluster.clients.client.current import HOST_CLIENT
 from meshrt.system import settings
 from meshrt.system.connect_policy import CONNECT_POLICY, Mode
 from meshrt.system.settings import CONNECT

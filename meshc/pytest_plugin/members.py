@@ -12,7 +12,7 @@ from contextlib import suppress
 
 from meshc.modules.naming import ENTRY
 from meshc.pytest_plugin import advice
-from meshrt.python.django_support import shared_test_databases
+from meshrt.python.calls.django_support import shared_test_databases
 from meshrt.system.settings import CONNECT, DJANGO_DATABASES, STORE, WORKERS
 
 # The time to wait for a node's OS process to exit, in seconds.

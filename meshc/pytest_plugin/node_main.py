@@ -18,9 +18,9 @@ from typing import TextIO
 
 from meshc.importer import install
 from meshc.modules.naming import ENTRY
-from meshrt.process import Suspending
+from meshrt.process.api import Suspending
 from meshrt.python import MeshError, run
-from meshrt.python.inbound_calls import in_process
+from meshrt.python.hosting.inbound_calls import in_process
 from meshrt.std import node
 
 

@@ -6,9 +6,9 @@ from datetime import timedelta
 from typing import Any
 
 import meshrt.python
-from meshrt.process import Suspending
-from meshrt.python.inbound_calls import in_process
-from meshrt.python.timeouts import to_timeout
+from meshrt.process.api import Suspending
+from meshrt.python.conversion.timeouts import to_timeout
+from meshrt.python.hosting.inbound_calls import in_process
 
 
 class Runtime:
@@ -19,6 +19,6 @@ class Runtime:
 
     def advance(self, ms: int | timedelta) -> None:
         """Advance the test's stopped clock, like `Entity.advance`. Raises `MeshPanic`."""
-        from meshrt.entities.testing import advance
+        from meshrt.durable.entities.testing import advance
 
         in_process(lambda result: result, Suspending(advance), to_timeout(ms))

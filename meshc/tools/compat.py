@@ -13,7 +13,7 @@ from meshc.lower.schema.definitions import Definitions
 from meshc.lower.schema.types import TypeTable
 from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef
 from meshc.types.typed import TypedModule
-from meshrt.schema.model import Endpoint, Schema, merge
+from meshrt.durable.schema.model import Endpoint, Schema, merge
 
 
 def contract_of(modules: Sequence[TypedModule], *, only_stored: bool = False) -> Schema:

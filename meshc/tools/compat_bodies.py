@@ -15,10 +15,10 @@ from meshc.types.declarations.reachable_code import Modules
 from meshc.types.durable.determinism.outline import Outline, outline_of
 from meshc.types.durable.determinism.top_level_values import program_world
 from meshc.types.typed import DurableFunction, TypedModule
-from meshrt.schema import versions
-from meshrt.schema.difference import Difference
-from meshrt.schema.model import Place
-from meshrt.schema.versions import Version
+from meshrt.durable.schema import versions
+from meshrt.durable.schema.difference import Difference
+from meshrt.durable.schema.model import Place
+from meshrt.durable.schema.versions import Version
 
 _WHEN_SAFE: Final = "deploy this when `meshc workflows check` on the old build says that it is safe"
 

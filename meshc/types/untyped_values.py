@@ -1,6 +1,6 @@
 """Detection of values that escape the type checker.
 
-The runtime uses the result to explain a Python `TypeError` (see `meshrt.crash.report`). In a
+The runtime uses the result to explain a Python `TypeError` (see `meshrt.system.crash.report`). In a
 program without untyped values, such an exception is a bug in the compiler or the runtime.
 """
 

@@ -21,7 +21,7 @@ from typing import Final
 
 import trio
 
-from meshrt import log
+from meshrt.system import log
 from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS
 
 # The seconds for which the scheduler must have been silent.

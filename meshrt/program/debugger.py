@@ -17,9 +17,9 @@ from types import FrameType, FunctionType, TracebackType
 from typing import Any, Final
 
 from meshrt.library.functions import PARKS, parks
-from meshrt.observe.interception import disable_fast_send
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
+from meshrt.process.observe.interception import disable_fast_send
 from meshrt.system.line_reader import STANDARD_INPUT, readable
 from meshrt.system.offload import OFFLOAD
 

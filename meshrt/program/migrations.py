@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from meshrt.process import Suspending
+from meshrt.process.api import Suspending
 from meshrt.program.startup import run as run_process
 from meshrt.sql import execute as running
 from meshrt.sql.fragment import parameter
@@ -21,7 +21,7 @@ from meshrt.values import Err, Ok
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.sql.database import Connection, Dialect
     from meshrt.sql.database import Pool as AnyPool
     from meshrt.sql.execute import Running

@@ -14,9 +14,9 @@ from __future__ import annotations
 import os
 import sys
 
-from meshrt.loading.loader import start_logging
 from meshrt.system import settings
 from meshrt.system.gc_tuning import set_collector
+from meshrt.system.loading.loader import start_logging
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.system.run_mode import RUN_MODE
 
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from typing import Any
 
-    from meshrt.crash.report import Context
+    from meshrt.system.crash.report import Context
 
 # The recursion limit. Frames of compiled code use no C stack, so only memory bounds their number.
 _DEPTH = 1_000_000
@@ -53,7 +53,7 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool =
             from meshrt.system.platforms import require_posix
 
             require_posix("`--nodes` or MESH_NODES")
-            from meshrt.launcher.supervisor import launch
+            from meshrt.cluster.launcher.supervisor import launch
 
             # A program that a node starts must not launch nodes too.
             settings.NODES.unset()
@@ -64,7 +64,7 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool =
             return run(main, halt=halt, admin=admin)
         result = main()
         if result is not None:
-            from meshrt.crash.report import check_end
+            from meshrt.system.crash.report import check_end
 
             check_end(result, None, of_main=True)
         return 0
@@ -75,7 +75,7 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool =
             return request.code
         if request.code is None or not settings.is_json():
             raise
-        from meshrt.log import report_exit
+        from meshrt.system.log import report_exit
 
         report_exit(request.code)
         return 1
@@ -83,7 +83,7 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool =
         if failure.__class__.__name__ == "BdbQuit":
             # The user has quit the debugger.
             return 1
-        from meshrt.crash.report import report
+        from meshrt.system.crash.report import report
 
         report(failure)
         return 1
@@ -105,7 +105,7 @@ def check_program_settings() -> bool:
     except settings.InvalidSetting as error:
         level, messages = "error", [str(error)]
     for message in messages:
-        from meshrt.log import report_at_startup
+        from meshrt.system.log import report_at_startup
 
         report_at_startup(level, message)
     return level != "error"
@@ -114,7 +114,7 @@ def check_program_settings() -> bool:
 def check_host_settings() -> None:
     """Raise `InvalidSetting` if a Python host has an invalid setting. Log the warnings."""
     for message in settings.check():
-        from meshrt.log import report
+        from meshrt.system.log import report
 
         report("warning", settings.LOGGER, message, prefix="Mesh warning: ")
 
@@ -137,26 +137,26 @@ def run(main: Callable[..., Any], *, halt: bool = False, admin: bool = False) ->
 
 
 def _install_observers() -> None:
-    from meshrt.crash.report import hooks
+    from meshrt.system.crash.report import hooks
     from meshrt.system.tracing_switch import is_tracing
 
     hooks.describe_process = _describe_process
     if is_tracing():
-        from meshrt.observe.tracing import startup
+        from meshrt.process.observe.tracing import startup
 
         startup.install()
     if settings.LOG_FORMAT.is_set():
-        from meshrt.observe import log_context
+        from meshrt.process.observe import log_context
 
         log_context.install()
     if limit := settings.MAILBOX_WARN.get():
-        from meshrt.observe import mailbox_watch
+        from meshrt.process.observe import mailbox_watch
 
         mailbox_watch.install(limit)
 
 
 def _describe_process(failure: BaseException, with_values: bool) -> tuple[Context, Context]:
-    from meshrt.observe.crash_context import describe
+    from meshrt.process.observe.crash_context import describe
 
     return describe(failure, with_values)
 

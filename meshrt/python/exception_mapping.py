@@ -5,8 +5,6 @@ from __future__ import annotations
 import sys
 from _signal import NSIG, getsignal  # type: ignore[import-not-found]  # `signal` is slow.
 
-from meshrt.crash.report import ExportedException, export_traceback, hooks, message_of
-from meshrt.loading.loader import python_setup
 from meshrt.python.errors import (
     AuthenticationFailed,
     CallInDoubt,
@@ -24,6 +22,8 @@ from meshrt.python.errors import (
     WrappedException,
     unit_advice,
 )
+from meshrt.system.crash.report import ExportedException, export_traceback, hooks, message_of
+from meshrt.system.loading.loader import python_setup
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Err, Panic
 from meshrt.values.panic import CallPanic, NoStorePanic, RetryRequested
@@ -181,7 +181,7 @@ def to_python_exception(failure: Exception) -> Exception:
 def _call_error(failure: CallPanic, message: str) -> Exception:
     if failure.status is not None and (cls := client_error_class(failure.status)) is not None:
         return cls(message)
-    from meshrt.node.wire.statuses import REUSED_REQUEST_ID, REUSED_RUN_ID, UNAVAILABLE
+    from meshrt.cluster.wire.statuses import REUSED_REQUEST_ID, REUSED_RUN_ID, UNAVAILABLE
 
     kind = failure.error.mesh_name
     # The reason is only a text if it comes from another node.
@@ -197,7 +197,7 @@ def _call_error(failure: CallPanic, message: str) -> Exception:
 
 def client_error_class(status: int) -> type[ClientError] | None:
     """Return the exception for a status that calls for a change of the client, or else None."""
-    from meshrt.node.wire.statuses import FORBIDDEN, INCOMPATIBLE, UNAUTHENTICATED
+    from meshrt.cluster.wire.statuses import FORBIDDEN, INCOMPATIBLE, UNAUTHENTICATED
 
     return {
         UNAUTHENTICATED: AuthenticationFailed,

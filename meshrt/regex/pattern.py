@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     T = TypeVar("T")
 
-# The lazy imports of this module, for `meshrt.node.preload`.
+# The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.regex.pike_vm", "meshrt.regex.re_fast_path", "re2")
 
 __mesh_preemptible__ = True

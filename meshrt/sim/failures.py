@@ -24,8 +24,8 @@ _LISTED: Final = 20
 
 def fail_with(failure: BaseException) -> NoReturn:
     """Fail the run with an exception that the running machine has raised."""
-    from meshrt.crash.report import message_of, position_of
-    from meshrt.process import ExitSignal
+    from meshrt.process.api import ExitSignal
+    from meshrt.system.crash.report import message_of, position_of
 
     where = "" if sim.running.name == TEST else f" on {sim.running.name}"
     if isinstance(failure, ExitSignal):
@@ -39,7 +39,7 @@ def fail_with(failure: BaseException) -> NoReturn:
 
 def examine_panic(failure: BaseException) -> None:
     """Fail the run with a panic, unless it is allowed or a fault explains it."""
-    from meshrt.crash.report import message_of
+    from meshrt.system.crash.report import message_of
 
     message = message_of(failure)
     sim.record(sim.running.name, "panic", message)
@@ -66,8 +66,8 @@ def examine_exit(status: int, cause: BaseException | None) -> str:
     `cause` is the exception that has terminated `main` or requested the exit, if any. Returns the
     description of a tolerated error exit, or "" for the status 0.
     """
-    from meshrt.crash.report import message_of, position_of
-    from meshrt.process import ExitSignal
+    from meshrt.process.api import ExitSignal
+    from meshrt.system.crash.report import message_of, position_of
 
     name = sim.running.name
     if name == TEST:
@@ -104,9 +104,9 @@ def _fail_at_assertion(message: str, place: Position | None) -> None:
     sim.fail("assertion", message, position=place)
 
 
-@patches.each_copy("meshrt.crash.report")
+@patches.each_copy("meshrt.system.crash.report")
 def _install(_module: object) -> None:
-    from meshrt.crash.report import EXAMINE, ON_TEST_FAILURE
+    from meshrt.system.crash.report import EXAMINE, ON_TEST_FAILURE
 
     EXAMINE.append(examine_panic)
     ON_TEST_FAILURE.append(_fail_at_assertion)
@@ -130,8 +130,8 @@ def truncate(heading: str) -> NoReturn:
         heading += ". The function of `Sim.run` has not returned, and nothing is left to wake it"
         fail_with_processes("CPU limit", heading)
     test.enter()
-    from meshrt.observe.process_info import position
-    from meshrt.process import scheduler
+    from meshrt.process.api import scheduler
+    from meshrt.process.observe.process_info import position
 
     main: Any = scheduler.main
     _, file, line = position(main)
@@ -146,8 +146,8 @@ def fail_with_processes(kind: str, heading: str) -> NoReturn:
     for machine in sim.machines.values():
         if machine.incarnation.alive:
             machine.incarnation.enter()
-            from meshrt.observe.process_info import position
-            from meshrt.process import PROCESSES, scheduler
+            from meshrt.process.api import PROCESSES, scheduler
+            from meshrt.process.observe.process_info import position
 
             # The position of the running process would be read from this stack.
             scheduler.running = None

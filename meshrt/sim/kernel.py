@@ -18,7 +18,7 @@ from meshrt.sim.results import Event, Failure, Fault, Options, Position, Result,
 from meshrt.values.preemption_marks import FOREIGN
 
 if TYPE_CHECKING:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
 
 # The wall-clock time at which every run begins: 2027-01-15 08:00:00 UTC.
 _EPOCH: Final = 1_800_000_000.0
@@ -174,7 +174,7 @@ class Waiter:
 
     def wait(self, seconds: float) -> Generator[Any, Any, Any]:
         """Return the argument of the first `wake`, or None after `seconds`, which may be `inf`."""
-        from meshrt.process import scheduler
+        from meshrt.process.api import scheduler
 
         self._process.awaiting = self
         if seconds == inf:

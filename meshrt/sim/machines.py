@@ -24,7 +24,7 @@ from meshrt.values import Err, Ok, Panic, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
 
 SPARE: Final[dict[Build, list[Isolate]]] = {}
 """The isolates that were made in advance."""
@@ -35,8 +35,8 @@ CALLERS: Final[dict[tuple[Incarnation, int], str]] = {}
 # The modules that every machine needs.
 _RUNTIME: Final = (
     *("meshrt.program.startup", "meshrt.process.lifecycle", "meshrt.process.core.trio_call"),
-    *("meshrt.observe.interception", "meshrt.observe.value_preview"),
-    "meshrt.multicore.serialization",
+    *("meshrt.process.observe.interception", "meshrt.process.observe.value_preview"),
+    "meshrt.process.multicore.serialization",
 )
 
 _CALL_SECONDS: Final = 60.0
@@ -85,13 +85,13 @@ def new_isolate(build: Build) -> Isolate:
         for name in build.preloaded or (*build.modules, *_RUNTIME):
             import_module(name)
         if not build.preloaded:
-            from meshrt.node.preload import preload, preload_library
+            from meshrt.cluster.node.preload import preload, preload_library
 
             preload_library()
             if "meshrt.sql.pool" in sys.modules:
                 # A simulated pool can open no other database, and an import in each run is slow.
                 import_module("meshrt.sql.sqlite.session")
-            if "meshrt.node.driver" in sys.modules:
+            if "meshrt.cluster.node.driver" in sys.modules:
                 preload()
             build.preloaded = [name for name in isolate.imported if name in isolate.modules]
         isolate.is_preloaded, isolate.imported = True, []
@@ -171,9 +171,9 @@ def _boot_in(isolate: Isolate, machine: Machine) -> None:
 
 def _run_program() -> None:
     """Run the program of the current incarnation, as `startup.start` does in production."""
-    from meshrt.loading.loader import start_logging
     from meshrt.process.core.test_mode import TEST_MODE
     from meshrt.program.startup import check_program_settings, run
+    from meshrt.system.loading.loader import start_logging
 
     incarnation = sim.running
     # SIGTERM has its default effect until the runtime installs its handler.
@@ -212,11 +212,11 @@ def restart_after_outages() -> None:
 
 @preemptible_in_callback
 def _main(me: Process) -> Generator[Any, Any, None]:
-    from meshrt.crash.report import check_end
-    from meshrt.loading.loader import EVALUATING_LETS
-    from meshrt.process import ExitSignal, Suspending
+    from meshrt.process.api import ExitSignal, Suspending
     from meshrt.process.core.entry_points import code_of
     from meshrt.process.core.suspending import call
+    from meshrt.system.crash.report import check_end
+    from meshrt.system.loading.loader import EVALUATING_LETS
     from meshrt.testing.unchecked_values import unchecked_result
 
     incarnation = sim.running
@@ -263,7 +263,7 @@ def _await_actions(me: Process) -> Generator[Any, Any, None]:
 
 
 def _main_of_build() -> Any:
-    from meshrt.process import Suspending
+    from meshrt.process.api import Suspending
 
     main = vars(sys.modules[ENTRY_MODULE])["__mesh_main__"]
     return Suspending(main) if main.__code__.co_argcount else main
@@ -354,7 +354,7 @@ def call_on(me: Process, machine: Machine, function: Any) -> Generator[Any, Any,
             sim.fail("panic", f"panic: {failure.message}", position=position)
 
     def start() -> None:
-        from meshrt.process import scheduler, spawn
+        from meshrt.process.api import scheduler, spawn
 
         def on_exit(process: Any) -> None:
             if not scheduler.exiting:

@@ -62,7 +62,10 @@ _FAULT_FUNCTIONS: Final = (
 )
 
 # The modules whose frames can lie between a `send` in the program and `Process.send`.
-_INTERCEPTORS: Final = ("meshrt.observe.interception", "meshrt.observe.mailbox_watch")
+_INTERCEPTORS: Final = (
+    "meshrt.process.observe.interception",
+    "meshrt.process.observe.mailbox_watch",
+)
 
 
 class _RunQueue(deque[Any]):
@@ -76,7 +79,7 @@ class _RunQueue(deque[Any]):
     @cached_property
     def scheduler(self) -> Scheduler:
         # The queue is created before the scheduler.
-        from meshrt.process import scheduler
+        from meshrt.process.api import scheduler
 
         return scheduler
 

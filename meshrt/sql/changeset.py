@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from meshrt import log
 from meshrt.sql.constraint_errors import OTHER, constraint_violation
 from meshrt.sql.fragment import ByDialect, Text, parameter
 from meshrt.sql.handle import message
 from meshrt.sql.row_decoding import BOOLS, RowMismatch, row_bytes, row_datetime, row_float
 from meshrt.sql.timestamps import sqlite_timestamp, timestamp_text
+from meshrt.system import log
 from meshrt.values import Map, display
 from meshrt.values.decimal import parsed_decimal
 from meshrt.values.number import parsed_int

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
     from typing import Any, Literal, Protocol
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.values import Variant
 
     Dialect = Literal["postgresql", "sqlite"]

@@ -8,16 +8,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
-from meshrt.crash.report import report
-from meshrt.process import Suspending
+from meshrt.process.api import Suspending
 from meshrt.process.core.scheduler import Posted, ready
+from meshrt.system.crash.report import report
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.sql.database import Connection, Dialect
 
 

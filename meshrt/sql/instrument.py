@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Generator
 from typing import Any, Final, Protocol
 
-from meshrt.process import Process
+from meshrt.process.api import Process
 from meshrt.values import Variant
 
 Steps = Generator[Any, Any, Variant]

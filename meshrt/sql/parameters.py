@@ -12,7 +12,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
-# The lazy imports of this module, for `meshrt.node.preload`.
+# The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.sql.timestamps",)
 
 __mesh_preemptible__ = True

@@ -17,8 +17,8 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 from weakref import WeakKeyDictionary, ref
 
-from meshrt.observe import runtime_metrics as metrics
 from meshrt.process.core.run_state import per_run
+from meshrt.process.observe import runtime_metrics as metrics
 from meshrt.sql.handle import Handle, defer_close
 from meshrt.sql.wait_queue import WaitQueue
 from meshrt.values import Err, Ok, Variant
@@ -28,13 +28,13 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterator, Sequence
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.sql.database import Connection, Dialect
     from meshrt.sql.handle import Session
 
     Opener = Callable[[Process, float], Generator[Any, Any, Variant]]
 
-# The lazy imports of this module, for `meshrt.node.preload`.
+# The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.sql.pool_transaction",)
 
 # Seconds of idle time after which a connection gets a health check before use. A close by the

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from meshrt.process import Suspending
+from meshrt.process.api import Suspending
 from meshrt.values import Err
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.sql.database import Pool
     from meshrt.sql.execute import Running
 

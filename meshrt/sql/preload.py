@@ -17,7 +17,7 @@ from meshrt.values import Err, List, Map, Ok
 from meshrt.values.sql_strings import EMPTY, NULL
 
 if TYPE_CHECKING:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.sql.database import Pool
     from meshrt.sql.execute import Running
 

@@ -10,7 +10,7 @@ import re
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.process import scheduler
+from meshrt.process.api import scheduler
 from meshrt.process.core.reason import NORMAL
 from meshrt.sql.handle import CLOSED
 from meshrt.sql.wait_queue import WaitQueue
@@ -20,7 +20,7 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.sql.database import Dialect
     from meshrt.sql.handle import Session
 
@@ -108,7 +108,7 @@ class SharedSession:
 
     def _on_owner_exit(self, owner: Process) -> None:
         if owner.exit_reason == NORMAL:
-            from meshrt import log
+            from meshrt.system import log
 
             text = f"Mesh warning: {owner} has exited before its COMMIT, so the transaction is "
             log.report("warning", "mesh.sql", text + "rolled back")

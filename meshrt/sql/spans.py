@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from meshrt.observe.tracing.spans import CLIENT, CURRENT, Span, run_in
-from meshrt.process import Process
+from meshrt.process.api import Process
+from meshrt.process.observe.tracing.spans import CLIENT, CURRENT, Span, run_in
 from meshrt.sql.instrument import INSTRUMENTS, Steps
 from meshrt.values import Err
 from meshrt.values.preemption_marks import preemptible_in_callback

@@ -17,8 +17,8 @@ from functools import partial
 from typing import Any, Final, Protocol, TypeVar
 from zlib import crc32
 
-from meshrt import log
 from meshrt.process.behaviours.step_key import IN_TRANSACTION, KeyRefused, StepKey
+from meshrt.system import log
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values.panic import Panic
 

@@ -9,7 +9,7 @@ from math import inf
 from time import monotonic
 from typing import Any, Generic, TypeVar
 
-from meshrt.process import Process, scheduler
+from meshrt.process.api import Process, scheduler
 from meshrt.process.core.timers import Timer
 
 T = TypeVar("T")

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator
     from typing import Any
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
 
 
 @mesh(
@@ -33,7 +33,7 @@ def submit(me: Process, request_key: str, payload_hash: str) -> Generator[Any, A
 
     Example: Continuity.submit("order 7", "") == Err("the node is not started")
     """
-    from meshrt.continuity.api import submit
+    from meshrt.durable.continuity.api import submit
 
     return (yield from submit(me, request_key, payload_hash))
 
@@ -57,7 +57,7 @@ def submit_declared_work(
     Example: Continuity.submit_declared_work("resize", "photo 7", "{}")
         == Err("the node is not started")
     """
-    from meshrt.continuity.api import submit_work
+    from meshrt.durable.continuity.api import submit_work
 
     return (yield from submit_work(me, name, request_key, payload))
 
@@ -72,7 +72,7 @@ def status(me: Process, request_key: str) -> Generator[Any, Any, Any]:
 
     Example: Continuity.status("order 7") == Err("the node is not started")
     """
-    from meshrt.continuity.api import status
+    from meshrt.durable.continuity.api import status
 
     return (yield from status(me, request_key))
 
@@ -93,7 +93,7 @@ def authority_status() -> Any:
 
     Example: Continuity.authority_status() == Err("the node is not started")
     """
-    from meshrt.continuity.api import authority_status
+    from meshrt.durable.continuity.api import authority_status
 
     return authority_status()
 
@@ -113,7 +113,7 @@ def mark_completed(me: Process, request_key: str, attempt_id: str) -> Generator[
 
     Example: Continuity.mark_completed("order 7", "") == Err("the node is not started")
     """
-    from meshrt.continuity.api import mark_completed
+    from meshrt.durable.continuity.api import mark_completed
 
     return (yield from mark_completed(me, request_key, attempt_id))
 
@@ -132,6 +132,6 @@ def acknowledge_replica(me: Process, request_key: str, attempt_id: str) -> Gener
 
     Example: Continuity.acknowledge_replica("order 7", "") == Err("the node is not started")
     """
-    from meshrt.continuity.api import acknowledge_replica
+    from meshrt.durable.continuity.api import acknowledge_replica
 
     return (yield from acknowledge_replica(me, request_key, attempt_id))

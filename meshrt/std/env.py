@@ -40,7 +40,7 @@ def get_int(name: str, default: int) -> int:
     value = _value(name)
     number = None if value is None else parse_int(value)
     if number is None and value:
-        from meshrt import log
+        from meshrt.system import log
 
         # The value may be a secret that was put into the wrong variable.
         log.write(

@@ -9,7 +9,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator
     from typing import Any
 
-    from meshrt.process import Pid, Process
+    from meshrt.process.api import Pid, Process
 
 
 @mesh("Global.register", "(String, Pid) -> Int", suspends=True)
@@ -22,7 +22,7 @@ def register(me: Process, name: str, pid: Pid) -> Generator[Any, Any, int]:
 
     Example: Global.register("", Process.self()) == 1
     """
-    from meshrt.node import api
+    from meshrt.cluster.node import api
 
     return (yield from api.register(me, name, pid))
 
@@ -35,7 +35,7 @@ def whereis(name: str) -> Pid:
 
     Example: Process.alive(Global.whereis("unknown")) == false
     """
-    from meshrt.node import api
+    from meshrt.cluster.node import api
 
     return api.whereis(name)
 
@@ -49,6 +49,6 @@ def unregister(me: Process, name: str) -> Generator[Any, Any, int]:
 
     Example: Global.unregister("unknown") == 1
     """
-    from meshrt.node import api
+    from meshrt.cluster.node import api
 
     return (yield from api.unregister(me, name))

@@ -21,6 +21,6 @@ def check(name: str, function: Callable[..., Any]) -> None:
 
     Example: Health.check("uploads", fn -> File.exists("/") end) == ()
     """
-    from meshrt.observe.health import CHECKS, Check
+    from meshrt.process.observe.health import CHECKS, Check
 
     CHECKS[name] = Check(function)

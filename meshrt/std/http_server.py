@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.values import Map
     from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
     from meshrt.web.http.routes import Router
@@ -153,7 +153,7 @@ def static(router: Router, prefix: str, folder: str) -> Router:
     Example: HTTP.dispatch(HTTP.static(HTTP.router(), "/files", "no such folder"), "GET",
         "/files/a.css", "").status == 404
     """
-    from meshrt.process import Suspending
+    from meshrt.process.api import Suspending
     from meshrt.web.http.static_files import Folder
 
     prefix = "/" + prefix.strip("/")
@@ -223,7 +223,7 @@ def on_upload(router: Router, pattern: str, max_bytes: int, handler: Callable[..
     Example: HTTP.dispatch(HTTP.on_upload(HTTP.router(), "/a", 1000, fn r -> HTTP.response(200,
         "${File.read(Request.file(r))}") end), "PUT", "/a", "abc").body == "Ok(abc)"
     """
-    from meshrt.process import Suspending
+    from meshrt.process.api import Suspending
     from meshrt.web.http.uploads import Upload
 
     return router.with_route(
@@ -239,7 +239,7 @@ def compress(router: Router) -> Router:
 
     Example: HTTP.dispatch(HTTP.compress(HTTP.router()), "GET", "/", "").status == 404
     """
-    from meshrt.process import Suspending
+    from meshrt.process.api import Suspending
     from meshrt.web.http.middleware import compress
 
     return router.with_middleware(Suspending(compress))
@@ -254,7 +254,7 @@ def log(router: Router) -> Router:
 
     Example: HTTP.dispatch(HTTP.log(HTTP.router()), "GET", "/", "").status == 404
     """
-    from meshrt.process import Suspending
+    from meshrt.process.api import Suspending
     from meshrt.web.http.middleware import access_log
 
     return router.with_middleware(Suspending(access_log))
@@ -357,7 +357,7 @@ def make_clustered_route(name: str, count: int, handler: Callable[..., Any]) -> 
         "").body == "hello"
     """
     # Generated code passes the name under which other nodes look up the handler.
-    from meshrt.continuity.routes import make_clustered_route
+    from meshrt.durable.continuity.routes import make_clustered_route
 
     return make_clustered_route(name, count, handler)
 
@@ -472,7 +472,7 @@ def serve_tls(
     Example: (if Env.args() == ["serve"] do
         HTTP.serve_tls(HTTP.router(), 443, "chain.pem", "key.pem") end) == ()
     """
-    from meshrt.sockets.tls import context
+    from meshrt.process.sockets.tls import context
     from meshrt.web.http.server import serve
 
     yield from serve(me, router, port, context(certificate, key))

@@ -9,7 +9,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator
     from typing import Any
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.values import Variant
     from meshrt.web.client.requests import Request
 

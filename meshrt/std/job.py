@@ -9,7 +9,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
-    from meshrt.process import Pid, Process
+    from meshrt.process.api import Pid, Process
     from meshrt.values import Variant
     from meshrt.values.collections.list import List
 
@@ -22,8 +22,8 @@ def async_(function: Callable[..., Any]) -> Pid:
 
     Example: Job.await(Job.async(fn -> 2 + 3 end)) == Ok(5)
     """
-    from meshrt.multicore.jobs import start
-    from meshrt.process import current
+    from meshrt.process.api import current
+    from meshrt.process.multicore.jobs import start
 
     return start(current(), function)
 
@@ -63,7 +63,7 @@ def map_(me: Process, items: List, function: Callable[..., Any]) -> Generator[An
 
     Example: Job.map([1, 2], fn n -> n * n end) == [Ok(1), Ok(4)]
     """
-    from meshrt.multicore.parallel_map import map_jobs
+    from meshrt.process.multicore.parallel_map import map_jobs
 
     return (yield from map_jobs(me, items, function))
 
@@ -79,7 +79,7 @@ def map_chunks(
 
     Example: Job.map_chunks([3, 4], fn part -> List.map(part, fn n -> n * n end) end) == Ok([9, 16])
     """
-    from meshrt.multicore.parallel_map import map_chunks as map_chunks_
+    from meshrt.process.multicore.parallel_map import map_chunks as map_chunks_
 
     joined: Variant = yield from map_chunks_(me, items, function)
     return joined

@@ -9,7 +9,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
 
 
 @mesh("Lease.hold", "(String, (Int) -> T) -> Result<T, String>", suspends=True)
@@ -34,6 +34,6 @@ def hold(me: Process, name: str, body: Callable[..., Any]) -> Generator[Any, Any
 
     Example: Lease.hold("export", fn token -> token > 0 end) == Ok(true)
     """
-    from meshrt.entities import lease_driver
+    from meshrt.durable.entities import lease_driver
 
     return (yield from lease_driver.hold(me, name, body))

@@ -6,7 +6,7 @@ from math import inf
 from time import monotonic
 
 from meshrt.library.functions import mesh
-from meshrt.observe.metrics import Metric, declare, name_error
+from meshrt.process.observe.metrics import Metric, declare, name_error
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 

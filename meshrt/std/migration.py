@@ -13,7 +13,7 @@ from meshrt.values import Err, Ok
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.sql.database import Pool
     from meshrt.sql.execute import Running
     from meshrt.values import List

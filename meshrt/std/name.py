@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator
     from typing import Any
 
-    from meshrt.process import Pid, Process
+    from meshrt.process.api import Pid, Process
 
 _REJECTED, _UNDECIDED = 1, 2
 
@@ -45,8 +45,8 @@ def register(me: Process, name: Name, pid: Pid) -> Generator[Any, Any, Variant]:
     Example: (fn desk :: Name<Bool> -> Name.register(desk, Process.self()) end)(Name.of("a"))
     == Ok(())
     """
-    from meshrt.node import api
-    from meshrt.node.state.name_table import is_global_name
+    from meshrt.cluster.node import api
+    from meshrt.cluster.state.name_table import is_global_name
 
     if not is_global_name(_global_name(name)):
         raise Panic("Name.register: the name is too long or is not valid Unicode")
@@ -62,7 +62,7 @@ def whereis(name: Name) -> Variant:
 
     Example: Name.whereis(Name.of("unknown")).map(fn desk -> send(desk, 450) end) == None
     """
-    from meshrt.node import api
+    from meshrt.cluster.node import api
 
     pid = api.whereis(_global_name(name))
     return NONE if pid is NULL_PID else Some(pid)
@@ -76,7 +76,7 @@ def unregister(me: Process, name: Name) -> Generator[Any, Any, Variant]:
 
     Example: (fn name :: Name<Int> -> Name.unregister(name) end)(Name.of("unknown")).is_ok()
     """
-    from meshrt.node import api
+    from meshrt.cluster.node import api
 
     code = yield from api.unregister(me, _global_name(name))
     return Err(Undecided) if code == _UNDECIDED else Ok(None)

@@ -12,7 +12,7 @@ from meshrt.values import Err, List, Ok
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.sql.database import Pool
     from meshrt.sql.execute import Running
 

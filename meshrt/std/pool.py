@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.sql.handle import Handle
     from meshrt.sql.pool import Pool
     from meshrt.values import Variant

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from typing import Any
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.sql.changeset import Changeset
     from meshrt.sql.database import Pool
     from meshrt.sql.execute import Running

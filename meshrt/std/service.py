@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
-    from meshrt.process import Pid, Process
+    from meshrt.process.api import Pid, Process
 
 
 @mesh("Service.attempt", "(() -> T) -> Result<T, CallError>", suspends=True)

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.sim.code.build_entry import BuildEntry
     from meshrt.sim.kernel import Machine, Simulation
     from meshrt.values import Variant

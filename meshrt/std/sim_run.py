@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
 
 
 @mesh("Sim.run/1", "(() -> T) -> ()", suspends=True)

@@ -9,7 +9,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
-    from meshrt.process import Pid, Process
+    from meshrt.process.api import Pid, Process
     from meshrt.values.structs.typed_names import Name
 
 # This covers a failover of the database, during which no node holds the lease.
@@ -36,10 +36,10 @@ def start(me: Process, name: Name, function: Callable[..., Any]) -> Generator[An
     Example: Process.alive(Supervisor.start_child(spawn(Taxis),
         fn -> Singleton.start(Name.of("fleet"), fn -> spawn(Fleet) end) end))
     """
-    from meshrt.entities.singleton_leases import shared_leases
-    from meshrt.singleton import manager
+    from meshrt.cluster import singleton
+    from meshrt.durable.entities.singleton_leases import shared_leases
 
-    return (yield from manager.start(me, name, function, shared_leases()))
+    return (yield from singleton.start(me, name, function, shared_leases()))
 
 
 @mesh("Singleton.get", "(Name<T>) -> Pid<T>", suspends=True)
@@ -62,6 +62,6 @@ def get_within(me: Process, name: Name, ms: int) -> Generator[Any, Any, Pid]:
 
     Example: Service.attempt(fn -> send(Singleton.get(Name.of("none"), 1), 7) end) == Err(NoProcess)
     """
-    from meshrt.singleton import manager
+    from meshrt.cluster import singleton
 
-    return (yield from manager.get(me, name, ms))
+    return (yield from singleton.get(me, name, ms))

@@ -14,7 +14,7 @@ from meshrt.values.sql_strings import NULL, Blob
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from meshrt.calendar.civil import Instant
+    from meshrt.values.calendar.civil import Instant
 
 
 @mesh("Sql.value", "(String) -> String", binds=(-1,))

@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator
     from typing import Any
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.sql.handle import Handle
     from meshrt.sql.sqlite.database import Database
     from meshrt.values.collections.list import List

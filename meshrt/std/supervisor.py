@@ -9,7 +9,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
-    from meshrt.process import Pid, Process
+    from meshrt.process.api import Pid, Process
 
 
 @mesh("Supervisor.count", "(Pid) -> Int", suspends=True, reads=True)

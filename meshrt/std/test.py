@@ -9,8 +9,14 @@ from __future__ import annotations
 import sys
 from time import monotonic
 
-from meshrt.crash.report import ON_TEST_FAILURE, UnhandledErr, check_end, message_of, position_of
 from meshrt.library.functions import mesh
+from meshrt.system.crash.report import (
+    ON_TEST_FAILURE,
+    UnhandledErr,
+    check_end,
+    message_of,
+    position_of,
+)
 from meshrt.testing.unchecked_values import unchecked_result
 from meshrt.values import Panic, equal
 from meshrt.values.typed import untyped
@@ -21,7 +27,7 @@ if TYPE_CHECKING:
     from types import FrameType
     from typing import Any, NoReturn
 
-    from meshrt.process import Pid, Process
+    from meshrt.process.api import Pid, Process
 
 __mesh_preemptible__ = True
 
@@ -201,7 +207,7 @@ def missed(pattern: str, ms: int) -> None:
 
     Example: Test.assert_raises(fn -> Test.missed("Some(n)", 100) end) == ()
     """
-    from meshrt.process import current
+    from meshrt.process.api import current
 
     waiting = "".join(f"\n  in the mailbox: {format_message(m)}" for m in current().mailbox)
     record_failed(f"assert_receive {pattern} timed out after {ms}ms{waiting}", caller())
@@ -216,7 +222,7 @@ def stub(step: Any, fake: Callable[..., Any]) -> None:
 
     Example: Test.stub(charge, fn cents -> "receipt for ${cents}" end) == ()
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     api.stub(step, fake)
 
@@ -230,7 +236,7 @@ def mock_actor(function: Callable[[Any], str]) -> Pid:
 
     Example: Process.alive(Test.mock_actor(fn _ -> "ok" end))
     """
-    from meshrt.process import spawn
+    from meshrt.process.api import spawn
 
     return spawn(_mock, function)
 
@@ -285,7 +291,7 @@ def attempt(function: Callable[[], Any]) -> None:
         reason = getattr(signal, "reason", None)
         if reason is None or reason.kind in ("killed", "shutdown"):
             raise
-        from meshrt.process import current
+        from meshrt.process.api import current
 
         current().pending_exit = None
         record_failed(f"the test received the exit signal {reason.text}", None, position_of(signal))
@@ -320,7 +326,7 @@ def failures_of(function: Callable[[], Any]) -> list[str]:
 
 
 def _running_process() -> Process | None:
-    from meshrt.process import scheduler
+    from meshrt.process.api import scheduler
 
     process: Process | None = scheduler.running
     return process

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from time import monotonic
 
-from meshrt.crash.report import EXAMINE, message_of, position_of
 from meshrt.library.functions import mesh
 from meshrt.std import test
 from meshrt.std.prelude import print_text
 from meshrt.std.test import SETTINGS, Record
+from meshrt.system.crash.report import EXAMINE, message_of, position_of
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import apply_style, escape_controls
 from meshrt.values import Panic
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
 
 __mesh_preemptible__ = True
 
@@ -93,7 +93,7 @@ def _run(
     if SETTINGS.listing:
         _print(f"  {display_name}\n")
         return
-    from meshrt.process import PROCESSES, scheduler, spawn
+    from meshrt.process.api import PROCESSES, scheduler, spawn
     from meshrt.process.core.entity_runtime import ENTITIES
     from meshrt.process.core.reason import KILLED
 
@@ -170,7 +170,7 @@ def _run_body(
     # A process that the test has just started, or sent a message to, may have assertions to make.
     yield from _settle(me, {me, *before})
     if ENTITIES.runtime is not None:
-        from meshrt.entities.testing import finish_test
+        from meshrt.durable.entities.testing import finish_test
 
         try:
             yield from finish_test(me)
@@ -180,7 +180,7 @@ def _run_body(
 
 def _examine_crash(failure: BaseException) -> None:
     """Fail the test if the running process crashes, and no other process learns of that."""
-    from meshrt.process import scheduler
+    from meshrt.process.api import scheduler
     from meshrt.process.behaviours.service import Server
 
     process = scheduler.running
@@ -207,11 +207,11 @@ def _examine_crash(failure: BaseException) -> None:
 
 def _settle(me: Process, before: set[Process]) -> Generator[Any, Any, list[Process]]:
     """Let the processes that are not in `before` run until they wait. Return those that remain."""
-    from meshrt.process import PROCESSES
+    from meshrt.process.api import PROCESSES
 
     end = monotonic() + _SETTLE_TIMEOUT
     while left := [other for other in list(PROCESSES.values()) if other not in before]:
-        from meshrt.observe.process_info import status
+        from meshrt.process.observe.process_info import status
 
         if monotonic() > end or all(status(other) not in _BUSY for other in left):
             break
@@ -221,7 +221,7 @@ def _settle(me: Process, before: set[Process]) -> Generator[Any, Any, list[Proce
 
 def _report_leaks(left: list[Process]) -> None:
     """Record a failure for each process that a test leaked, and for its unread messages."""
-    from meshrt.observe.process_info import position
+    from meshrt.process.observe.process_info import position
 
     for other in left:
         name, file, line = position(other)
@@ -273,7 +273,7 @@ def _wait(me: Process, processes: list[Process], ms: int) -> Generator[Any, Any,
 
     Return False if `ms` milliseconds pass first. A value of 0 disables the timeout.
     """
-    from meshrt.process import scheduler
+    from meshrt.process.api import scheduler
 
     token = object()
     # Setting `awaiting` disables preemption, so that no exit is missed.

@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator
     from typing import Any
 
-    from meshrt.process import Pid, Process
+    from meshrt.process.api import Pid, Process
     from meshrt.process.core.timers import Timer
 
 # The start time of the program, which imports this module at startup if it uses it.
@@ -98,7 +98,7 @@ class _Delivery:
         else:
             pid.send(self.message)
         if interval and pid.maybe_alive:
-            from meshrt.process import scheduler
+            from meshrt.process.api import scheduler
 
             # After a stall, skip the missed ticks instead of sending them in a burst.
             due = max(timer.due, monotonic() - interval) + interval
@@ -110,12 +110,12 @@ class _Delivery:
 def _start(pid: Pid, ms: int, message: object, number: int, *, repeats: bool = False) -> int:
     """Start a timer with the ID `number` unless the receiver has exited, and return the ID."""
     # Imported here so that a program without processes does not load the process runtime.
-    from meshrt.process import Process, scheduler
+    from meshrt.process.api import Process, scheduler
 
     pid.check(message)
     site = ""
     if pid.__class__ is not Process:
-        from meshrt.process import spawn
+        from meshrt.process.api import spawn
         from meshrt.process.core.dead_letters import sender_site
         from meshrt.process.core.run_state import per_run
 
@@ -134,7 +134,7 @@ def _start(pid: Pid, ms: int, message: object, number: int, *, repeats: bool = F
 
 def _watch(me: Process, pid: Pid) -> Generator[Any, Any, None]:
     """Cancel the timers of the remote process `pid` when it exits."""
-    from meshrt.process import scheduler
+    from meshrt.process.api import scheduler
     from meshrt.process.core.reason import NOCONNECTION
 
     me.watch(pid)
@@ -152,7 +152,7 @@ def _watch(me: Process, pid: Pid) -> Generator[Any, Any, None]:
 def _unwatch_if_unused(pid: Pid | None) -> None:
     """Stop monitoring a remote receiver if it has no timers left."""
     if _watchers and pid in _watchers:
-        from meshrt.process import scheduler
+        from meshrt.process.api import scheduler
         from meshrt.process.core.reason import SHUTDOWN
 
         if pid not in scheduler.timers.by_receiver:
@@ -168,7 +168,7 @@ def cancel(number: int) -> bool:
 
     Example: not Timer.cancel(0)
     """
-    from meshrt.process import scheduler
+    from meshrt.process.api import scheduler
 
     timer = scheduler.timers.numbered.get(number)
     if timer is None:

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
 
 
 @cache
@@ -23,7 +23,7 @@ def _spans() -> Any:
     """Return the module `spans`, or None if tracing is off. The compiler must not load it."""
     if not is_tracing():
         return None
-    from meshrt.observe.tracing import spans
+    from meshrt.process.observe.tracing import spans
 
     return spans
 

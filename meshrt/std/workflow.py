@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any, NoReturn
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.values.structs.workflows import Run, Signal, Stream
 
 
@@ -32,7 +32,7 @@ def start(
 
     Example: Workflow.await(Workflow.start("order-1", checkout, 450), 5000) == Ok("paid 450")
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     return (yield from api.start(me, id, workflow, *arguments, **options))
 
@@ -45,7 +45,7 @@ def handle(id: str, workflow: Any) -> Any:
 
     Example: Workflow.start("order-2", checkout, 450) == Workflow.handle("order-2", checkout)
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     return api.handle(id, workflow)
 
@@ -60,7 +60,7 @@ def await_run(me: Process, run: Run, ms: int) -> Generator[Any, Any, Any]:
 
     Example: Workflow.await(Workflow.handle("no such order", checkout), 5000) == Err(NotFound)
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     return (yield from api.await_run(me, run, ms))
 
@@ -75,7 +75,7 @@ def status(me: Process, run: Run) -> Generator[Any, Any, Any]:
 
     Example: Workflow.status(Workflow.handle("no such order", checkout)) == Err(NotFound)
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     return (yield from api.status(me, run))
 
@@ -93,7 +93,7 @@ def signal(
 
     Example: Workflow.signal(Workflow.start("review-1", review), approval(), true) == ()
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     yield from api.signal(me, run, signal, value, id)
 
@@ -110,7 +110,7 @@ def try_signal(
 
     Example: Workflow.try_signal(Workflow.start("review-3", review), approval(), true)
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     return (yield from api.try_signal(me, run, signal, value, id))
 
@@ -126,7 +126,7 @@ def cancel(me: Process, run: Run) -> Generator[Any, Any, None]:
 
     Example: Workflow.cancel(Workflow.start("review-2", review)) == ()
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     yield from api.cancel(me, run)
 
@@ -141,7 +141,7 @@ def try_cancel(me: Process, run: Run) -> Generator[Any, Any, bool]:
 
     Example: Workflow.try_cancel(Workflow.start("review-4", review))
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     return (yield from api.try_cancel(me, run))
 
@@ -155,7 +155,7 @@ def resume(me: Process, run: Run) -> Generator[Any, Any, None]:
 
     Example: Workflow.resume(Workflow.start("review-4", review)) == ()
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     yield from api.resume(me, run)
 
@@ -180,7 +180,7 @@ def runs(
 
     Example: Workflow.runs(checkout, 100, tags: %{"tenant" => "nobody"}, failed: true) == []
     """
-    from meshrt.workflows import listing
+    from meshrt.durable.workflows.operations import listing
 
     filters = {"tags": tags, "state": state, "failed": failed}
     return (yield from listing.runs(me, workflow, limit, after_id=after_id, **filters))
@@ -197,7 +197,7 @@ def count(
 
     Example: Workflow.count(checkout, state: Blocked) == 0
     """
-    from meshrt.workflows import listing
+    from meshrt.durable.workflows.operations import listing
 
     return (yield from listing.count(me, workflow, tags=tags, state=state, failed=failed))
 
@@ -218,7 +218,7 @@ def schedule(
 
     Example: Workflow.schedule("fees", checkout, 450, cron: "0 9 29 2 *", zone: "Asia/Tokyo") == ()
     """
-    from meshrt.workflows import schedule_api
+    from meshrt.durable.workflows.operations import schedule_api
 
     yield from schedule_api.schedule(me, name, workflow, *arguments, **options)
 
@@ -229,7 +229,7 @@ def unschedule(me: Process, name: str) -> Generator[Any, Any, None]:
 
     Example: Workflow.unschedule("no such schedule") == ()
     """
-    from meshrt.workflows import schedule_api
+    from meshrt.durable.workflows.operations import schedule_api
 
     yield from schedule_api.unschedule(me, name)
 
@@ -243,7 +243,7 @@ def schedules(me: Process, after: str, limit: int) -> Generator[Any, Any, Any]:
 
     Example: Workflow.schedules("", 100).all(fn schedule -> schedule.name != "" end)
     """
-    from meshrt.workflows import schedule_api
+    from meshrt.durable.workflows.operations import schedule_api
 
     return (yield from schedule_api.schedules(me, after, limit))
 
@@ -258,7 +258,7 @@ def receive(me: Process, signal: Signal, ms: int) -> Generator[Any, Any, Any]:
 
     Example: Workflow.receive(approval(), 0) == None
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     return (yield from api.receive(me, signal, ms))
 
@@ -273,7 +273,7 @@ def emit(me: Process, stream: Stream, value: Any) -> Generator[Any, Any, None]:
 
     Example: Workflow.emit(progress(), "paid") == ()
     """
-    from meshrt.workflows import streams
+    from meshrt.durable.workflows.operations import streams
 
     yield from streams.emit(me, stream, value)
 
@@ -294,7 +294,7 @@ def read(run: Run, stream: Stream, after: int, ms: int) -> Any:
 
     Example: Workflow.read(Workflow.handle("?", review), progress(), 0, 0).count() == 1
     """
-    from meshrt.workflows import streams
+    from meshrt.durable.workflows.operations import streams
 
     return streams.read(run, stream, after, ms)
 
@@ -308,7 +308,7 @@ def sleep(me: Process, ms: int) -> Generator[Any, Any, None]:
 
     Example: Workflow.sleep(1) == ()
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     yield from api.sleep(me, ms)
 
@@ -321,7 +321,7 @@ def now(me: Process) -> Generator[Any, Any, Any]:
 
     Example: DateTime.to_unix_ms(Workflow.now()) > 0
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     return (yield from api.now(me))
 
@@ -335,7 +335,7 @@ def patched(me: Process, name: str) -> Generator[Any, Any, Any]:
 
     Example: Workflow.patched("check-for-fraud")
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     return (yield from api.patched(me, name))
 
@@ -350,7 +350,7 @@ def deprecate_patch(me: Process, name: str) -> Generator[Any, Any, None]:
 
     Example: Workflow.deprecate_patch("new-price") == ()
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     yield from api.deprecate_patch(me, name)
 
@@ -366,7 +366,7 @@ def accept_arguments(me: Process, function: Callable[..., Any]) -> Generator[Any
 
     Example: Workflow.accept_arguments(fn -> charge(450) end) == "paid 450"
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     return (yield from api.accept_arguments(me, function))
 
@@ -384,7 +384,7 @@ def accept_duration(
 
     Example: Workflow.accept_duration(60000, fn -> Workflow.sleep(1) end) == ()
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     return (yield from api.accept_duration(me, old_ms, function))
 
@@ -398,7 +398,7 @@ def on_failure(function: Callable[..., Any]) -> None:
 
     Example: Workflow.on_failure(fn -> charge(-450) end) == ()
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     api.on_failure(function)
 
@@ -413,7 +413,7 @@ def commit(me: Process) -> Generator[Any, Any, None]:
 
     Example: Workflow.commit() == ()
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     yield from api.commit(me)
 
@@ -427,7 +427,7 @@ def attempt(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, An
 
     Example: Workflow.attempt(fn -> charge(450) end) == Ok("paid 450")
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     return (yield from api.attempt(me, function))
 
@@ -438,7 +438,7 @@ def run_id() -> str:
 
     Example: Workflow.id() == "order-17"
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     return api.run_id()
 
@@ -453,7 +453,7 @@ def idempotency_key() -> str:
 
     Example: Workflow.idempotency_key() == Workflow.idempotency_key()
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     return api.idempotency_key()
 
@@ -468,7 +468,7 @@ def idempotency_key_for(name: str) -> str:
 
     Example: Workflow.idempotency_key("invoice 1") != Workflow.idempotency_key("invoice 2")
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     return api.idempotency_key(name)
 
@@ -488,7 +488,7 @@ def transaction(me: Process, pool: Any, function: Callable[..., Any]) -> Generat
     Example: Workflow.transaction(Pool.open("sqlite::memory:", 1, 1, 1000).unwrap(), \
         fn db -> Pg.execute(db, "CREATE TABLE tea (name TEXT)", []) end) == Ok(0)
     """
-    from meshrt.workflows import transaction_steps
+    from meshrt.durable.workflows.operations import transaction_steps
 
     return (yield from transaction_steps.transaction(me, pool, function))
 
@@ -503,6 +503,6 @@ def retry(reason: str, delay: int | None = None) -> NoReturn:
 
     Example: if Workflow.id() == "" do Workflow.retry("the provider is busy") else true end
     """
-    from meshrt.workflows import api
+    from meshrt.durable.workflows.operations import api
 
     api.retry(reason, delay)

@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.values import Variant
     from meshrt.web.websocket.options import Options
 

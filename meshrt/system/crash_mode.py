@@ -1,6 +1,6 @@
 """The level of detail of crash reports, which `MESH_CRASH` selects.
 
-This is separate from `meshrt.crash.report`, so that `meshc run` does not load that module.
+This is separate from `meshrt.system.crash.report`, so that `meshc run` does not load that module.
 """
 
 from __future__ import annotations

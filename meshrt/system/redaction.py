@@ -8,10 +8,10 @@ Ambiguous text is hidden: a message that lacks a host name is better than a leak
 
 Each sink redacts its text in one place, so the code that produces the text does not have to:
 
-    log records and crash reports    `meshrt.log`
-    spans                            `meshrt.observe.tracing.spans.take_finished`
-    metric labels                    `meshrt.observe.metrics.Metric.snapshot`
-    admin tools and the dashboard    `meshrt.node.admin_client`
+    log records and crash reports    `meshrt.system.log`
+    spans                            `meshrt.process.observe.tracing.spans.take_finished`
+    metric labels                    `meshrt.process.observe.metrics.Metric.snapshot`
+    admin tools and the dashboard    `meshrt.cluster.admin.admin_client`
 
 A sink cannot recognize a URL that was cut before its `@`. Shorten text with `abbreviate` or
 `redact`, and never with a slice.

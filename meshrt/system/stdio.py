@@ -78,7 +78,7 @@ def exit_on_write_error(failure: OSError | ValueError) -> None:
 def write_error(text: str) -> None:
     """Write the program's `text` to standard error. It is lost if the stream is closed.
 
-    The runtime's own messages go through `meshrt.log` instead.
+    The runtime's own messages go through `meshrt.system.log` instead.
     """
     if not (MUTED and MUTED[0]()):
         _write_error(text, False)

@@ -25,7 +25,7 @@ class CallPanic(Panic):
     """The panic of a process whose call failed. `error` is a `CallError` or an `EntityError`.
 
     `crash_site` is the position and node of the crash that failed the call, or is empty.
-    `status` is the status of the reply (`meshrt.node.wire.statuses`), if the call has one.
+    `status` is the status of the reply (`meshrt.cluster.wire.statuses`), if the call has one.
     """
 
     error: Any

@@ -25,7 +25,7 @@ from typing import Any
 
 from meshc.build.pipeline import compile_program
 from meshc.discovery import discover
-from meshrt.loading.loader import install
+from meshrt.system.loading.loader import install
 
 PROGRAM = Path(__file__).with_suffix(".mpl")
 SIZE = 100_000

@@ -12,8 +12,8 @@ import marshal
 import sys
 from time import process_time
 
-from meshrt.loading.loader import install
 from meshrt.system.gc_tuning import set_collector
+from meshrt.system.loading.loader import install
 
 if __name__ == "__main__":
     size = int(sys.argv[1])

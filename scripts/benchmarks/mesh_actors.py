@@ -14,8 +14,8 @@ def measure(workload: str, size: int) -> tuple[float, float]:
     from meshc.build.pipeline import compile_program
     from meshc.build.program import ENTRY_MODULE
     from meshc.discovery import discover
-    from meshrt.loading.loader import install
     from meshrt.program.startup import start
+    from meshrt.system.loading.loader import install
 
     path = PROGRAMS / f"{workload.replace('-', '_')}.mpl"
     program, _warnings = compile_program(discover(str(path)))

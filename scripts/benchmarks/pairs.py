@@ -21,8 +21,8 @@ from types import CodeType
 
 from meshc.build.pipeline import compile_program
 from meshc.discovery import discover
-from meshrt.loading.loader import install
 from meshrt.system.gc_tuning import set_collector
+from meshrt.system.loading.loader import install
 
 ROOT = Path(__file__).parents[2]
 

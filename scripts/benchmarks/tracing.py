@@ -21,10 +21,10 @@ from time import process_time
 from typing import Any
 from unittest.mock import patch
 
-from meshrt.observe.tracing import services
-from meshrt.observe.tracing.spans import CURRENT, FINISHED, MAX_QUEUED, parse_context
-from meshrt.process import Process
+from meshrt.process.api import Process
 from meshrt.process.behaviours.service import Service
+from meshrt.process.observe.tracing import services
+from meshrt.process.observe.tracing.spans import CURRENT, FINISHED, MAX_QUEUED, parse_context
 from meshrt.program.startup import run
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting

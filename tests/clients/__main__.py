@@ -17,8 +17,8 @@ from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
 
-from meshrt.entities.definition import CALL_TIMEOUT
-from meshrt.node.wire import statuses
+from meshrt.cluster.wire import statuses
+from meshrt.durable.entities.definition import CALL_TIMEOUT
 from tests.clients import crowds, token_fuzzer, web_faults
 from tests.clients.journal_cluster import JournalCluster
 from tests.clients.web_load import WebLoad

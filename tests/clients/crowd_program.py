@@ -27,15 +27,15 @@ from unittest.mock import Mock
 import trio
 
 import meshc.importer
-from meshrt.node.client import driver
-from meshrt.node.client.current import HOST_CLIENT, Client
-from meshrt.node.client.driver import ClientDriver
-from meshrt.node.client.event_buffer import EventBuffer
-from meshrt.node.client.groups import start_subscription
-from meshrt.node.client.requests import OpenRequests, Outcome, Request, Time
-from meshrt.node.client.target import Dialler, parse_target
-from meshrt.node.wire.admission import MAX_PENDING_HANDSHAKES
-from meshrt.node.wire.transport import TlsConnection
+from meshrt.cluster.clients.client import driver
+from meshrt.cluster.clients.client.current import HOST_CLIENT, Client
+from meshrt.cluster.clients.client.driver import ClientDriver
+from meshrt.cluster.clients.client.event_buffer import EventBuffer
+from meshrt.cluster.clients.client.groups import start_subscription
+from meshrt.cluster.clients.client.requests import OpenRequests, Outcome, Request, Time
+from meshrt.cluster.clients.client.target import Dialler, parse_target
+from meshrt.cluster.wire.admission import MAX_PENDING_HANDSHAKES
+from meshrt.cluster.wire.transport import TlsConnection
 from meshrt.python import MeshCallError
 from tests.clients.history import recorded
 from tests.clients.journal_cluster import CALL_TIMEOUT, JOURNAL

@@ -10,7 +10,7 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from meshrt.node.wire.admission import MAX_PENDING_HANDSHAKES
+from meshrt.cluster.wire.admission import MAX_PENDING_HANDSHAKES
 from tests.clients.journal_cluster import CALL_TIMEOUT, JournalCluster
 from tests.cluster.store_cluster import Node, wait_until
 from tests.support.cpu_time import cpu_seconds

@@ -19,8 +19,8 @@ from meshc.cli.commands import call as command
 from meshc.tools.values.json_results import json_of
 from meshc.tools.values.json_values import value_of
 from meshc.types.terms.print import show_stored
-from meshrt.node.wire.cookie_watcher import CookieWatcher
-from meshrt.workflows import gateway
+from meshrt.cluster.wire.cookie_watcher import CookieWatcher
+from meshrt.durable.workflows.operations import gateway
 from tests.clients.bank_nodes import BANK, COOKIE, BankNode
 from tests.support.free_ports import reserved_ports
 from tests.support.python_host import python_host

@@ -15,8 +15,8 @@ from meshc.cli.commands import cluster
 from meshc.cli.commands.observe import overview_lines
 from meshc.tools.dashboard.monitor import summarize
 from meshc.tools.dashboard.observe_client import query_processes, query_snapshot
-from meshrt.node.client_server import ClientStatus
-from meshrt.node.observe_queries import handle_query
+from meshrt.cluster.admin.observe_queries import handle_query
+from meshrt.cluster.clients.gateway.server import ClientStatus
 from tests.clients.bank_nodes import COOKIE, BankNode
 
 

@@ -10,14 +10,14 @@ from typing import Any
 import pytest
 
 import meshc.importer
-from meshrt.node.wire import handshake
+from meshrt.cluster.wire import handshake
+from meshrt.durable.workflows.python import RunHandle
 from meshrt.python import IncompatibleBuild, RunNotFound, connect, disconnect, subscribe
 from meshrt.values.structs.workflows import Run
-from meshrt.workflows.python import RunHandle
 from tests.clients.bank_nodes import COOKIE, BankNode
 from tests.support.proxy import Proxy
 from tests.support.python_host import python_host
-from tests.unit.schema.programs import edited, field
+from tests.unit.durable.schema.programs import edited, field
 
 pytestmark = pytest.mark.slow
 

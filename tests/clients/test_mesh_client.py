@@ -34,7 +34,7 @@ def _start(folder: Path, main: str, **environment: str) -> Program:
     definitions = (BANK / "main.mpl").read_text().partition("fn main() do")[0]
     path = shutil.copytree(BANK, folder / "client")
     (path / "main.mpl").write_text(f"{definitions}{_ADDITIONS}\nfn main() do\n{main}\nend\n")
-    constants = {"meshrt.entities.runtime._START_DELAY": 0.0}
+    constants = {"meshrt.durable.entities.runtime._START_DELAY": 0.0}
     return Program(path, constants=constants, **environment)
 
 

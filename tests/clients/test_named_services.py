@@ -12,11 +12,11 @@ from typing import Any
 import pytest
 import trio
 
-from meshrt.node import service_requests
-from meshrt.node.client.current import HOST_CLIENT
-from meshrt.node.client.pids import encode
-from meshrt.node.client.requests import Delivery, Request
-from meshrt.node.wire.statuses import INCOMPATIBLE
+from meshrt.cluster.clients.client.current import HOST_CLIENT
+from meshrt.cluster.clients.client.pids import encode
+from meshrt.cluster.clients.client.requests import Delivery, Request
+from meshrt.cluster.remote import service_requests
+from meshrt.cluster.wire.statuses import INCOMPATIBLE
 from meshrt.process.core.scheduler import scheduler
 from meshrt.python import (
     IncompatibleBuild,

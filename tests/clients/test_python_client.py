@@ -23,11 +23,13 @@ from typing import Any, NoReturn
 import pytest
 import trio
 
-from meshrt.node.client import target
-from meshrt.node.client.current import HOST_CLIENT
-from meshrt.node.client.requests import Delivery, Request
-from meshrt.node.wire.cookies import local_cookie_path
-from meshrt.node.wire.dialling import DialFailed
+from meshrt.cluster.clients.client import target
+from meshrt.cluster.clients.client.current import HOST_CLIENT
+from meshrt.cluster.clients.client.requests import Delivery, Request
+from meshrt.cluster.terms.codec import MAX_ARRAY
+from meshrt.cluster.terms.stored import encode_term
+from meshrt.cluster.wire.cookies import local_cookie_path
+from meshrt.cluster.wire.dialling import DialFailed
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.python import (
@@ -50,11 +52,9 @@ from meshrt.python import (
     stop,
     subscribe,
 )
-from meshrt.python.asyncio import by_asyncio
-from meshrt.python.inbound_calls import in_process, submit
-from meshrt.python.thread import aside
-from meshrt.terms.codec import MAX_ARRAY
-from meshrt.terms.stored import encode_term
+from meshrt.python.calls.asyncio import by_asyncio
+from meshrt.python.calls.thread import aside
+from meshrt.python.hosting.inbound_calls import in_process, submit
 from tests.clients.bank_nodes import BANK, COOKIE, BankNode
 from tests.support.free_ports import reserved_ports
 from tests.support.proxy import Proxy

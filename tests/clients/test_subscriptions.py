@@ -12,9 +12,9 @@ from typing import Any, Final
 import pytest
 import trio
 
-from meshrt.node.client import event_buffer
-from meshrt.node.client.event_buffer import EventBuffer, Gap
-from meshrt.node.client.groups import unpack
+from meshrt.cluster.clients.client import event_buffer
+from meshrt.cluster.clients.client.event_buffer import EventBuffer, Gap
+from meshrt.cluster.clients.client.groups import unpack
 from meshrt.process.behaviours import group_relay
 from meshrt.process.core.scheduler import scheduler
 from meshrt.python import (
@@ -32,7 +32,7 @@ from meshrt.python import (
     stop,
     subscribe,
 )
-from meshrt.python.inbound_calls import in_process
+from meshrt.python.hosting.inbound_calls import in_process
 from tests.clients.bank_nodes import COOKIE, BankNode
 from tests.support.proxy import Proxy
 

@@ -18,8 +18,12 @@ import pytest
 import trio
 
 import meshc.importer
-from meshrt.node.wire import statuses, tokens
-from meshrt.node.wire.messages import MAX_TOKEN_MESSAGE, ClientReply, Message, Send
+from meshrt.cluster.terms.codec import PID, STRUCT
+from meshrt.cluster.terms.stored import decode_term
+from meshrt.cluster.wire import statuses, tokens
+from meshrt.cluster.wire.messages import MAX_TOKEN_MESSAGE, ClientReply, Message, Send
+from meshrt.durable.store.interface import encode_key
+from meshrt.durable.workflows.rules.record import TYPE_PREFIX, Record
 from meshrt.python import (
     AuthenticationFailed,
     IncompatibleBuild,
@@ -30,11 +34,7 @@ from meshrt.python import (
     disconnect,
     subscribe,
 )
-from meshrt.store.interface import encode_key
-from meshrt.terms.codec import PID, STRUCT
-from meshrt.terms.stored import decode_term
 from meshrt.values import Ok
-from meshrt.workflows.rules.record import TYPE_PREFIX, Record
 from tests.clients.bank_nodes import COOKIE, BankNode
 from tests.clients.token_fuzzer import GRANTS, GUARDED, RawClient, fuzz, pack, request, token_for
 from tests.support import forking
@@ -249,7 +249,9 @@ def test_large_message_fails_alone_or_closes_the_connection(
     app = client("Group")
     with pytest.raises(MeshPanic, match=f"not sent: .* limit of {MAX_TOKEN_MESSAGE}"):
         app.audit().publish("x" * MAX_TOKEN_MESSAGE)
-    monkeypatch.setattr("meshrt.node.client.target.MAX_TOKEN_MESSAGE", 2 * MAX_TOKEN_MESSAGE)
+    monkeypatch.setattr(
+        "meshrt.cluster.clients.client.target.MAX_TOKEN_MESSAGE", 2 * MAX_TOKEN_MESSAGE
+    )
     assert replies(node, token_for(), request(1, "hello", bytes(MAX_TOKEN_MESSAGE))) == []
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.node.client.trace_context import current_context
+from meshrt.cluster.clients.client.trace_context import current_context
 from meshrt.python import connect, disconnect
 from tests.clients.bank_nodes import COOKIE, BankNode
 from tests.support.trace_collector import PARENT, Collector, outline

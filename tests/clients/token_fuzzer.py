@@ -23,17 +23,17 @@ from typing import Any, Final, NamedTuple
 import msgpack
 import trio
 
-from meshrt.node.client.target import Dialler, parse_target
-from meshrt.node.wire import messages, statuses, tokens
-from meshrt.node.wire.messages import ClientReply, ClientRequest, Incarnation, Message
-from meshrt.node.wire.transport import TlsConnection
-from meshrt.schema.call_schema import call_schema
-from meshrt.schema.model import Schema
-from meshrt.store.interface import encode_key
-from meshrt.terms.codec import ATOM, DECIMAL, INSTANT, LIST, MAP, PID, SET, STRUCT, VARIANT
-from meshrt.terms.primitives import PidTriple
-from meshrt.workflows.rules.named_schedule import RemoveSchedule, SetSchedule
-from meshrt.workflows.rules.record import TYPE_PREFIX
+from meshrt.cluster.clients.client.target import Dialler, parse_target
+from meshrt.cluster.terms.codec import ATOM, DECIMAL, INSTANT, LIST, MAP, PID, SET, STRUCT, VARIANT
+from meshrt.cluster.terms.primitives import PidTriple
+from meshrt.cluster.wire import messages, statuses, tokens
+from meshrt.cluster.wire.messages import ClientReply, ClientRequest, Incarnation, Message
+from meshrt.cluster.wire.transport import TlsConnection
+from meshrt.durable.schema.call_schema import call_schema
+from meshrt.durable.schema.model import Schema
+from meshrt.durable.store.interface import encode_key
+from meshrt.durable.workflows.rules.named_schedule import RemoveSchedule, SetSchedule
+from meshrt.durable.workflows.rules.record import TYPE_PREFIX
 from tests.clients.bank_nodes import COOKIE, BankNode
 from tests.cluster.mesh_programs import TIMEOUT
 

@@ -9,16 +9,16 @@ from typing import Any
 import trio
 import trio.testing
 
-from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.connection import PeerInfo
-from meshrt.node.wire.dialling import Listener, TransportConfig, bind, dial
-from meshrt.node.wire.handshake import Identity, Rejection
-from meshrt.node.wire.messages import Message, Ping, SendMany
-from meshrt.node.wire.names import NodeName, parse
-from meshrt.node.wire.peer_log import Reporter
-from meshrt.node.wire.self_signed import make_credentials
-from meshrt.node.wire.transport import TlsConnection
-from meshrt.terms.codec import TermCodec
+from meshrt.cluster.terms.codec import TermCodec
+from meshrt.cluster.wire.codec import MessageCodec
+from meshrt.cluster.wire.connection import PeerInfo
+from meshrt.cluster.wire.dialling import Listener, TransportConfig, bind, dial
+from meshrt.cluster.wire.handshake import Identity, Rejection
+from meshrt.cluster.wire.messages import Message, Ping, SendMany
+from meshrt.cluster.wire.names import NodeName, parse
+from meshrt.cluster.wire.peer_log import Reporter
+from meshrt.cluster.wire.self_signed import make_credentials
+from meshrt.cluster.wire.transport import TlsConnection
 
 CREDENTIALS = make_credentials()
 

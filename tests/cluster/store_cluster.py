@@ -20,9 +20,9 @@ from pathlib import Path
 from typing import Any, ClassVar, Self, TypeVar
 from urllib.parse import urlsplit
 
-from meshrt.entities.rules.placement import homes_of
-from meshrt.store.interface import encode_key
-from meshrt.store.shards import shard_of, shards_of
+from meshrt.durable.entities.rules.placement import homes_of
+from meshrt.durable.store.interface import encode_key
+from meshrt.durable.store.shards import shard_of, shards_of
 from tests.cluster.mesh_programs import SLOWDOWN, TIMEOUT, Program, describe_all, killing_programs
 from tests.cockroach.servers import Servers
 from tests.support.free_ports import reserved_ports

@@ -7,9 +7,9 @@ from contextlib import closing
 
 import pytest
 
-from meshrt.node.bootstrap import bind_address
-from meshrt.node.wire.dialling import bind
-from meshrt.node.wire.names import InvalidName, parse
+from meshrt.cluster.formation.bootstrap import bind_address
+from meshrt.cluster.wire.dialling import bind
+from meshrt.cluster.wire.names import InvalidName, parse
 from tests.cluster.mesh_programs import COOKIE, MEMBER, Member, Program, killing_programs
 from tests.support.environment import only_variables
 from tests.support.proxy import Proxy

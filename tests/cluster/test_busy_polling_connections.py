@@ -8,9 +8,9 @@ import pytest
 import trio
 import trio.testing
 
-from meshrt.node.wire.messages import Ping, Pong
-from meshrt.node.wire.transport import TlsConnection
-from meshrt.sockets.busy_polling import Polling
+from meshrt.cluster.wire.messages import Ping, Pong
+from meshrt.cluster.wire.transport import TlsConnection
+from meshrt.process.sockets.busy_polling import Polling
 from tests.cluster.connected_nodes import TWO, connect, nodes, run
 
 

@@ -50,7 +50,7 @@ def status_json(node: Member) -> Any:
 @pytest.fixture
 def pair(member: type[Member], request: pytest.FixtureRequest) -> tuple[Member, Member]:
     """Provide two connected nodes. The parameter is their timeout for pongs, in seconds."""
-    constants = {"meshrt.node.state.status_requests.PING_TIMEOUT": getattr(request, "param", 60)}
+    constants = {"meshrt.cluster.state.status_requests.PING_TIMEOUT": getattr(request, "param", 60)}
     a, b = member("a", constants=constants), member("b", constants=constants)
     b.agent("two")
     assert a.call("connect", b.name) == "0"

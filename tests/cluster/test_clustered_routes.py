@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.node.admin_client import query_status, query_subject
-from meshrt.node.wire.transport import HIGH_WATER
+from meshrt.cluster.admin.admin_client import query_status, query_subject
+from meshrt.cluster.wire.transport import HIGH_WATER
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, killing_programs
 from tests.support.free_ports import reserved_ports
 
@@ -23,7 +23,7 @@ class Worker(Program):
 
     def __init__(self, name: str, peers: list[str], directory: Path) -> None:
         # Use a long timeout, because the machine may be slow.
-        constants = {"meshrt.continuity.routes._RESPONSE_TIMEOUT": 60.0}
+        constants = {"meshrt.durable.continuity.routes._RESPONSE_TIMEOUT": 60.0}
         arguments = name, ",".join(peers), str(directory)
         store = f"sqlite:{directory}/db"
         super().__init__(PROGRAM, *arguments, constants=constants, MESH_STORE=store)

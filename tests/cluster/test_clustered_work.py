@@ -215,7 +215,7 @@ def test_key_is_released_if_its_submitter_fails(start: Start) -> None:
 
 @pytest.mark.slow
 def test_finished_record_is_deleted_after_the_retention_time(start: Start) -> None:
-    a = start(constants={"meshrt.continuity.entity.RETENTION": 1})
+    a = start(constants={"meshrt.durable.continuity.entity.RETENTION": 1})
     for _ in range(2):
         assert a.tell("do", "photo", "cat")[0] == "accepted"
         a.expect("begin cat")

@@ -7,13 +7,13 @@ from multiprocessing.connection import wait
 import pytest
 import trio
 
-from meshrt.node.wire import names
-from meshrt.node.wire.admission import HANDSHAKES_PER_SECOND
-from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.dialling import DialFailed, TransportConfig, dial
-from meshrt.node.wire.handshake import Identity, Rejection
-from meshrt.node.wire.peer_log import Reporter
-from meshrt.terms.codec import TermCodec
+from meshrt.cluster.terms.codec import TermCodec
+from meshrt.cluster.wire import names
+from meshrt.cluster.wire.admission import HANDSHAKES_PER_SECOND
+from meshrt.cluster.wire.codec import MessageCodec
+from meshrt.cluster.wire.dialling import DialFailed, TransportConfig, dial
+from meshrt.cluster.wire.handshake import Identity, Rejection
+from meshrt.cluster.wire.peer_log import Reporter
 from tests.cluster.connected_nodes import Node, run
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Member
 
@@ -67,7 +67,7 @@ def test_duplicate_is_rejected_while_the_original_is_alive(member: type[Member])
 
 def test_superseded_dial_does_not_reopen_a_closed_session(member: type[Member]) -> None:
     # A redial would open a new session.
-    no_redial = {"meshrt.node.state.membership.FIRST_PAUSE": 3600.0}
+    no_redial = {"meshrt.cluster.state.membership.FIRST_PAUSE": 3600.0}
     a, b = Node("a@127.0.0.1:0", COOKIE), member("b", constants=no_redial)
     b.tell("main", "connect", a.name.text)
     # The dial waits in the accept queue, while a session in the other direction opens and closes.

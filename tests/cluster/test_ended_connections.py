@@ -17,11 +17,11 @@ import pytest
 import trio
 import trio.testing
 
-from meshrt.node.wire.dialling import DialFailed, dial
-from meshrt.node.wire.handshake import Rejection
-from meshrt.node.wire.messages import Ping
-from meshrt.node.wire.names import parse
-from meshrt.node.wire.transport import TlsConnection
+from meshrt.cluster.wire.dialling import DialFailed, dial
+from meshrt.cluster.wire.handshake import Rejection
+from meshrt.cluster.wire.messages import Ping
+from meshrt.cluster.wire.names import parse
+from meshrt.cluster.wire.transport import TlsConnection
 from tests.cluster.connected_nodes import TWO, Node, connect, nodes, raw_tcp, read_to_end, run
 from tests.support.tiers import examples
 

@@ -11,20 +11,20 @@ from typing import Any
 import pytest
 import trio
 
-from meshrt.node import discovery_task
-from meshrt.node.discovery import MAX_ADDRESSES
-from meshrt.node.discovery_task import MAX_DIALS, DiscoveryTask
-from meshrt.node.state.cluster import Cluster
-from meshrt.node.state.settings import Settings
-from meshrt.node.wire import dialling
-from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.dialling import DialFailed, TransportConfig
-from meshrt.node.wire.handshake import Acceptor, Hello, Identity
-from meshrt.node.wire.names import NodeName
-from meshrt.node.wire.peer_log import BURST, Reporter
-from meshrt.node.wire.self_signed import make_credentials
-from meshrt.node.wire.tls import TlsStream
-from meshrt.terms.codec import TermCodec
+from meshrt.cluster.formation import discovery_task
+from meshrt.cluster.formation.discovery import MAX_ADDRESSES
+from meshrt.cluster.formation.discovery_task import MAX_DIALS, DiscoveryTask
+from meshrt.cluster.state.cluster import Cluster
+from meshrt.cluster.state.settings import Settings
+from meshrt.cluster.terms.codec import TermCodec
+from meshrt.cluster.wire import dialling
+from meshrt.cluster.wire.codec import MessageCodec
+from meshrt.cluster.wire.dialling import DialFailed, TransportConfig
+from meshrt.cluster.wire.handshake import Acceptor, Hello, Identity
+from meshrt.cluster.wire.names import NodeName
+from meshrt.cluster.wire.peer_log import BURST, Reporter
+from meshrt.cluster.wire.self_signed import make_credentials
+from meshrt.cluster.wire.tls import TlsStream
 
 CREDENTIALS = make_credentials()
 OWN, CLAIMED = "a@127.0.0.1:1", "z@127.0.0.1:2"
@@ -178,7 +178,7 @@ def test_changing_dns_results_do_not_suppress_other_log_lines(
 def test_lookup_without_failures_is_not_a_warning(monkeypatch: pytest.MonkeyPatch) -> None:
     levels: list[str] = []
     monkeypatch.setattr(discovery_task, "_resolve", resolving_to([]))
-    monkeypatch.setattr("meshrt.log.report", lambda level, *_, **__: levels.append(level))
+    monkeypatch.setattr("meshrt.system.log.report", lambda level, *_, **__: levels.append(level))
 
     async def test() -> None:
         host = Host()

@@ -11,13 +11,15 @@ from typing import Any
 import pytest
 import trio
 
-from meshrt.node.wire import names
-from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.connection import TOOL
-from meshrt.node.wire.dialling import TransportConfig, dial
-from meshrt.node.wire.framing import ONE
-from meshrt.node.wire.handshake import Identity
-from meshrt.node.wire.messages import (
+from meshrt.cluster.terms.codec import TermCodec
+from meshrt.cluster.terms.primitives import PidTriple
+from meshrt.cluster.wire import names
+from meshrt.cluster.wire.codec import MessageCodec
+from meshrt.cluster.wire.connection import TOOL
+from meshrt.cluster.wire.dialling import TransportConfig, dial
+from meshrt.cluster.wire.framing import ONE
+from meshrt.cluster.wire.handshake import Identity
+from meshrt.cluster.wire.messages import (
     Call,
     CallReply,
     Entry,
@@ -37,10 +39,8 @@ from meshrt.node.wire.messages import (
     Unregister,
     WireReason,
 )
-from meshrt.node.wire.peer_log import Reporter
-from meshrt.node.wire.transport import TlsConnection
-from meshrt.terms.codec import TermCodec
-from meshrt.terms.primitives import PidTriple
+from meshrt.cluster.wire.peer_log import Reporter
+from meshrt.cluster.wire.transport import TlsConnection
 from tests.cluster.mesh_programs import Program
 
 OWN, CREATION = "hostile@127.0.0.1:1", 77

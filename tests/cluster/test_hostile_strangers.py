@@ -13,11 +13,11 @@ import pytest
 import trio
 import trio.testing
 
-from meshrt.node.wire import admission, dialling
-from meshrt.node.wire.admission import MAX_PENDING_HANDSHAKES
-from meshrt.node.wire.dialling import Listener
-from meshrt.node.wire.handshake import Identity, Initiator
-from meshrt.node.wire.self_signed import client_context
+from meshrt.cluster.wire import admission, dialling
+from meshrt.cluster.wire.admission import MAX_PENDING_HANDSHAKES
+from meshrt.cluster.wire.dialling import Listener
+from meshrt.cluster.wire.handshake import Identity, Initiator
+from meshrt.cluster.wire.self_signed import client_context
 from tests.cluster.connected_nodes import (
     TWO,
     assert_still_accepts,

@@ -13,12 +13,12 @@ import pytest
 import trio
 
 from meshc.cli.node_client import show_replies
-from meshrt.node.wire.ca_certificates import Authority
-from meshrt.node.wire.connection import TOOL
-from meshrt.node.wire.cookie_watcher import CookieWatcher
-from meshrt.node.wire.cookies import CookieFiles
-from meshrt.node.wire.dialling import DialFailed, dial
-from meshrt.node.wire.reauthentication import GRACE_CHECKS
+from meshrt.cluster.wire.ca_certificates import Authority
+from meshrt.cluster.wire.connection import TOOL
+from meshrt.cluster.wire.cookie_watcher import CookieWatcher
+from meshrt.cluster.wire.cookies import CookieFiles
+from meshrt.cluster.wire.dialling import DialFailed, dial
+from meshrt.cluster.wire.reauthentication import GRACE_CHECKS
 from tests.cluster.connected_nodes import TWO, Node, assert_still_accepts, connect, run
 from tests.cluster.mesh_programs import MEMBER, Member, Program
 from tests.support.certificates import TestAuthority

@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.node.wire.handshake import Identity, Initiator
-from meshrt.node.wire.peer_log import BURST
-from meshrt.node.wire.self_signed import client_context
+from meshrt.cluster.wire.handshake import Identity, Initiator
+from meshrt.cluster.wire.peer_log import BURST
+from meshrt.cluster.wire.self_signed import client_context
 from tests.cluster.mesh_programs import TIMEOUT, Member
 
 pytestmark = pytest.mark.slow
@@ -31,7 +31,7 @@ INSIDE_TLS = (
 
 
 # Otherwise the number of log lines would depend on the duration of the test.
-ONE_BURST = {"meshrt.node.wire.peer_log.SECONDS_PER_LINE": 3600}
+ONE_BURST = {"meshrt.cluster.wire.peer_log.SECONDS_PER_LINE": 3600}
 
 
 def address_of(node: Member) -> tuple[str, int]:

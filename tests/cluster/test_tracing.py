@@ -260,7 +260,7 @@ def run_spans(
     source = f"fn main() do\n  {loop}\n  ()\nend\n"
     (directory / "main.mpl").write_text(source)
     constants = {
-        "meshrt.observe.tracing.export._FLUSH_TIMEOUT": flush_timeout,
+        "meshrt.process.observe.tracing.export._FLUSH_TIMEOUT": flush_timeout,
         "meshrt.process.lifecycle._FLUSH_SECONDS": 3600,
     }
     command = [*forking.meshc_with(constants), "run", "main.mpl"]

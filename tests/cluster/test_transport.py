@@ -12,12 +12,14 @@ import pytest
 import trio
 import trio.testing
 
-from meshrt.node.state.name_table import MAX_NAME_LENGTH
-from meshrt.node.wire.admission import MAX_PENDING_HANDSHAKES
-from meshrt.node.wire.connection import PeerInfo
-from meshrt.node.wire.dialling import DialFailed, bind, dial
-from meshrt.node.wire.handshake import Rejection
-from meshrt.node.wire.messages import (
+from meshrt.cluster.state.name_table import MAX_NAME_LENGTH
+from meshrt.cluster.terms.codec import Unsendable
+from meshrt.cluster.terms.primitives import PidTriple
+from meshrt.cluster.wire.admission import MAX_PENDING_HANDSHAKES
+from meshrt.cluster.wire.connection import PeerInfo
+from meshrt.cluster.wire.dialling import DialFailed, bind, dial
+from meshrt.cluster.wire.handshake import Rejection
+from meshrt.cluster.wire.messages import (
     MAX_MESSAGE,
     PROTOCOL_VERSION,
     CallReply,
@@ -28,9 +30,9 @@ from meshrt.node.wire.messages import (
     Send,
     TooLarge,
 )
-from meshrt.node.wire.names import NodeName, parse
-from meshrt.node.wire.self_signed import client_context, make_credentials
-from meshrt.node.wire.transport import (
+from meshrt.cluster.wire.names import NodeName, parse
+from meshrt.cluster.wire.self_signed import client_context, make_credentials
+from meshrt.cluster.wire.transport import (
     HIGH_WATER,
     LOW_WATER,
     PIPELINE_DEPTH,
@@ -38,8 +40,6 @@ from meshrt.node.wire.transport import (
     TlsConnection,
 )
 from meshrt.process.core.scheduler import scheduler
-from meshrt.terms.codec import Unsendable
-from meshrt.terms.primitives import PidTriple
 from meshrt.values import Some
 from tests.cluster.connected_nodes import (
     TWO,

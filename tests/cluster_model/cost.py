@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from meshrt.node.state.settings import Settings
+from meshrt.cluster.state.settings import Settings
 from tests.cluster_model.simulated_cluster import SimulatedCluster
 
 SIZES = (10, 30, 100)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from meshrt.node.state.settings import Settings
-from meshrt.terms.primitives import PidTriple
+from meshrt.cluster.state.settings import Settings
+from meshrt.cluster.terms.primitives import PidTriple
 from tests.cluster_model.simulated_calls import Behaviour
 from tests.cluster_model.simulated_cluster import TICKTIME, SimulatedCluster
 from tests.cluster_model.simulated_node import CRASH, NORMAL, SimulatedNode

@@ -9,8 +9,8 @@ These invariants must hold for any message delays:
 
 from __future__ import annotations
 
-from meshrt.node.state.settings import Settings
-from meshrt.terms.primitives import PidTriple
+from meshrt.cluster.state.settings import Settings
+from meshrt.cluster.terms.primitives import PidTriple
 from tests.cluster_model.simulated_cluster import SETTINGS, SimulatedCluster
 from tests.cluster_model.simulated_node import NORMAL, SimulatedNode
 from tests.cluster_model.simulated_process import Violation

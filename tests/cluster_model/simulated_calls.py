@@ -10,9 +10,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Literal
 
-from meshrt.node.state.session import Session
-from meshrt.node.wire.connection import Connection
-from meshrt.node.wire.messages import Call, CallReply, WireReason
+from meshrt.cluster.state.session import Session
+from meshrt.cluster.wire.connection import Connection
+from meshrt.cluster.wire.messages import Call, CallReply, WireReason
 from tests.cluster_model.simulated_process import Violation
 
 if TYPE_CHECKING:

@@ -11,8 +11,8 @@ from collections.abc import Callable, Iterable
 from functools import partial
 from itertools import permutations
 
-from meshrt.node.state.settings import Settings
-from meshrt.terms.primitives import PidTriple
+from meshrt.cluster.state.settings import Settings
+from meshrt.cluster.terms.primitives import PidTriple
 from tests.cluster_model.simulated_network import Network
 from tests.cluster_model.simulated_node import SimulatedNode
 from tests.cluster_model.simulated_process import Violation

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from meshrt.node.wire.connection import PeerInfo
-from meshrt.node.wire.framing import FrameReader, FrameWriter
-from meshrt.node.wire.messages import Message, Ping, Pong
+from meshrt.cluster.wire.connection import PeerInfo
+from meshrt.cluster.wire.framing import FrameReader, FrameWriter
+from meshrt.cluster.wire.messages import Message, Ping, Pong
 from tests.cluster_model.simulated_network import Stream
 
 if TYPE_CHECKING:

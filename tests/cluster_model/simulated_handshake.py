@@ -6,13 +6,13 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from meshrt.node.discovery_task import PROOF_TIME
-from meshrt.node.handshake_errors import outcome_of_rejection, rejection_for
-from meshrt.node.state.effects import Dial
-from meshrt.node.state.session import Outcome
-from meshrt.node.wire.connection import PeerInfo
-from meshrt.node.wire.dialling import EXTENSION
-from meshrt.node.wire.handshake import (
+from meshrt.cluster.formation.discovery_task import PROOF_TIME
+from meshrt.cluster.formation.handshake_errors import outcome_of_rejection, rejection_for
+from meshrt.cluster.state.effects import Dial
+from meshrt.cluster.state.session import Outcome
+from meshrt.cluster.wire.connection import PeerInfo
+from meshrt.cluster.wire.dialling import EXTENSION
+from meshrt.cluster.wire.handshake import (
     Acceptor,
     Established,
     HandshakeFailed,
@@ -20,7 +20,7 @@ from meshrt.node.wire.handshake import (
     Initiator,
     Refused,
 )
-from meshrt.node.wire.handshake import Rejection as WireRefusal
+from meshrt.cluster.wire.handshake import Rejection as WireRefusal
 from tests.cluster_model.simulated_network import Stream
 
 if TYPE_CHECKING:

@@ -15,16 +15,16 @@ from collections import deque
 from collections.abc import Callable
 from typing import Any
 
-from meshrt.node.receiving import receive
-from meshrt.node.state import effects as do
-from meshrt.node.state.cluster import Cluster
-from meshrt.node.state.session import Outcome, Session
-from meshrt.node.state.settings import Settings
-from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.handshake import Established, Identity
-from meshrt.node.wire.messages import Call, Message, Request, Send, Spawn, WireReason
-from meshrt.terms.codec import TermCodec
-from meshrt.terms.primitives import PidTriple
+from meshrt.cluster.remote.receiving import receive
+from meshrt.cluster.state import effects as do
+from meshrt.cluster.state.cluster import Cluster
+from meshrt.cluster.state.session import Outcome, Session
+from meshrt.cluster.state.settings import Settings
+from meshrt.cluster.terms.codec import TermCodec
+from meshrt.cluster.terms.primitives import PidTriple
+from meshrt.cluster.wire.codec import MessageCodec
+from meshrt.cluster.wire.handshake import Established, Identity
+from meshrt.cluster.wire.messages import Call, Message, Request, Send, Spawn, WireReason
 from tests.cluster_model.simulated_calls import SimulatedCalls
 from tests.cluster_model.simulated_connection import SimulatedConnection
 from tests.cluster_model.simulated_handshake import Accepting, Dialling, Discovering

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from meshrt.node.wire.messages import WireReason
-from meshrt.terms.primitives import PidTriple
+from meshrt.cluster.terms.primitives import PidTriple
+from meshrt.cluster.wire.messages import WireReason
 
 
 class Violation(AssertionError):

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from meshrt.node.state.session import Session
-from meshrt.node.wire.messages import CallReply, Request
-from meshrt.terms.primitives import PidTriple
+from meshrt.cluster.state.session import Session
+from meshrt.cluster.terms.primitives import PidTriple
+from meshrt.cluster.wire.messages import CallReply, Request
 from tests.cluster_model.simulated_process import Violation
 
 if TYPE_CHECKING:

@@ -7,8 +7,8 @@ from itertools import combinations, compress, product
 
 import pytest
 
-from meshrt.node.state.membership import GIVE_UP_AFTER
-from meshrt.node.state.settings import Settings
+from meshrt.cluster.state.membership import GIVE_UP_AFTER
+from meshrt.cluster.state.settings import Settings
 from tests.cluster_model.breakage import Breakage
 from tests.cluster_model.simulated_cluster import SimulatedCluster
 from tests.support.tiers import sampled_seeds

@@ -7,7 +7,7 @@ from functools import partial
 
 import pytest
 
-from meshrt.node.state.settings import Settings
+from meshrt.cluster.state.settings import Settings
 from tests.cluster_model.simulated_cluster import SimulatedCluster
 from tests.cluster_model.simulated_node import SimulatedNode
 from tests.support.tiers import sampled

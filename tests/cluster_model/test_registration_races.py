@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 import pytest
 
-from meshrt.terms.primitives import PidTriple
+from meshrt.cluster.terms.primitives import PidTriple
 from tests.cluster_model.hanging_members import HangingMembers
 from tests.cluster_model.registration_race import Race
 from tests.cluster_model.simulated_node import SimulatedNode

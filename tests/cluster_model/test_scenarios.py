@@ -8,8 +8,8 @@ from itertools import pairwise, permutations
 
 import pytest
 
-from meshrt.node.wire.messages import WireReason
-from meshrt.terms.primitives import PidTriple
+from meshrt.cluster.terms.primitives import PidTriple
+from meshrt.cluster.wire.messages import WireReason
 from tests.cluster_model.breakage import Breakage
 from tests.cluster_model.random_story import Story
 from tests.cluster_model.simulated_cluster import TICKTIME, SimulatedCluster

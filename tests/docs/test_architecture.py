@@ -80,11 +80,11 @@ def test_overview_lists_the_layers_from_the_bottom_up(package: str) -> None:
     ("page", "header", "package"),
     [
         ("type-checker.md", "Module of `meshc.types`", "meshc.types"),
-        ("entities.md", "Module", "meshrt.entities"),
-        ("entities.md", "Module of `rules`", "meshrt.entities.rules"),
-        ("entity-store.md", "Module", "meshrt.store"),
-        ("workflows.md", "Module", "meshrt.workflows"),
-        ("workflows.md", "Module of `rules`", "meshrt.workflows.rules"),
+        ("entities.md", "Module", "meshrt.durable.entities"),
+        ("entities.md", "Module of `rules`", "meshrt.durable.entities.rules"),
+        ("entity-store.md", "Module", "meshrt.durable.store"),
+        ("workflows.md", "Module", "meshrt.durable.workflows"),
+        ("workflows.md", "Module of `rules`", "meshrt.durable.workflows.rules"),
     ],
 )
 def test_structure_table_lists_every_module(page: str, header: str, package: str) -> None:
@@ -111,9 +111,9 @@ def test_protocol_lists_every_operation_of_clients() -> None:
     operations = _sources(
         r'^@(?:gateway\.)?operation\("(.+)"[,)]',
         "meshrt/*/gateway.py",
-        "meshrt/node/*.py",
-        "meshrt/workflows/listing.py",
-        "meshrt/workflows/schedule_api.py",
+        "meshrt/cluster/*.py",
+        "meshrt/durable/workflows/operations/listing.py",
+        "meshrt/durable/workflows/operations/schedule_api.py",
     )
     assert set(_first_column("reference/cluster-protocol.md", "Operation")) == operations
 
@@ -126,5 +126,5 @@ def test_package_docstring_that_lists_modules_lists_all_of_them() -> None:
         modules = _modules(package)
         if len(modules.intersection(re.findall(r"^ *(\w+)/?  ", text, re.MULTILINE))) > 1:
             missing[package] = modules - set(re.findall(r"\w+", text))
-    assert {"meshc.ranges", "meshrt.node", "meshrt.process.core"} <= missing.keys()
+    assert {"meshc.ranges", "meshrt.cluster", "meshrt.process.core"} <= missing.keys()
     assert {package: names for package, names in missing.items() if names} == {}

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from meshrt.observe.metrics import name_error
-from meshrt.observe.runtime_metrics import DECLARED
+from meshrt.process.observe.metrics import name_error
+from meshrt.process.observe.runtime_metrics import DECLARED
 
 PAGE = (Path(__file__).parents[2] / "docs/reference/metrics.md").read_text(encoding="utf-8")
 

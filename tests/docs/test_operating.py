@@ -14,8 +14,8 @@ from urllib.request import urlopen
 
 import pytest
 
-from meshrt.observe import runtime_metrics
-from meshrt.observe.metrics import Metric
+from meshrt.process.observe import runtime_metrics
+from meshrt.process.observe.metrics import Metric
 from tests.cluster.mesh_programs import TIMEOUT, Program, killing_programs
 from tests.docs.code_blocks import BLOCKS, ROOT
 from tests.support.free_ports import reserved_ports

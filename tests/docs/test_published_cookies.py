@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from meshrt.node.wire.cookies import weakness
+from meshrt.cluster.wire.cookies import weakness
 
 ROOT = Path(__file__).parents[2]
 PUBLISHED = (

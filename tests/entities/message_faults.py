@@ -9,11 +9,11 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from itertools import count
 
-from meshrt.entities.rules.caller import MAX_LOST_OWNERS
-from meshrt.entities.rules.inbox import MAX_BUSY
-from meshrt.entities.rules.quarantine import MAX_CRASHES
-from meshrt.store.interface import encode_key
-from meshrt.store.shards import shard_of
+from meshrt.durable.entities.rules.caller import MAX_LOST_OWNERS
+from meshrt.durable.entities.rules.inbox import MAX_BUSY
+from meshrt.durable.entities.rules.quarantine import MAX_CRASHES
+from meshrt.durable.store.interface import encode_key
+from meshrt.durable.store.shards import shard_of
 from tests.cluster.store_cluster import Node, wait_until
 from tests.entities.cluster import ACCOUNTS, Cluster
 from tests.entities.faults import Harm, join, write_all

@@ -7,7 +7,7 @@ import signal
 import time
 from contextlib import ExitStack
 
-from meshrt.store.interface import encode_key
+from meshrt.durable.store.interface import encode_key
 from tests.cluster.store_cluster import Node, StoreCluster, wait_until
 from tests.entities.cluster import ACCOUNTS, Cluster
 from tests.entities.faults import Harm, busiest_node, write_all

@@ -16,7 +16,7 @@ import sys
 import traceback
 from typing import Final
 
-from meshrt.entities.definition import CALL_TIMEOUT
+from meshrt.durable.entities.definition import CALL_TIMEOUT
 from tests.cluster.acceptance import beside_limit, say
 from tests.failover import scenarios
 from tests.failover.patroni import Patroni, Programs

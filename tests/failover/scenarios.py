@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing, contextmanager, nullcontext
 from typing import Final, Literal, NamedTuple
 
-from meshrt.entities.definition import CALL_TIMEOUT
+from meshrt.durable.entities.definition import CALL_TIMEOUT
 from tests.cluster.acceptance import running
 from tests.cluster.store_cluster import Application, Node, wait_until
 from tests.entities import faults

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 import yaml
 
-from meshrt.entities.definition import CALL_TIMEOUT
+from meshrt.durable.entities.definition import CALL_TIMEOUT
 from meshrt.std.singleton import _GET_TIMEOUT
 from meshrt.system.settings import QUERY_TIMEOUT_MS
 from tests.docs.code_blocks import BLOCKS, ROOT

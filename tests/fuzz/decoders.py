@@ -13,9 +13,19 @@ from typing import Any
 
 import msgpack
 
-from meshrt.node.wire.connection import PeerInfo
-from meshrt.node.wire.framing import LAST, MANY, MAX_PAYLOAD, ONE, PIECE, FrameReader, FrameWriter
-from meshrt.node.wire.handshake import (
+from meshrt.cluster.terms.codec import UnknownType
+from meshrt.cluster.terms.primitives import ProtocolError
+from meshrt.cluster.wire.connection import PeerInfo
+from meshrt.cluster.wire.framing import (
+    LAST,
+    MANY,
+    MAX_PAYLOAD,
+    ONE,
+    PIECE,
+    FrameReader,
+    FrameWriter,
+)
+from meshrt.cluster.wire.handshake import (
     Acceptor,
     Established,
     HandshakeFailed,
@@ -25,10 +35,8 @@ from meshrt.node.wire.handshake import (
     Refused,
     Rejection,
 )
-from meshrt.node.wire.messages import MESSAGES, CookieProofs, Message
-from meshrt.node.wire.reauthentication import Reauthentication
-from meshrt.terms.codec import UnknownType
-from meshrt.terms.primitives import ProtocolError
+from meshrt.cluster.wire.messages import MESSAGES, CookieProofs, Message
+from meshrt.cluster.wire.reauthentication import Reauthentication
 from tests.fuzz import wellformed
 from tests.fuzz.mutations import chunks, mutated, noise
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import atheris
 
-with atheris.instrument_imports(include=["meshrt.node"]):
+with atheris.instrument_imports(include=["meshrt.cluster"]):
     from tests.fuzz import decoders, wellformed
 
 

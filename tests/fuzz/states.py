@@ -10,14 +10,15 @@ import random
 import sys
 from typing import Any
 
-from meshrt.node.receiving import Receiver, receive
-from meshrt.node.state import effects as do
-from meshrt.node.state.cluster import Cluster
-from meshrt.node.state.session import Outcome
-from meshrt.node.state.settings import Settings
-from meshrt.node.wire.connection import Connection, PeerInfo
-from meshrt.node.wire.framing import FrameReader
-from meshrt.node.wire.messages import (
+from meshrt.cluster.remote.receiving import Receiver, receive
+from meshrt.cluster.state import effects as do
+from meshrt.cluster.state.cluster import Cluster
+from meshrt.cluster.state.session import Outcome
+from meshrt.cluster.state.settings import Settings
+from meshrt.cluster.terms.primitives import PidTriple, ProtocolError
+from meshrt.cluster.wire.connection import Connection, PeerInfo
+from meshrt.cluster.wire.framing import FrameReader
+from meshrt.cluster.wire.messages import (
     Call,
     HomeReply,
     Meshed,
@@ -27,7 +28,6 @@ from meshrt.node.wire.messages import (
     SpawnReply,
     WireReason,
 )
-from meshrt.terms.primitives import PidTriple, ProtocolError
 from tests.fuzz import wellformed
 from tests.fuzz.decoders import Broken, stream
 from tests.fuzz.mutations import mutated

@@ -14,9 +14,9 @@ from types import ModuleType
 import msgpack
 import pytest
 
-from meshrt.node.state.cluster import Cluster
-from meshrt.node.wire.handshake import Acceptor
-from meshrt.terms.codec import TermCodec
+from meshrt.cluster.state.cluster import Cluster
+from meshrt.cluster.terms.codec import TermCodec
+from meshrt.cluster.wire.handshake import Acceptor
 from tests.fuzz import decoders, programs, states
 from tests.support.tiers import examples
 
@@ -117,7 +117,7 @@ def test_authentication_bypass_is_detected(monkeypatch: pytest.MonkeyPatch) -> N
 @pytest.mark.slow
 def test_leaked_state_of_a_lost_peer_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
-        "meshrt.node.state.name_registration.GlobalNames.on_session_closed",
+        "meshrt.cluster.state.name_registration.GlobalNames.on_session_closed",
         lambda self, session, now: None,
     )
     assert any("leaked" in text for text in failures_of("states", 300))

@@ -8,10 +8,10 @@ import types
 import typing
 from typing import Any
 
-from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.messages import I64, MESSAGES, CookieProofs, Message, Send, SendMany, Term
-from meshrt.terms.codec import TermCodec
-from meshrt.terms.primitives import U32, U64, PidTriple
+from meshrt.cluster.terms.codec import TermCodec
+from meshrt.cluster.terms.primitives import U32, U64, PidTriple
+from meshrt.cluster.wire.codec import MessageCodec
+from meshrt.cluster.wire.messages import I64, MESSAGES, CookieProofs, Message, Send, SendMany, Term
 from meshrt.values import EQUAL, NONE, Atom, Err, List, Map, Ok, Set, Some, Struct, Variant
 from meshrt.values.collections.queue import Queue
 from meshrt.values.collections.range import Range

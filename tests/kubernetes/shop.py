@@ -15,8 +15,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from itertools import count
 from typing import Any, NamedTuple
 
-from meshrt.entities.definition import CALL_TIMEOUT
-from meshrt.node.wire import tokens
+from meshrt.cluster.wire import tokens
+from meshrt.durable.entities.definition import CALL_TIMEOUT
 from tests.kubernetes import builds
 from tests.kubernetes.cluster import FILES, HOST, POD_NETWORK, apply, get, kubectl, wait_until
 from tests.support.postgres.server import Server

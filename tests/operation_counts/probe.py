@@ -29,9 +29,9 @@ from typing import Any
 
 import trio
 
-from meshrt.sockets import busy_polling
-from meshrt.store.postgres.store import PostgresStore
-from meshrt.store.sqlite.store import SqliteProcessStore
+from meshrt.durable.store.postgres.store import PostgresStore
+from meshrt.durable.store.sqlite.store import SqliteProcessStore
+from meshrt.process.sockets import busy_polling
 
 _COMPREHENSIONS = {"<listcomp>", "<dictcomp>", "<setcomp>"}
 _WRITE = re.compile(r"\b(?:INSERT INTO|UPDATE|DELETE FROM) _mesh")

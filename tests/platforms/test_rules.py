@@ -18,9 +18,9 @@ import trio.testing
 from meshc import ProjectError, confinement
 from meshc.cli import arguments, main
 from meshc.tools.lsp import projects
-from meshrt.node.wire import cookies
+from meshrt.cluster.wire import cookies
+from meshrt.process.sockets import reactor
 from meshrt.python.workers import driver
-from meshrt.sockets import reactor
 from meshrt.std import command
 from meshrt.std import path as std_path
 from meshrt.system import os_strings, platforms

@@ -10,12 +10,12 @@ from collections.abc import Callable
 from decimal import Decimal as PythonDecimal
 from typing import Any
 
-from meshrt.calendar.civil import from_microseconds
 from meshrt.sql.parameters import to_parameter
 from meshrt.sql.row_decoding import row_bool, row_bytes, row_datetime
 from meshrt.sql.timestamps import sqlite_timestamp
 from meshrt.std import expr, query, repo
 from meshrt.values import Atom, List, Map, Ok
+from meshrt.values.calendar.civil import from_microseconds
 from meshrt.values.decimal import parsed_decimal
 from meshrt.values.sql_strings import NULL, Typed
 

@@ -11,10 +11,10 @@ from datetime import UTC, datetime, timedelta, timezone
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.calendar.civil import from_microseconds
-from meshrt.python.convert import from_datetime, to_datetime
+from meshrt.python.conversion.convert import from_datetime, to_datetime
 from meshrt.std import datetime as dates
 from meshrt.values import Atom, Err, Ok
+from meshrt.values.calendar.civil import from_microseconds
 
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 INSTANTS = st.integers(dates.FIRST, dates.LAST)

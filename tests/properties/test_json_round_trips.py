@@ -11,12 +11,12 @@ from unittest.mock import patch
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.json.canonical import canonical
-from meshrt.json.encode import json_float, json_value
-from meshrt.json.numerals import Numeral
-from meshrt.json.parse import parse
-from meshrt.json.strict_parser import JsonSyntaxError, Reader
 from meshrt.values import INT_MAX, INT_MIN, NONE, List, Map, Some
+from meshrt.values.json.canonical import canonical
+from meshrt.values.json.encode import json_float, json_value
+from meshrt.values.json.numerals import Numeral
+from meshrt.values.json.parse import parse
+from meshrt.values.json.strict_parser import JsonSyntaxError, Reader
 
 STRINGS = st.text(st.characters(exclude_categories=("Cs",)))
 INTS = st.integers(INT_MIN, INT_MAX)
@@ -137,6 +137,6 @@ def test_parsing_in_windows_agrees_with_the_strict_parser(
     valid = json.dumps(tree, ensure_ascii=data.draw(st.booleans()))
     at = data.draw(st.integers(0, len(valid)))
     damaged = valid[:at] + data.draw(st.text('[]{}",:\\ 1', max_size=2)) + valid[at + 1 :]
-    with patch.multiple("meshrt.json.parse", MAX_SINGLE_SCAN=0, WINDOW=window):
+    with patch.multiple("meshrt.values.json.parse", MAX_SINGLE_SCAN=0, WINDOW=window):
         for text in (valid, damaged):
             assert outcome(parse, text) == outcome(lambda text: Reader(text).document(), text)

@@ -15,8 +15,8 @@ from typing import Any
 import pytest
 
 import meshc.importer
-from meshrt.python.classes import MeshType
-from meshrt.terms.stored import encode_state
+from meshrt.cluster.terms.stored import encode_state
+from meshrt.python.conversion.classes import MeshType
 from meshrt.values import Err, Ok, Some
 from tests.support.python_host import python_host
 from tests.support.tiers import sampled_seeds

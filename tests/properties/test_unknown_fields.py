@@ -14,9 +14,9 @@ import msgpack
 import pytest
 
 from meshc.optimize.pipeline import ALL_PASSES
-from meshrt.terms.stored import decode_term, encode_term
-from tests.unit.entities.two_builds import Build
-from tests.unit.entities.two_builds import build as build
+from meshrt.cluster.terms.stored import decode_term, encode_term
+from tests.unit.durable.entities.two_builds import Build
+from tests.unit.durable.entities.two_builds import build as build
 
 KEY = "mark#abcdef"
 

@@ -16,10 +16,12 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.framing import MANY, ONE, FrameReader, FrameWriter
-from meshrt.node.wire.handshake import Acceptor, HandshakeFailed, Hello, Identity, Initiator
-from meshrt.node.wire.messages import (
+from meshrt.cluster.terms.codec import TermCodec, UnknownType
+from meshrt.cluster.terms.primitives import PidTriple, ProtocolError
+from meshrt.cluster.wire.codec import MessageCodec
+from meshrt.cluster.wire.framing import MANY, ONE, FrameReader, FrameWriter
+from meshrt.cluster.wire.handshake import Acceptor, HandshakeFailed, Hello, Identity, Initiator
+from meshrt.cluster.wire.messages import (
     MESSAGES,
     Entry,
     Exit,
@@ -31,8 +33,6 @@ from meshrt.node.wire.messages import (
     Spawn,
     WireReason,
 )
-from meshrt.terms.codec import TermCodec, UnknownType
-from meshrt.terms.primitives import PidTriple, ProtocolError
 from meshrt.values import Atom, List, Map, Set, Some
 from tests.support.tiers import examples
 

@@ -9,11 +9,11 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.framing import FrameReader, FrameWriter
-from meshrt.node.wire.messages import Message, Ping, Send, SendMany
-from meshrt.terms.codec import TermCodec
-from meshrt.terms.primitives import PidTriple
+from meshrt.cluster.terms.codec import TermCodec
+from meshrt.cluster.terms.primitives import PidTriple
+from meshrt.cluster.wire.codec import MessageCodec
+from meshrt.cluster.wire.framing import FrameReader, FrameWriter
+from meshrt.cluster.wire.messages import Message, Ping, Send, SendMany
 from meshrt.values import NONE, Atom, Err, List, Map, Ok, Range, Set, Some, Struct, Variant
 from meshrt.values.collections.queue import Queue
 from meshrt.values.decimal import decimal_of

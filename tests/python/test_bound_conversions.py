@@ -19,11 +19,11 @@ from typing_extensions import TypeAliasType
 
 import meshc.importer
 from meshc.cli import main
+from meshrt.cluster.terms.codec import DISUSED_FIELDS
 from meshrt.python import Inbox, MeshError, MeshPanic, Mismatch, send
-from meshrt.python.bound_classes import binding_of
-from meshrt.python.class_fields import fields_of_class, instantiate, other_data_of
-from meshrt.python.marshalling import to_mesh, to_python
-from meshrt.terms.codec import DISUSED_FIELDS
+from meshrt.python.conversion.bound_classes import binding_of
+from meshrt.python.conversion.class_fields import fields_of_class, instantiate, other_data_of
+from meshrt.python.conversion.marshalling import to_mesh, to_python
 from meshrt.values import NONE, Panic, Some
 from meshrt.values.unknown_fields import ExtendedConstructor
 from tests.support.emitted_code import emitted_module

@@ -56,7 +56,7 @@ def drop_connection():
 WORKERS = """
 from django.db import models
 
-from meshrt.multicore.fork_server import ForkServer
+from meshrt.process.multicore.fork_server import ForkServer
 
 
 class Row(models.Model):

@@ -7,12 +7,12 @@ import pickle
 import pytest
 
 from meshrt import python
-from meshrt.entities.errors import EntityCallFailed
-from meshrt.node.wire import statuses
+from meshrt.cluster.wire import statuses
+from meshrt.durable.entities.errors import EntityCallFailed
+from meshrt.durable.workflows.python import from_workflow_error, to_workflow_error
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.python.exception_mapping import to_python_exception
 from meshrt.values import workflow_error
-from meshrt.workflows.python import from_workflow_error, to_workflow_error
 
 
 def entity_failure(status: int) -> Exception:

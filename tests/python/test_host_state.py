@@ -8,8 +8,8 @@ import sys
 from threading import Event
 
 import meshrt.python
-from meshrt.python.inbound_calls import in_process, submit
-from meshrt.python.thread import aside
+from meshrt.python.calls.thread import aside
+from meshrt.python.hosting.inbound_calls import in_process, submit
 from meshrt.std.csv import parse
 from meshrt.values import List, Ok
 

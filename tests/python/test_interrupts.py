@@ -13,7 +13,9 @@ import pytest
 import trio
 
 import meshc.importer
-from meshrt.python import MeshPanic, inbound_calls, inbox
+from meshrt.python import MeshPanic
+from meshrt.python.actors import inbox
+from meshrt.python.hosting import inbound_calls
 
 
 @pytest.fixture(scope="module")

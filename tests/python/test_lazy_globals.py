@@ -13,12 +13,12 @@ from typing import Any
 import pytest
 
 import meshc.importer
-from meshrt.entities import runtime
-from meshrt.loading import lazy_globals
-from meshrt.loading.lazy_globals import LazyLet
-from meshrt.process import scheduler
+from meshrt.durable.entities import runtime
+from meshrt.process import lazy_globals
+from meshrt.process.api import scheduler
+from meshrt.process.lazy_globals import LazyLet
 from meshrt.python import MeshPanic, stop
-from meshrt.python.inbound_calls import in_process
+from meshrt.python.hosting.inbound_calls import in_process
 from meshrt.values.panic import Panic
 from tests.support.python_host import python_host
 

@@ -17,7 +17,7 @@ import pytest
 
 import meshc.importer
 from meshrt.python import GroupHandle, Inbox, Mismatch, receive, send, start
-from meshrt.python.marshalling import to_mesh, to_python
+from meshrt.python.conversion.marshalling import to_mesh, to_python
 from meshrt.values import NONE, Err, Ok, Some
 from tests.support.python_host import python_host
 

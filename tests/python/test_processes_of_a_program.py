@@ -134,7 +134,7 @@ def test_inbox_timeout_is_in_milliseconds_or_a_timedelta(
         return wait(requests, 0)
 
     inbox = mesh.Inbox()
-    monkeypatch.setattr("meshrt.python.inbox.wait", recording_wait)
+    monkeypatch.setattr("meshrt.python.actors.inbox.wait", recording_wait)
     for timeout in (0, 2, 5000, timedelta(hours=1), None):
         with pytest.raises(Empty):
             inbox.get(timeout)

@@ -197,7 +197,10 @@ def write_project(root: Path, option: str = "") -> None:
 
 def meshc(root: Path, command: str, **variables: str) -> subprocess.CompletedProcess[str]:
     done = forking.run(
-        [*forking.meshc_with({"meshrt.workflows.attempt._FIRST_BACKOFF": 1}), *command.split()],
+        [
+            *forking.meshc_with({"meshrt.durable.workflows.engine.attempt._FIRST_BACKOFF": 1}),
+            *command.split(),
+        ],
         cwd=root,
         env={**os.environ, "MESH_CORES": "1", "MESH_STORE": "sqlite:store.db", **variables},
         capture_output=True,

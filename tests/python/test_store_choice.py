@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 
 import meshc.importer
-from meshrt.entities import runtime
+from meshrt.durable.entities import runtime
 from meshrt.python import MeshCallError, NotConnected
-from meshrt.python.inbound_calls import in_process
+from meshrt.python.hosting.inbound_calls import in_process
 from meshrt.system.run_mode import RUN_MODE
 from tests.support import forking
 from tests.support.python_host import python_host

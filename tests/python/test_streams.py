@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 
 from meshrt.python import Mismatch, StreamHandle, current_step, fake_step
-from meshrt.python.convert import to_str
+from meshrt.python.conversion.convert import to_str
 from meshrt.values.structs.workflows import Stream
 from tests.support import forking
 from tests.support.project_files import write_files
@@ -99,7 +99,10 @@ EVENTS = "attempt 1\nReset(1)\nattempt 2\nasync\nthread\n"
 
 def meshc(root: Path, command: str, store: str = "store.db") -> subprocess.CompletedProcess[str]:
     return forking.run(
-        [*forking.meshc_with({"meshrt.workflows.attempt._FIRST_BACKOFF": 1}), *command.split()],
+        [
+            *forking.meshc_with({"meshrt.durable.workflows.engine.attempt._FIRST_BACKOFF": 1}),
+            *command.split(),
+        ],
         cwd=root,
         env={**os.environ, "MESH_CORES": "1", "MESH_STORE": f"sqlite:{store}"},
         capture_output=True,

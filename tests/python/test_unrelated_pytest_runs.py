@@ -50,7 +50,7 @@ def warn(module):
     warnings.warn_explicit(text, DeprecationWarning, "database.py", 1, module)
 
 def test_warnings():
-    warn("meshrt.store.sqlite.database")
+    warn("meshrt.durable.store.sqlite.database")
     with pytest.raises(DeprecationWarning):
         warn("shop.database")
 """

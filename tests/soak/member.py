@@ -41,7 +41,7 @@ def links(pid: Any) -> str:
 @mesh("Soak.cut", "(String) -> Int")
 def cut(name: str) -> int:
     """Break the connection to a node, as a network fault would. Return 0, or 1 if not connected."""
-    from meshrt.node.api import program_node
+    from meshrt.cluster.node.api import program_node
 
     session = program_node().cluster.sessions.find(name)
     if session is None:
@@ -60,8 +60,8 @@ def main() -> int:
     from meshc.build.pipeline import compile_program
     from meshc.build.program import ENTRY_MODULE
     from meshc.discovery import discover
-    from meshrt.loading.loader import install
     from meshrt.program.startup import start
+    from meshrt.system.loading.loader import install
 
     program, _warnings = compile_program(discover(str(PROGRAM)))
     install(program.codes)

@@ -29,8 +29,8 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-from meshrt.store.interface import ID_LIFETIME
-from meshrt.store.tables import RESET_EXPIRY
+from meshrt.durable.store.interface import ID_LIFETIME
+from meshrt.durable.store.tables import RESET_EXPIRY
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
 from tests.soak.database import Database
 from tests.soak.growth import judge
@@ -54,7 +54,7 @@ TIMEOUT, RESERVATION, RETENTION, RUN_RETENTION, AUDIT_INTERVAL = 480, 15, 240, 6
 # that. Like the other retentions, it must be much shorter than the run.
 ID_RETENTION = 120
 _CONSTANTS = {
-    "meshrt.store.tables.RESET_EXPIRY": RESET_EXPIRY.replace(
+    "meshrt.durable.store.tables.RESET_EXPIRY": RESET_EXPIRY.replace(
         str(ID_LIFETIME), str(ID_RETENTION * 1000)
     )
 }

@@ -9,9 +9,9 @@ from collections.abc import Callable
 import pytest
 
 from meshc.cli.output.terminal import Meter
-from meshrt.store.bulk.contents import TABLES
-from meshrt.store.conformance.rows import message
-from meshrt.store.interface import (
+from meshrt.durable.store.bulk.contents import TABLES
+from meshrt.durable.store.conformance.rows import message
+from meshrt.durable.store.interface import (
     NEVER,
     JournalRow,
     RequestRow,
@@ -20,8 +20,8 @@ from meshrt.store.interface import (
     StateRow,
     encode_key,
 )
-from meshrt.store.queries import controls
-from meshrt.store.tables import SqlStore
+from meshrt.durable.store.queries import controls
+from meshrt.durable.store.tables import SqlStore
 from tests.store.stores import Store, joined
 
 Command = Callable[..., tuple[int, str]]

@@ -12,11 +12,11 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from meshrt.store.checksums import with_checksum
-from meshrt.store.interface import JournalRow, Message, RunRow, StateRow, encode_key
-from meshrt.store.shards import shard_of
-from meshrt.terms.stored import decode_term, encode_term
-from meshrt.workflows.rules.record import Record
+from meshrt.cluster.terms.stored import decode_term, encode_term
+from meshrt.durable.store.checksums import with_checksum
+from meshrt.durable.store.interface import JournalRow, Message, RunRow, StateRow, encode_key
+from meshrt.durable.store.shards import shard_of
+from meshrt.durable.workflows.rules.record import Record
 from tests.cluster.store_cluster import wait_until
 from tests.support import forking
 

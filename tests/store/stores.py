@@ -13,10 +13,10 @@ from typing import Any
 
 import trio
 
-from meshrt.store.conformance.nodes import Node
-from meshrt.store.interface import Member
-from meshrt.store.opening import command_store, postgres_url
-from meshrt.store.tables import SqlStore
+from meshrt.durable.store.conformance.nodes import Node
+from meshrt.durable.store.interface import Member
+from meshrt.durable.store.opening import command_store, postgres_url
+from meshrt.durable.store.tables import SqlStore
 from tests.support import forking
 
 

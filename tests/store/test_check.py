@@ -16,13 +16,18 @@ import trio
 
 from meshc.cli import main
 from meshc.cli.store import check as command
-from meshrt.store import conformance
-from meshrt.store.conformance import suite
-from meshrt.store.conformance.checking import expect, expect_between, expect_failure, expect_one_of
-from meshrt.store.conformance.nodes import Nodes, together
-from meshrt.store.conformance.rows import CENTS, published_view, state
-from meshrt.store.conformance.suite import CHECKS, Check
-from meshrt.store.opening import command_store
+from meshrt.durable.store import conformance
+from meshrt.durable.store.conformance import suite
+from meshrt.durable.store.conformance.checking import (
+    expect,
+    expect_between,
+    expect_failure,
+    expect_one_of,
+)
+from meshrt.durable.store.conformance.nodes import Nodes, together
+from meshrt.durable.store.conformance.rows import CENTS, published_view, state
+from meshrt.durable.store.conformance.suite import CHECKS, Check
+from meshrt.durable.store.opening import command_store
 from tests.support.cockroach import distributed
 from tests.support.free_ports import free_ports
 from tests.support.postgres import databases
@@ -267,7 +272,7 @@ def test_engine_without_schemas_is_checked_in_a_database(
 def test_weak_isolation_fails_a_check(
     check: Run, postgres: str, monkeypatch: pytest.MonkeyPatch, level: str, name: str
 ) -> None:
-    from meshrt.store.distributed.connection import DistributedConnection
+    from meshrt.durable.store.distributed.connection import DistributedConnection
 
     run = DistributedConnection.run
 

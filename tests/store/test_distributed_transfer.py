@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.store.bulk.contents import CLAIMS, JOURNAL
-from meshrt.store.conformance.rows import message
-from meshrt.store.interface import StoreFailure, StoreUnavailable, encode_key
-from meshrt.store.tables import SqlStore
-from meshrt.store.transfer import snapshot_of
+from meshrt.durable.store.bulk.contents import CLAIMS, JOURNAL
+from meshrt.durable.store.conformance.rows import message
+from meshrt.durable.store.interface import StoreFailure, StoreUnavailable, encode_key
+from meshrt.durable.store.tables import SqlStore
+from meshrt.durable.store.transfer import snapshot_of
 from tests.store.exports import Command, on_progress, rows_of
 from tests.store.stores import Store, joined, using
 from tests.support.cockroach import distributed
@@ -26,7 +26,7 @@ UNFINISHED = "has not finished. Wait for it, or run `meshc store import` again"
 @pytest.fixture(params=["cockroach", "postgres"])
 def store(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> Store:
     """Return an empty database, whose tables need several pages and batches."""
-    monkeypatch.setattr("meshrt.store.distributed.transaction.PAGE_ROWS", 10)
+    monkeypatch.setattr("meshrt.durable.store.distributed.transaction.PAGE_ROWS", 10)
     return Store(distributed(request.getfixturevalue(request.param)))
 
 
@@ -112,7 +112,7 @@ def test_partial_import_is_unusable_and_only_it_is_replaced(
 def test_export_has_byte_order_in_any_collation(
     source: Store, linguistic: Store, command: Command, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("meshrt.store.distributed.transaction.PAGE_ROWS", 10)
+    monkeypatch.setattr("meshrt.durable.store.distributed.transaction.PAGE_ROWS", 10)
     assert command(linguistic, "import", "export")[0] == 0
     assert_same_export(linguistic, command)
 

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from meshc.cli import main
-from meshrt.store.conformance.rows import message
-from meshrt.store.interface import (
+from meshrt.durable.store.conformance.rows import message
+from meshrt.durable.store.interface import (
     ID_LIFETIME,
     NEVER,
     JournalRow,
@@ -21,7 +21,7 @@ from meshrt.store.interface import (
     StoreFailure,
     encode_key,
 )
-from meshrt.store.tables import SqlStore
+from meshrt.durable.store.tables import SqlStore
 from tests.store.exports import Command, resealed, rows_of
 from tests.store.stores import Store, joined, using
 from tests.support.cockroach import distributed

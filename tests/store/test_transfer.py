@@ -15,18 +15,18 @@ import pytest
 import trio
 
 from meshc.cli import main
-from meshrt.store.bulk import export_format
-from meshrt.store.bulk.contents import DERIVED, TABLES
-from meshrt.store.conformance.rows import message
-from meshrt.store.interface import (
+from meshrt.durable.store.bulk import export_format
+from meshrt.durable.store.bulk.contents import DERIVED, TABLES
+from meshrt.durable.store.conformance.rows import message
+from meshrt.durable.store.interface import (
     Claim,
     StoreUnavailable,
     encode_key,
 )
-from meshrt.store.opening import command_store
-from meshrt.store.sqlite import database as sqlite_database
-from meshrt.store.tables import SqlStore
-from meshrt.store.transfer import snapshot_of
+from meshrt.durable.store.opening import command_store
+from meshrt.durable.store.sqlite import database as sqlite_database
+from meshrt.durable.store.tables import SqlStore
+from meshrt.durable.store.transfer import snapshot_of
 from tests.store.exports import Command, on_progress, resealed, rows_of
 from tests.store.stores import Store, joined, using
 from tests.support import forking
@@ -230,8 +230,8 @@ def test_node_that_starts_during_an_import_waits_for_it(
             using(store, joined)
 
     monkeypatch.setattr(sqlite_database, "_LOCK_TIMEOUT", 0)
-    monkeypatch.setattr("meshrt.store.opening._COMMAND_LOCK_TIMEOUT", 50)
-    monkeypatch.setattr("meshrt.store.postgres.store._LONG_LOCK_TIMEOUT", 50)
+    monkeypatch.setattr("meshrt.durable.store.opening._COMMAND_LOCK_TIMEOUT", 50)
+    monkeypatch.setattr("meshrt.durable.store.postgres.store._LONG_LOCK_TIMEOUT", 50)
     if exists:
         using(store, lambda opened: opened.open())
     on_progress(monkeypatch, start_node)
@@ -386,7 +386,7 @@ def test_commands_work_through_a_pooler(source: Store, postgres: str, command: C
 def test_frozen_server_fails_a_transaction_but_a_slow_statement_does_not(
     fault: str, source: Store, postgres: str, command: Command, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("meshrt.store.postgres.watchdog._INTERVAL", 0.02)
+    monkeypatch.setattr("meshrt.durable.store.postgres.watchdog._INTERVAL", 0.02)
     assert command(Store(postgres), "import", "export")[0] == 0
     with Gate.before(postgres) as gate:
         store = command_store(gate.route(postgres), read_only=True)
@@ -396,7 +396,7 @@ def test_frozen_server_fails_a_transaction_but_a_slow_statement_does_not(
             assert snapshot.query("SELECT 1 FROM pg_sleep(0.15)") == [(1,)]
             # After `swallow`, the server still accepts new connections.
             limit = "_DEADLINE" if fault == "swallow" else "_CONNECT_TIMEOUT"
-            monkeypatch.setattr(f"meshrt.store.postgres.watchdog.{limit}", 1)
+            monkeypatch.setattr(f"meshrt.durable.store.postgres.watchdog.{limit}", 1)
             getattr(gate, fault)()
             with pytest.raises(StoreUnavailable, match="has stopped responding"):
                 snapshot.count(TABLES[0])

@@ -11,14 +11,14 @@ from typing import Any
 import pytest
 import trio
 
-from meshrt.entities.admin.verification import Verifier
-from meshrt.store.checksums import with_checksum
-from meshrt.store.interface import JournalRow, Message, RequestRow, StateRow, encode_key
-from meshrt.store.opening import existing_store
-from meshrt.store.shards import shard_of
-from meshrt.store.transfer import snapshot_of
-from meshrt.terms.stored import encode_term
-from meshrt.workflows.rules import limits
+from meshrt.cluster.terms.stored import encode_term
+from meshrt.durable.entities.admin.verification import Verifier
+from meshrt.durable.store.checksums import with_checksum
+from meshrt.durable.store.interface import JournalRow, Message, RequestRow, StateRow, encode_key
+from meshrt.durable.store.opening import existing_store
+from meshrt.durable.store.shards import shard_of
+from meshrt.durable.store.transfer import snapshot_of
+from meshrt.durable.workflows.rules import limits
 from tests.store.stores import Store, joined, using
 
 pytestmark = pytest.mark.slow

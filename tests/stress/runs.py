@@ -24,8 +24,8 @@ def _program(name: str, *arguments: str) -> None:
     from meshc.build.pipeline import compile_program
     from meshc.build.program import ENTRY_MODULE
     from meshc.discovery import discover
-    from meshrt.loading.loader import install
     from meshrt.program.startup import start
+    from meshrt.system.loading.loader import install
 
     path = str(HERE / f"{name}.mpl")
     program, _warnings = compile_program(discover(path))

@@ -35,7 +35,7 @@ DISTRIBUTIONS = {
 
 # A plug-in runs only when its host loads it, so the host need not be declared.
 PLUGINS_BY_HOST = {
-    "pydantic_core": "meshrt.python.pydantic_schema",
+    "pydantic_core": "meshrt.python.conversion.pydantic_schema",
     "pygments": "meshc.tools.highlighting.pygments_lexer",
     "pytest": "meshc.pytest_plugin.",
 }

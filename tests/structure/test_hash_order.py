@@ -20,13 +20,13 @@ import pytest
 RUNTIME = Path(__file__).parents[2] / "meshrt"
 
 ALLOWED = {
-    "entities/schemas/search.py: reader.seen": "only tested for any match",
-    "entities/schemas/search.py: row_facts": "sorted by texts that all differ",
+    "durable/entities/schemas/search.py: reader.seen": "only tested for any match",
+    "durable/entities/schemas/search.py: row_facts": "sorted by texts that all differ",
     "web/http/routes.py: router.routes": "a tuple with the name of a set",
     "web/http/routes.py: self.routes": "a tuple with the name of a set",
-    "schema/defaults.py: id(first)": "a member of a set that is never iterated",
-    "schema/defaults.py: id(second)": "a member of a set that is never iterated",
-    "sockets/sharing.py: self._open[key]": "a pair that contains a set",
+    "durable/schema/defaults.py: id(first)": "a member of a set that is never iterated",
+    "durable/schema/defaults.py: id(second)": "a member of a set that is never iterated",
+    "process/sockets/sharing.py: self._open[key]": "a pair that contains a set",
     "system/forking.py: _owners": "collected into a set of ints",
     "system/forking.py: descriptors - {null}": "a set of ints",
     "values/adt.py: hash((self.__class__, part))": "implements `__hash__`",

@@ -15,21 +15,21 @@ import pytest
 ROOT = Path(__file__).parents[2]
 
 VIOLATIONS = {
-    "meshrt/log/formats.py": "meshc.source",
+    "meshrt/system/log/formats.py": "meshc.source",
     "meshc/source.py": "meshc.cli.arguments",
     "meshc/cli/output/text.py": "meshc.cli.entities.repair",
     "meshc/types/expressions/blocks.py": "meshc.types.durable.views",
-    "meshc/effects/__init__.py": "meshrt.node.driver",
-    "meshrt/store/queries/header.py": "meshrt.store.postgres.store",
-    "meshrt/store/opening.py": "meshrt.node.static_peers",
-    "meshrt/entities/backlog.py": "meshrt.store.conformance.suite",
+    "meshc/effects/__init__.py": "meshrt.cluster.node.driver",
+    "meshrt/durable/store/queries/header.py": "meshrt.durable.store.postgres.store",
+    "meshrt/durable/store/opening.py": "meshrt.cluster.formation.static_peers",
+    "meshrt/durable/entities/backlog.py": "meshrt.durable.store.conformance.suite",
     "meshrt/sql/query.py": "meshrt.std.string",
     "meshrt/process/core/scheduler.py": "meshrt.process.behaviours.service",
     "meshrt/sim/events/recording.py": "meshrt.sim.world.network",
-    "meshrt/node/state/cluster.py": "meshrt.node.wire.transport",
-    "meshrt/workflows/attempt.py": "meshrt.entities.driver",
-    "meshrt/workflows/rules/slots.py": "meshrt.entities.interface.runtime",
-    "meshrt/entities/rules/owner.py": "meshrt.store.sqlite.store",
+    "meshrt/cluster/state/cluster.py": "meshrt.cluster.wire.transport",
+    "meshrt/durable/workflows/engine/attempt.py": "meshrt.durable.entities.driver",
+    "meshrt/durable/workflows/rules/slots.py": "meshrt.durable.entities.interface.runtime",
+    "meshrt/durable/entities/rules/owner.py": "meshrt.durable.store.sqlite.store",
 }
 """Forbidden imports by file. Together they break every contract."""
 

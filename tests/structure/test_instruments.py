@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.entities.rules.instrument import EntityInstrument
-from meshrt.workflows.instrument import WorkflowInstrument
+from meshrt.durable.entities.rules.instrument import EntityInstrument
+from meshrt.durable.workflows.engine.instrument import WorkflowInstrument
 
 RUNTIME = Path(__file__).parents[2] / "meshrt"
 

@@ -16,10 +16,10 @@ import pytest
 ROOT = Path(__file__).parents[2]
 
 ALLOWED = {
-    "meshrt/observe/interception.py": "replaces `Process.send`, which is too hot for a test",
-    "meshrt/python/marshalling.py": "fills the slots of a record",
-    "meshrt/python/decimal_context.py": "copies settings",
-    "meshrt/python/immutability.py": "completes the classes of a program",
+    "meshrt/process/observe/interception.py": "replaces `Process.send`, which is too hot for a test",
+    "meshrt/python/conversion/marshalling.py": "fills the slots of a record",
+    "meshrt/python/imports/decimal_context.py": "copies settings",
+    "meshrt/python/conversion/immutability.py": "completes the classes of a program",
     "meshrt/values/adt.py": "completes the classes of a program",
     "meshrt/values/slots.py": "completes the classes of a program",
     "meshrt/values/collections/list.py": "unwraps its own static method",

@@ -19,8 +19,8 @@ EXEMPT = {
     "meshrt.process.lifecycle": {"_preemption_without_timer"},
     "meshrt.sql.postgres.lazy_open": {"_load", "_open"},
     # A client is never a node.
-    "meshrt.node.client.current": {"current_client"},
-    "meshrt.node.api": {"_whereis_as_client"},
+    "meshrt.cluster.clients.client.current": {"current_client"},
+    "meshrt.cluster.node.api": {"_whereis_as_client"},
     "meshrt.std": {"load"},
     "meshrt.system.settings": {"check"},
     # If tracing is on, the start of the run has already imported the module.
@@ -34,8 +34,8 @@ import sys
 from importlib import import_module
 from pkgutil import iter_modules
 from types import ModuleType
-import meshrt.node.api, meshrt.process.lifecycle, meshrt.program.startup, meshrt.std
-from meshrt.node.preload import preload
+import meshrt.cluster.node.api, meshrt.process.lifecycle, meshrt.program.startup, meshrt.std
+from meshrt.cluster.node.preload import preload
 for found in iter_modules(meshrt.std.__path__):
     if not found.name.startswith(("test", "sim", "debug")):
         program = sys.modules["mesh." + found.name] = ModuleType(found.name)
@@ -78,4 +78,4 @@ def test_node_preloads_every_module_that_it_imports_lazily() -> None:
         for function, name in lazy_imports(module)
         if name not in loaded and function not in EXEMPT.get(module, ())
     ]
-    assert not missing, "Add these modules to meshrt.node.preload:\n" + "\n".join(missing)
+    assert not missing, "Add these modules to meshrt.cluster.node.preload:\n" + "\n".join(missing)

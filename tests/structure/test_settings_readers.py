@@ -17,7 +17,7 @@ USERS_OF_THE_ENVIRONMENT = {
     "meshc/pytest_plugin/members.py": "passes it to the nodes of a test",
     "meshc/tools/packages/git.py": "passes it to git",
     "meshc/tools/packages/pip.py": "passes it to pip",
-    "meshrt/python/django_support.py": "names the settings module of Django",
+    "meshrt/python/calls/django_support.py": "names the settings module of Django",
     "meshrt/python/workers/driver.py": "passes it to a new worker",
     "meshrt/python/workers/environment.py": "passes its changes to a worker",
     "meshrt/python/workers/serving.py": "adopts that of the node",

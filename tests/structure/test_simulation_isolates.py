@@ -21,10 +21,10 @@ ROOT = Path(__file__).parents[2]
 SIMULATOR = ("meshrt.sim.report.", "meshrt.sim.run", "meshrt.sim.search.")
 
 STATE = {
-    "meshrt.calendar.format_codes._token_cache": "a cache of parsed formats",
-    "meshrt.json.parse._scanners": "a cache of parsers",
-    "meshrt.json.pointer._last": "a cache of the last parsed document",
-    "meshrt.node.wire.messages.MESSAGES": "filled at import",
+    "meshrt.values.calendar.format_codes._token_cache": "a cache of parsed formats",
+    "meshrt.values.json.parse._scanners": "a cache of parsers",
+    "meshrt.values.json.pointer._last": "a cache of the last parsed document",
+    "meshrt.cluster.wire.messages.MESSAGES": "filled at import",
     "meshrt.values.adt.TYPES": "exchanged when an isolate is entered",
     "meshrt.values.adt.CURSORS": "keyed by class",
     "meshrt.values.decimal._exact": "a constant that is created on first use",
@@ -75,7 +75,13 @@ def mutable_globals(tree: ast.Module) -> Iterator[str]:
 
 
 def test_a_new_module_is_private() -> None:
-    for name in ("meshrt.new", "meshrt.node.wire.new", "meshrt.values_new", "mesh.main", "logging"):
+    for name in (
+        "meshrt.new",
+        "meshrt.cluster.wire.new",
+        "meshrt.values_new",
+        "mesh.main",
+        "logging",
+    ):
         assert is_private(name)
     assert not is_private("trio")
 

@@ -80,12 +80,12 @@ def loaded_by_warm_run(program: str, directory: Path, command: str = "run") -> s
 
 def test_warm_start_without_actors_imports_no_heavy_modules(tmp_path: Path) -> None:
     loaded = loaded_by_warm_run(PLAIN, tmp_path)
-    assert "meshrt.loading.loader" in loaded
+    assert "meshrt.system.loading.loader" in loaded
     assert loaded & HEAVY == set()
     assert not any(
         name.startswith(("meshc.syntax", "meshc.types", "meshc.lower")) for name in loaded
     )
-    assert not any(name.startswith(("meshrt.process", "meshrt.node")) for name in loaded)
+    assert not any(name.startswith(("meshrt.process", "meshrt.cluster")) for name in loaded)
     assert "meshrt.values.collections.map" in loaded
     assert (
         loaded & {"collections", "meshrt.values.collections.queue", "meshrt.values.hashing"}
@@ -107,7 +107,7 @@ def test_warm_start_with_actors_imports_neither_compiler_nor_cluster(tmp_path: P
     assert not any(
         name.startswith(("meshc.syntax", "meshc.types", "meshc.lower")) for name in loaded
     )
-    assert not any(name.startswith("meshrt.node") for name in loaded)
+    assert not any(name.startswith("meshrt.cluster") for name in loaded)
 
 
 @pytest.mark.slow
@@ -121,29 +121,32 @@ end
 fn main() = println("${Till.get()}")
 """
     loaded = loaded_by_warm_run(program, tmp_path)
-    assert "meshrt.entities.schemas.start_up" in loaded
-    assert not loaded & {"meshrt.schema.comparison", "meshrt.entities.schemas.search"}
+    assert "meshrt.durable.entities.schemas.start_up" in loaded
+    assert not loaded & {
+        "meshrt.durable.schema.comparison",
+        "meshrt.durable.entities.schemas.search",
+    }
 
 
 @pytest.mark.slow
 def test_leases_import_no_schema() -> None:
-    code = "import sys, meshrt.entities.lease_driver; exit('meshrt.schema.model' in sys.modules)"
+    code = "import sys, meshrt.durable.entities.lease_driver; exit('meshrt.durable.schema.model' in sys.modules)"
     subprocess.run([sys.executable, "-c", code], cwd=ROOT, check=True)
 
 
 @pytest.mark.slow
 def test_cluster_state_machine_does_not_import_the_transport() -> None:
-    code = "import sys, meshrt.node.state.cluster; print(*sys.modules)"
+    code = "import sys, meshrt.cluster.state.cluster; print(*sys.modules)"
     done = subprocess.run(
         [sys.executable, "-c", code], cwd=ROOT, capture_output=True, text=True, check=True
     )
-    wire = {name for name in done.stdout.split() if name.startswith("meshrt.node.wire.")}
-    assert wire == {"meshrt.node.wire.messages", "meshrt.node.wire.names"}
+    wire = {name for name in done.stdout.split() if name.startswith("meshrt.cluster.wire.")}
+    assert wire == {"meshrt.cluster.wire.messages", "meshrt.cluster.wire.names"}
 
 
 @pytest.mark.slow
 def test_launcher_loads_the_scheduler_before_it_forks() -> None:
-    code = "import sys, meshrt.launcher.supervisor; sys.modules['meshrt.process.lifecycle']"
+    code = "import sys, meshrt.cluster.launcher.supervisor; sys.modules['meshrt.process.lifecycle']"
     subprocess.run([sys.executable, "-c", code], cwd=ROOT, check=True)
 
 
@@ -159,5 +162,5 @@ fn main() do
 end
 """
     loaded = loaded_by_warm_run(server, tmp_path)
-    assert "meshrt.observe.metrics" in loaded
+    assert "meshrt.process.observe.metrics" in loaded
     assert not any(name.startswith(("prometheus_client", "opentelemetry")) for name in loaded)

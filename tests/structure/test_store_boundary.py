@@ -1,4 +1,4 @@
-"""All SQL of entities and workflows is in `meshrt.store`."""
+"""All SQL of entities and workflows is in `meshrt.durable.store`."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 ROOT = Path(__file__).parents[2]
 
 # Other code has SQL of its own, such as that of `Repo`, unless it imports the store.
-USERS = ("meshrt/entities/", "meshrt/workflows/", "meshrt/continuity/")
+USERS = ("meshrt/durable/entities/", "meshrt/durable/workflows/", "meshrt/durable/continuity/")
 
 # Each pattern starts with a literal, which makes the search fast.
 SQL = [
@@ -34,7 +34,7 @@ SQL = [
 def violations(name: str, text: str) -> list[str]:
     """Return the parts of the file `name` that belong into the store."""
     found = re.findall(r"_mesh_store\w*", text)
-    if name.startswith(USERS) or "meshrt.store" in text:
+    if name.startswith(USERS) or "meshrt.durable.store" in text:
         found += [match for pattern in SQL for match in pattern.findall(text)]
     return found
 
@@ -43,9 +43,11 @@ def test_only_the_store_has_its_tables_and_statements() -> None:
     found = {}
     for path in [*ROOT.glob("meshc/**/*.py"), *ROOT.glob("meshrt/**/*.py")]:
         name = path.as_posix().removeprefix(f"{ROOT.as_posix()}/")
-        if not name.startswith("meshrt/store/") and (parts := violations(name, path.read_text())):
+        if not name.startswith("meshrt/durable/store/") and (
+            parts := violations(name, path.read_text())
+        ):
             found[name] = parts
-    assert found == {}, "Add a function to meshrt.store.queries instead"
+    assert found == {}, "Add a function to meshrt.durable.store.queries instead"
 
 
 @pytest.mark.parametrize(
@@ -54,9 +56,9 @@ def test_only_the_store_has_its_tables_and_statements() -> None:
         'table = "_mesh_store_runs"',
         'condition = "state IS NOT NULL"',
         "rows = yield partial(self._store.select, sql)",
-        "from meshrt.store.tables import SqlStore, LIFE",
+        "from meshrt.durable.store.tables import SqlStore, LIFE",
         "if postgres_url(setting): pass",
     ],
 )
 def test_planted_sql_is_found(line: str) -> None:
-    assert violations("meshrt/workflows/queries.py", f"{line}\n")
+    assert violations("meshrt/durable/workflows/storage/queries.py", f"{line}\n")

@@ -6,8 +6,8 @@ import threading
 from collections.abc import Generator
 from typing import Any
 
-from meshrt.process import Process
-from meshrt.python.thread import CallSite, in_thread
+from meshrt.process.api import Process
+from meshrt.python.calls.thread import CallSite, in_thread
 
 Steps = Generator[Any, Any, Any]
 

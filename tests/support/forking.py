@@ -51,16 +51,16 @@ _PRELOADED = (
         "meshc.cli.compile",
         "meshc.reporting.reporter",
     ),
-    *("meshrt.program.startup", "meshrt.process.lifecycle", "meshrt.node.wire.self_signed"),
-    *("meshrt.node.wire.dialling", "meshrt.node.state.cluster", "glob", "resource"),
+    *("meshrt.program.startup", "meshrt.process.lifecycle", "meshrt.cluster.wire.self_signed"),
+    *("meshrt.cluster.wire.dialling", "meshrt.cluster.state.cluster", "glob", "resource"),
     *("meshc.cli.options.run", "meshc.cli.options.test", "meshc.cli.commands.test"),
     *("meshc.manifest.schema", "meshc.manifest.toml_spans", "meshrt.testing.assertions"),
-    *("meshrt.store.tables", "meshrt.entities.rules.turn"),
+    *("meshrt.durable.store.tables", "meshrt.durable.entities.rules.turn"),
     *("packaging.requirements", "importlib.metadata", "sqlite3", "urllib.request"),
-    *("meshrt.entities.rules.inbox", "meshrt.entities.rules.activation"),
-    *("meshrt.workflows.rules.record", "meshrt.workflows.rules.lifecycle"),
-    *("meshrt.store.opening", "meshrt.entities.schemas.check"),
-    *("meshrt.node.client.requests", "meshrt.web.http.request_parser"),
+    *("meshrt.durable.entities.rules.inbox", "meshrt.durable.entities.rules.activation"),
+    *("meshrt.durable.workflows.rules.record", "meshrt.durable.workflows.rules.lifecycle"),
+    *("meshrt.durable.store.opening", "meshrt.durable.entities.schemas.check"),
+    *("meshrt.cluster.clients.client.requests", "meshrt.web.http.request_parser"),
     *("cryptography.hazmat.backends.openssl.backend", "re2", "difflib", "encodings.idna", "shlex"),
 )
 _KEPT_MODULES: list[str] = []
@@ -220,7 +220,7 @@ def meshc(
 def meshc_with(constants: Mapping[str, object]) -> list[str]:
     """Return a replacement for `MESHC` that first changes constants, such as timeouts.
 
-    Each key is a qualified name, as in `meshrt.multicore.driver._IDLE`, and each value is a
+    Each key is a qualified name, as in `meshrt.process.multicore.driver._IDLE`, and each value is a
     literal. The module must read the constant when it uses it, not when it is imported.
     """
     if not constants:

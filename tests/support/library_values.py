@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import Any
 
+from meshrt.cluster.remote.remote_pid import RemotePid
+from meshrt.cluster.terms.codec import PidTriple
 from meshrt.library.types import LIBRARY_TYPES
-from meshrt.node.remote_pid import RemotePid
-from meshrt.observe.metrics import Metric
+from meshrt.process.observe.metrics import Metric
 from meshrt.regex.pattern import Regex
 from meshrt.sql.changeset import Changeset
 from meshrt.sql.expression import Expression
 from meshrt.sql.query import Query
 from meshrt.sql.sqlite.database import Database
-from meshrt.terms.codec import PidTriple
 from meshrt.values import (
     LESS,
     Atom,

@@ -11,13 +11,13 @@ from typing import Any
 import pytest
 
 from meshrt import values
-from meshrt.entities import runtime
-from meshrt.loading.loader import install
-from meshrt.process import FUNCTIONS
+from meshrt.durable.entities import runtime
+from meshrt.durable.schema.registry import SCHEMA_TEXTS
+from meshrt.durable.workflows.registry import WORKFLOWS
+from meshrt.process.api import FUNCTIONS
 from meshrt.python import stop
-from meshrt.schema.registry import SCHEMA_TEXTS
+from meshrt.system.loading.loader import install
 from meshrt.system.run_mode import RUN_MODE
-from meshrt.workflows.registry import WORKFLOWS
 
 
 @contextmanager

@@ -12,8 +12,8 @@ from contextlib import closing
 
 import pytest
 
-from meshrt.store.opening import MemoryStore
-from meshrt.store.sqlite.store import creation
+from meshrt.durable.store.opening import MemoryStore
+from meshrt.durable.store.sqlite.store import creation
 
 
 @pytest.fixture(scope="module", autouse=True)

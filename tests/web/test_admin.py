@@ -157,8 +157,8 @@ def test_node_stays_ready_while_its_store_is_unavailable(start: Start, tmp_path:
 
 def test_metrics_of_python_libraries_are_exported_once(monkeypatch: pytest.MonkeyPatch) -> None:
     client = pytest.importorskip("prometheus_client")
-    from meshrt.observe import prometheus
-    from meshrt.observe.metrics import Metric
+    from meshrt.process.observe import prometheus
+    from meshrt.process.observe.metrics import Metric
 
     registry = client.CollectorRegistry()
     monkeypatch.setattr(prometheus, "REGISTRY", registry)

@@ -16,8 +16,8 @@ import meshc
 from meshc.tools.dashboard import monitor, observe_client
 from meshc.tools.dashboard.leases import LeaseTable
 from meshc.tools.dashboard.server import Server
-from meshrt.observe import runtime_metrics as metrics
-from meshrt.observe.metrics import Metric
+from meshrt.process.observe import runtime_metrics as metrics
+from meshrt.process.observe.metrics import Metric
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
 from tests.cluster.store_cluster import wait_until
 from tests.support.free_ports import reserved_ports

@@ -18,7 +18,7 @@ PROGRAM = Path(__file__).parent / "programs" / "http.mpl"
 # This hides `epoll` from the reactor only. Trio still uses it.
 LAUNCHER = """
 import sys, types
-from meshrt.sockets import reactor as hub
+from meshrt.process.sockets import reactor as hub
 hub.select = types.SimpleNamespace()
 from meshc.cli import main
 sys.exit(main(["run", sys.argv[1]]))

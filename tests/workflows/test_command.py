@@ -23,13 +23,13 @@ from meshc.cli.output import terminal
 from meshc.cli.output.text import failure
 from meshc.tools.values.json_values import UnknownType, value_of
 from meshc.tools.values.term_text import term_text
-from meshrt.json.decode import JsonMismatch
-from meshrt.store.opening import existing_store
-from meshrt.store.tables import SqlStore
-from meshrt.terms.stored import encode_term
-from meshrt.workflows.admin import queues, replay, requests, runs
-from meshrt.workflows.registry import WORKFLOWS, Workflow
-from meshrt.workflows.rules.requests import SignalRun, StartRun
+from meshrt.cluster.terms.stored import encode_term
+from meshrt.durable.store.opening import existing_store
+from meshrt.durable.store.tables import SqlStore
+from meshrt.durable.workflows.admin import queues, replay, requests, runs
+from meshrt.durable.workflows.registry import WORKFLOWS, Workflow
+from meshrt.durable.workflows.rules.requests import SignalRun, StartRun
+from meshrt.values.json.decode import JsonMismatch
 from tests.support import forking
 
 OLD, NEW = (Path(__file__).with_name("builds") / name for name in ("old.mpl", "new.mpl"))

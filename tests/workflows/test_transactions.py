@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.store.opening import postgres_url
+from meshrt.durable.store.opening import postgres_url
 from tests.python import pytest_runs
 from tests.support.cockroach import distributed
 from tests.workflows.transactions import PROJECT, TABLES, Postings, out_of_order

@@ -10,7 +10,7 @@ from collections import Counter
 from contextlib import ExitStack
 from pathlib import Path
 
-from meshrt.store.interface import decode_key
+from meshrt.durable.store.interface import decode_key
 from tests.cluster.mesh_programs import COOKIE
 from tests.cluster.store_cluster import Application, Node, Store, StoreCluster, wait_until
 

@@ -11,9 +11,9 @@ from meshc.cli.parser import UsageError
 from meshc.tools.values.json_values import Declarations, UnknownType, value_of
 from meshc.tools.values.signal_types import SignalTypes
 from meshc.types.terms.print import show, show_stored
-from meshrt.json.decode import JsonMismatch
-from meshrt.json.encode import json_string
-from meshrt.json.strict_parser import JsonSyntaxError
+from meshrt.values.json.decode import JsonMismatch
+from meshrt.values.json.encode import json_string
+from meshrt.values.json.strict_parser import JsonSyntaxError
 from meshrt.values.structs.workflows import Signal
 
 _STANDARD_INPUT: Final = "-"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from importlib import import_module
 from types import CodeType
 
-from meshrt.loading.loader import install
+from meshrt.system.loading.loader import install
 
 
 def load_program(codes: dict[str, CodeType]) -> None:

@@ -16,13 +16,13 @@ from meshc.cli.call.targets import READING, Kind, Target
 from meshc.lower.pyast.global_names import plan
 from meshc.modules.naming import python_name
 from meshc.types.terms.term import TCon, Type
-from meshrt.node.client.pids import RoutedPid
-from meshrt.process import Suspending
-from meshrt.python.client import call_service, entity_request
-from meshrt.python.cluster_calls import in_cluster
+from meshrt.cluster.clients.client.pids import RoutedPid
+from meshrt.durable.workflows.operations import api
+from meshrt.process.api import Suspending
+from meshrt.python.clients.client import call_service, entity_request
 from meshrt.python.errors import CallInDoubt, ClientError, MeshPanic, unit_advice
+from meshrt.python.hosting.cluster_calls import in_cluster
 from meshrt.values import Ok, workflow_error
-from meshrt.workflows import api
 
 
 class Status(IntEnum):

@@ -20,7 +20,7 @@ from meshc.tools.values.json_results import json_of
 from meshc.tools.values.json_values import Declarations, declarations_of
 from meshc.tools.values.signal_types import signal_types_of
 from meshc.types.terms.term import TCon, Type, prune
-from meshrt.node.wire.cookies import NoCookie
+from meshrt.cluster.wire.cookies import NoCookie
 from meshrt.python import ClientError, connect, disconnect
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.system.settings import CLUSTER_COOKIE, CLUSTER_COOKIE_FILE, CONNECT, TOKEN, TOKEN_FILE

@@ -10,8 +10,8 @@ from meshc.cli.commands import cluster_continuity
 from meshc.cli.node_client import show_replies
 from meshc.cli.output.text import json_text, table
 from meshc.tools.dashboard.observe_client import query_clients
-from meshrt.node.admin_client import query_status
-from meshrt.node.wire.peer_log import printable
+from meshrt.cluster.admin.admin_client import query_status
+from meshrt.cluster.wire.peer_log import printable
 
 # The number of clients that `status` lists, as text and as JSON.
 _TEXT_CLIENTS = 20

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from meshrt.node.admin_client import AdminRequestError, query_subject
-from meshrt.node.wire.peer_log import printable
+from meshrt.cluster.admin.admin_client import AdminRequestError, query_subject
+from meshrt.cluster.wire.peer_log import printable
 
 LIMIT = 100
 """The default of `--limit`."""

@@ -13,8 +13,8 @@ from meshc.reporting.reporter import Reporter
 from meshc.tools.compat import contract_of
 from meshc.tools.compat_bodies import body_differences
 from meshc.types.typed import TypedModule
-from meshrt.schema.comparison import differences
-from meshrt.schema.difference import Difference, Severity
+from meshrt.durable.schema.comparison import differences
+from meshrt.durable.schema.difference import Difference, Severity
 from meshrt.system.settings import DISTRIBUTED_SCHEMES, STORE
 from meshrt.system.terminal import safe_line
 

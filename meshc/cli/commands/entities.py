@@ -8,7 +8,7 @@ from typing import Final
 from meshc.cli.entities import inspection, repair, schemas
 from meshc.cli.output.reports import Report
 from meshc.cli.output.running import run_action
-from meshrt.store.tables import SqlStore
+from meshrt.durable.store.tables import SqlStore
 
 _READING: Final = {
     "list": inspection.list_entities,

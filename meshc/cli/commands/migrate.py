@@ -227,7 +227,7 @@ class _Run:
             store(key, program)
         from importlib import import_module
 
-        from meshrt.loading.loader import install
+        from meshrt.system.loading.loader import install
 
         install(program.codes)
         return import_module(ENTRY_MODULE).main()

@@ -17,7 +17,7 @@ from meshc.tools.dashboard.observe_client import (
     query_processes,
     query_snapshot,
 )
-from meshrt.node.wire.peer_log import printable
+from meshrt.cluster.wire.peer_log import printable
 
 _REFRESH_SECONDS = 1.0
 _COLUMNS = ("pid", "process", "status", "mailbox", "time", "restarts", "location")

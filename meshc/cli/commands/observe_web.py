@@ -9,8 +9,8 @@ from meshc.cli.node_client import cookie_source, exit_on_interrupt
 from meshc.cli.output.text import failure, try_write
 from meshc.tools.dashboard.monitor import Monitor
 from meshc.tools.dashboard.server import Server
-from meshrt.node.admin_client import AdminRequestError
-from meshrt.node.wire.cookies import NoCookie
+from meshrt.cluster.admin.admin_client import AdminRequestError
+from meshrt.cluster.wire.cookies import NoCookie
 
 
 def serve(options: argparse.Namespace) -> int:

@@ -30,19 +30,19 @@ from meshc.tools.repl.input.pipe import Pipe
 from meshc.tools.repl.input.terminal_lock import FOREGROUND
 from meshc.tools.repl.session import Session
 from meshc.tools.repl.shell import BANNER, Backend, Shell
-from meshrt.loading.loader import PACKAGE, PYTHON_ATTRIBUTE, declare_client, install
-from meshrt.node.admin_client import AdminRequestError
-from meshrt.node.wire.cookies import NoCookie
-from meshrt.process import Process
+from meshrt.cluster.admin.admin_client import AdminRequestError
+from meshrt.cluster.repl.evaluation import Evaluator, Job, Outcome
+from meshrt.cluster.repl.process_queries import run_command
+from meshrt.cluster.repl.tracing import Tracer
+from meshrt.cluster.wire.cookies import NoCookie
+from meshrt.process.api import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.program.startup import run
-from meshrt.python.project_package import offer
-from meshrt.repl.evaluation import Evaluator, Job, Outcome
-from meshrt.repl.process_queries import run_command
-from meshrt.repl.tracing import Tracer
+from meshrt.python.imports.project_package import offer
 from meshrt.std import load as load_library
 from meshrt.system.crash_mode import show_values_by_default
 from meshrt.system.line_reader import STANDARD_INPUT
+from meshrt.system.loading.loader import PACKAGE, PYTHON_ATTRIBUTE, declare_client, install
 from meshrt.system.settings import CONNECT
 from meshrt.system.stdio import OUTPUT, write_out
 

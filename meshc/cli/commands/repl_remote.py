@@ -10,10 +10,10 @@ from typing import Any
 
 import trio
 
-from meshrt.node.admin_client import AdminRequestError, request
+from meshrt.cluster.admin.admin_client import AdminRequestError, request
+from meshrt.cluster.repl.evaluation import Job, Outcome
+from meshrt.cluster.repl.remote import pack_job
 from meshrt.process.core.scheduler import scheduler
-from meshrt.repl.evaluation import Job, Outcome
-from meshrt.repl.remote import pack_job
 from meshrt.system.stdio import write_out
 
 _SECONDS = 10.0

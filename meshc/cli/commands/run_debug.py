@@ -20,8 +20,8 @@ def instrument(options: argparse.Namespace) -> bool:
     """Set up the requested debugger or profiler. On failure, report it and return False."""
     reporter = Reporter(json=options.json, no_color=options.no_color)
     if options.pdb:
-        from meshrt.crash.report import EXAMINE
         from meshrt.program.debugger import examine
+        from meshrt.system.crash.report import EXAMINE
 
         EXAMINE.append(examine)
         RUN_MODE.is_debugged = True

@@ -10,9 +10,9 @@ from typing import NoReturn
 
 from meshc.build.program import ENTRY_MODULE, Program
 from meshc.reporting.reporter import Reporter
-from meshrt.crash.python_traceback import python_traceback
-from meshrt.loading.loader import install, start_logging
 from meshrt.program.startup import load_main
+from meshrt.system.crash.python_traceback import python_traceback
+from meshrt.system.loading.loader import install, start_logging
 from meshrt.system.settings import SCHEMA_CHECK
 from meshrt.values.panic import Panic
 
@@ -65,7 +65,7 @@ def _import_error(program: Program) -> list[str]:
 
 
 def _store_error(path: str) -> list[str]:
-    if "meshrt.entities.definition" not in sys.modules or SCHEMA_CHECK.text() == "warn":
+    if "meshrt.durable.entities.definition" not in sys.modules or SCHEMA_CHECK.text() == "warn":
         return []
     from meshc.cli.commands.compat_store import stored_conflicts
 

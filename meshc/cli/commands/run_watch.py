@@ -22,8 +22,8 @@ from meshc.cli.commands.run import load_program, start_program
 from meshc.cli.commands.run_preflight import preflight
 from meshc.cli.file_watcher import WAITING, FileWatcher
 from meshc.reporting.reporter import Reporter
-from meshrt.loading.source_snapshot import SourceSnapshot
 from meshrt.system.lifeline import kill_group_at_eof
+from meshrt.system.loading.source_snapshot import SourceSnapshot
 from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS, WORKFLOW_DRAIN_MS
 
 _CHECK_SECONDS: Final = 60.0

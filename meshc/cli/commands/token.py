@@ -16,10 +16,10 @@ from meshc.cli.parser import UsageError
 from meshc.diagnostics.suggest import suggest
 from meshc.discovery import ProjectError, discover, project_root
 from meshc.reporting.reporter import Reporter
-from meshrt.node import gateway as _gateway  # noqa: F401 - it lists services and groups
-from meshrt.node.permissions import Definition, definitions, meanings
-from meshrt.node.wire import tokens
-from meshrt.node.wire.cookies import NoCookie
+from meshrt.cluster.clients.gateway import services  # noqa: F401 - it lists services and groups
+from meshrt.cluster.clients.gateway.permissions import Definition, definitions, meanings
+from meshrt.cluster.wire import tokens
+from meshrt.cluster.wire.cookies import NoCookie
 from meshrt.system.settings import CONNECT
 
 _NAME: Final = r"\w+(?:\.\w+)*"

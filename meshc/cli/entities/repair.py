@@ -22,12 +22,12 @@ from meshc.cli.entities.inspection import (
 )
 from meshc.cli.output.reports import Rejected, Report, counted, key_value, message_row
 from meshc.cli.output.terminal import Meter, changing, confirm, show
-from meshrt.entities.admin import deletion, messages
-from meshrt.entities.rules.settings import Settings
-from meshrt.store.interface import encode_key
-from meshrt.store.queries import header
-from meshrt.store.shards import WORKFLOW_PREFIX
-from meshrt.store.tables import SqlStore
+from meshrt.durable.entities.admin import deletion, messages
+from meshrt.durable.entities.rules.settings import Settings
+from meshrt.durable.store.interface import encode_key
+from meshrt.durable.store.queries import header
+from meshrt.durable.store.shards import WORKFLOW_PREFIX
+from meshrt.durable.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 
 _INTERNAL_WARNING: Final = (

@@ -5,10 +5,10 @@ from __future__ import annotations
 import argparse
 
 from meshc.cli.output.reports import Report
-from meshrt.entities.schemas.records import History
-from meshrt.entities.schemas.tasks import complete
-from meshrt.schema.model import Schema
-from meshrt.store.tables import SqlStore
+from meshrt.durable.entities.schemas.records import History
+from meshrt.durable.entities.schemas.tasks import complete
+from meshrt.durable.schema.model import Schema
+from meshrt.durable.store.tables import SqlStore
 
 
 async def list_schemas(store: SqlStore, _options: argparse.Namespace) -> Report:

@@ -6,15 +6,15 @@ from typing import Any, Final
 
 from meshc.cli.output.text import table
 from meshc.tools.values.term_text import term_text, value_text
-from meshrt.calendar.civil import from_microseconds
-from meshrt.calendar.iso8601 import format_instant
-from meshrt.store.interface import Key, decode_key
-from meshrt.store.queries.message_table import Pending
+from meshrt.durable.store.interface import Key, decode_key
+from meshrt.durable.store.queries.message_table import Pending
+from meshrt.durable.workflows.admin.details import arguments_of
+from meshrt.durable.workflows.rules.record import TYPE_PREFIX, split_signal_name
+from meshrt.durable.workflows.rules.requests import CancelRun, SignalRun, StartRun, decode_change
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
-from meshrt.workflows.admin.details import arguments_of
-from meshrt.workflows.rules.record import TYPE_PREFIX, split_signal_name
-from meshrt.workflows.rules.requests import CancelRun, SignalRun, StartRun, decode_change
+from meshrt.values.calendar.civil import from_microseconds
+from meshrt.values.calendar.iso8601 import format_instant
 
 Report = dict[str, Any]
 """The result of an action. Each list has the rows of a table."""

@@ -14,9 +14,9 @@ from meshc.cli.output.reports import Rejected, Report, as_text
 from meshc.cli.output.terminal import Interrupted
 from meshc.cli.output.text import failure, try_write
 from meshc.reporting.reporter import Reporter
-from meshrt.store.interface import StoreError
-from meshrt.store.opening import existing_store
-from meshrt.store.tables import SqlStore
+from meshrt.durable.store.interface import StoreError
+from meshrt.durable.store.opening import existing_store
+from meshrt.durable.store.tables import SqlStore
 from meshrt.system import settings
 
 Action = Callable[[SqlStore, argparse.Namespace], Awaitable[Report]]

@@ -12,9 +12,9 @@ from typing import Final
 
 from meshc.cli.output.reports import Rejected, Report, as_text
 from meshc.cli.output.text import try_write
-from meshrt.store.interface import StoreError
-from meshrt.store.pace import Progress
-from meshrt.store.tables import SqlStore
+from meshrt.durable.store.interface import StoreError
+from meshrt.durable.store.pace import Progress
+from meshrt.durable.store.tables import SqlStore
 
 # The seconds between two lines of progress.
 _PROGRESS_INTERVAL: Final = 2.0

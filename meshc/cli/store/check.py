@@ -10,10 +10,10 @@ import trio
 from meshc.cli.output.reports import Rejected, counted
 from meshc.cli.output.terminal import Interrupted, Meter, changing
 from meshc.cli.output.text import try_write
-from meshrt.store.conformance.scratch import Scratch
-from meshrt.store.conformance.suite import CHECKS, failure_of, scratch_for
-from meshrt.store.interface import StoreError
-from meshrt.store.pace import POLL_INTERVAL, Progress
+from meshrt.durable.store.conformance.scratch import Scratch
+from meshrt.durable.store.conformance.suite import CHECKS, failure_of, scratch_for
+from meshrt.durable.store.interface import StoreError
+from meshrt.durable.store.pace import POLL_INTERVAL, Progress
 from meshrt.system.terminal import escape_controls
 
 

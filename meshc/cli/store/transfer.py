@@ -16,12 +16,12 @@ import trio
 from meshc.cli.output.reports import Rejected, counted
 from meshc.cli.output.terminal import Interrupted, Meter, all_or_nothing
 from meshc.reporting.reporter import Reporter
-from meshrt.store.bulk.contents import TABLES
-from meshrt.store.bulk.export_format import PREVIOUS_VERSION, InvalidExport, Reader, Writer
-from meshrt.store.bulk.previous_release import Conversion
-from meshrt.store.opening import command_store, existing_store
-from meshrt.store.tables import SqlStore
-from meshrt.store.transfer import export_lines, import_rows, members, snapshot_of
+from meshrt.durable.store.bulk.contents import TABLES
+from meshrt.durable.store.bulk.export_format import PREVIOUS_VERSION, InvalidExport, Reader, Writer
+from meshrt.durable.store.bulk.previous_release import Conversion
+from meshrt.durable.store.opening import command_store, existing_store
+from meshrt.durable.store.tables import SqlStore
+from meshrt.durable.store.transfer import export_lines, import_rows, members, snapshot_of
 from meshrt.system import settings
 from meshrt.system.atomic_files import creating_private
 

@@ -15,22 +15,22 @@ from meshc.cli.output.text import try_write
 from meshc.cli.store.transfer import rows_text
 from meshc.cli.workflows.project import Project, load_project
 from meshc.tools.values.term_text import value_text
-from meshrt.entities.admin import view_comparison
-from meshrt.entities.admin.verification import Finding, Verifier
-from meshrt.entities.runtime import TYPES
-from meshrt.entities.schemas.check import start_check
-from meshrt.entities.schemas.tasks import complete
-from meshrt.schema.registry import current_schema
-from meshrt.store.interface import INTERNAL_PREFIX, StoreFailure
-from meshrt.store.opening import existing_store
-from meshrt.store.tables import SqlStore
-from meshrt.store.transfer import snapshot_of
+from meshrt.durable.entities.admin import view_comparison
+from meshrt.durable.entities.admin.verification import Finding, Verifier
+from meshrt.durable.entities.runtime import TYPES
+from meshrt.durable.entities.schemas.check import start_check
+from meshrt.durable.entities.schemas.tasks import complete
+from meshrt.durable.schema.registry import current_schema
+from meshrt.durable.store.interface import INTERNAL_PREFIX, StoreFailure
+from meshrt.durable.store.opening import existing_store
+from meshrt.durable.store.tables import SqlStore
+from meshrt.durable.store.transfer import snapshot_of
+from meshrt.durable.workflows.admin.integrity import RunVerifier
+from meshrt.durable.workflows.deployment.evidence import add_sources
+from meshrt.durable.workflows.rules.record import TYPE_PREFIX, is_clustered_work
 from meshrt.system import settings
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
-from meshrt.workflows.admin.integrity import RunVerifier
-from meshrt.workflows.evidence import add_sources
-from meshrt.workflows.rules.record import TYPE_PREFIX, is_clustered_work
 
 _REASONS: Final = {
     view_comparison.INCOMPLETE: "it is not complete",

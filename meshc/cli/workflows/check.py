@@ -8,12 +8,12 @@ import json
 from meshc.cli.output.reports import Report, counted
 from meshc.cli.output.terminal import Meter
 from meshc.cli.workflows.project import load_project
-from meshrt.store.tables import SqlStore
+from meshrt.durable.store.tables import SqlStore
+from meshrt.durable.workflows.admin.dry_run import Problem, risk_warnings
+from meshrt.durable.workflows.admin.replay import Checker
+from meshrt.durable.workflows.registry import WORKFLOWS
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
-from meshrt.workflows.admin.dry_run import Problem, risk_warnings
-from meshrt.workflows.admin.replay import Checker
-from meshrt.workflows.registry import WORKFLOWS
 
 
 async def check(store: SqlStore, options: argparse.Namespace) -> Report:

@@ -13,17 +13,17 @@ from meshc.cli.output.reports import Rejected, Report, counted
 from meshc.cli.output.terminal import Meter, changing
 from meshc.cli.workflows.inspection import run_row
 from meshc.cli.workflows.selection import named_run, run_filter
-from meshrt.store.interface import Address
-from meshrt.store.pace import BATCH
-from meshrt.store.queries import run_index
-from meshrt.store.shards import SCHEDULES
-from meshrt.store.tables import SqlStore
+from meshrt.durable.store.interface import Address
+from meshrt.durable.store.pace import BATCH
+from meshrt.durable.store.queries import run_index
+from meshrt.durable.store.shards import SCHEDULES
+from meshrt.durable.store.tables import SqlStore
+from meshrt.durable.workflows.admin import requests, runs
+from meshrt.durable.workflows.admin.runs import StoredRun
+from meshrt.durable.workflows.engine.outcomes import awaited_child_note
+from meshrt.durable.workflows.rules.record import BLOCKED, CANCELLED, COMPLETED, TYPE_PREFIX
+from meshrt.durable.workflows.rules.requests import CancelRun, Request, ResumeRun
 from meshrt.system.redaction import hide_passwords
-from meshrt.workflows.admin import requests, runs
-from meshrt.workflows.admin.runs import StoredRun
-from meshrt.workflows.outcomes import awaited_child_note
-from meshrt.workflows.rules.record import BLOCKED, CANCELLED, COMPLETED, TYPE_PREFIX
-from meshrt.workflows.rules.requests import CancelRun, Request, ResumeRun
 
 
 class _Change(NamedTuple):

@@ -18,14 +18,13 @@ from meshc.cli.output.reports import (
 )
 from meshc.cli.workflows.selection import missing, named_run, run_filter
 from meshc.tools.values.term_text import term_text
-from meshrt.store.tables import SqlStore
-from meshrt.system.redaction import hide_passwords
-from meshrt.workflows.admin import details, queues, runs
-from meshrt.workflows.admin.runs import Cursor, StoredRun
-from meshrt.workflows.outcomes import awaited_child_note
-from meshrt.workflows.rules import journal
-from meshrt.workflows.rules.journal import Entry
-from meshrt.workflows.rules.record import (
+from meshrt.durable.store.tables import SqlStore
+from meshrt.durable.workflows.admin import details, queues, runs
+from meshrt.durable.workflows.admin.runs import Cursor, StoredRun
+from meshrt.durable.workflows.engine.outcomes import awaited_child_note
+from meshrt.durable.workflows.rules import journal
+from meshrt.durable.workflows.rules.journal import Entry
+from meshrt.durable.workflows.rules.record import (
     ABANDONED,
     COMPLETED,
     FORCED,
@@ -36,6 +35,7 @@ from meshrt.workflows.rules.record import (
     Record,
     split_signal_name,
 )
+from meshrt.system.redaction import hide_passwords
 
 # The characters of a value that a table shows, because its column is as wide as the longest one.
 _CELL_WIDTH: Final = 100

@@ -8,13 +8,13 @@ from meshc.cli.output.reports import Rejected, Report, instant_text, limited_tab
 from meshc.cli.workflows.control import deliver
 from meshc.cli.workflows.selection import stored_name
 from meshc.tools.values.term_text import term_text
-from meshrt.store.interface import encode_key
-from meshrt.store.queries import state_table
-from meshrt.store.tables import SqlStore
-from meshrt.workflows.rules.named_schedule import TYPE, RemoveSchedule
-from meshrt.workflows.rules.record import TYPE_PREFIX
-from meshrt.workflows.rules.requests import StartRun
-from meshrt.workflows.schedule_list import read_page
+from meshrt.durable.store.interface import encode_key
+from meshrt.durable.store.queries import state_table
+from meshrt.durable.store.tables import SqlStore
+from meshrt.durable.workflows.rules.named_schedule import TYPE, RemoveSchedule
+from meshrt.durable.workflows.rules.record import TYPE_PREFIX
+from meshrt.durable.workflows.rules.requests import StartRun
+from meshrt.durable.workflows.storage.schedule_list import read_page
 
 
 async def list_schedules(store: SqlStore, options: argparse.Namespace) -> Report:

@@ -12,16 +12,16 @@ from meshc.cli.workflows.selection import named_run
 from meshc.discovery import project_root
 from meshc.tools.values.json_values import UnknownType, value_of
 from meshc.tools.values.term_text import term_text
-from meshrt.entities.rules.turn import encode_name
-from meshrt.json.decode import JsonMismatch
-from meshrt.json.strict_parser import JsonSyntaxError
-from meshrt.store.tables import SqlStore
-from meshrt.terms.stored import serialize
+from meshrt.cluster.terms.stored import serialize
+from meshrt.durable.entities.rules.turn import encode_name
+from meshrt.durable.store.tables import SqlStore
+from meshrt.durable.workflows.admin import runs
+from meshrt.durable.workflows.rules import journal
+from meshrt.durable.workflows.rules.record import FINISHED, TYPE_PREFIX, Record, signal_name
+from meshrt.durable.workflows.rules.requests import SignalRun
+from meshrt.values.json.decode import JsonMismatch
+from meshrt.values.json.strict_parser import JsonSyntaxError
 from meshrt.values.panic import Panic
-from meshrt.workflows.admin import runs
-from meshrt.workflows.rules import journal
-from meshrt.workflows.rules.record import FINISHED, TYPE_PREFIX, Record, signal_name
-from meshrt.workflows.rules.requests import SignalRun
 
 if TYPE_CHECKING:
     from meshc.cli.workflows.project import Project

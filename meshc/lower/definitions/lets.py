@@ -1,7 +1,7 @@
 """Lowering of top-level `let`s.
 
 A module normally has one function, `__mesh_init__`, that assigns them all. In a build with lazy
-globals (`meshrt.loading.lazy_globals`), each name is a function that returns the value:
+globals (`meshrt.process.lazy_globals`), each name is a function that returns the value:
 
     def __mesh_let_0__():
         return (env_require('KEY'),)
@@ -29,7 +29,7 @@ def top_level_lets(module: ModuleContext) -> Statements:
 
 def _lazy_lets(module: ModuleContext) -> Statements:
     typed, py, effects = module.typed, module.python, module.effects
-    lazy_class = module.runtime("meshrt.loading.lazy_globals", "LazyLet")
+    lazy_class = module.runtime("meshrt.process.lazy_globals", "LazyLet")
     variable = module.names.claim("lazy_let")
     out: Statements = []
     for number, node in enumerate(typed.globals):

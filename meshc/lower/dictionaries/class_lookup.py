@@ -125,7 +125,7 @@ def methods_table(f: Lowerer, ref: DynamicMethodRef) -> ast.expr:
         : 3 if ref.otherwise or ref.traits else 2
     ]
     for method in ref.traits:
-        wrap = f.runtime("meshrt.process", "Suspending") if suspends(f, method) else None
+        wrap = f.runtime("meshrt.process.api", "Suspending") if suspends(f, method) else None
         arguments.append(
             py.tuple_(
                 [default_value(f, method.trait), py.name(wrap) if wrap else py.constant(None)]

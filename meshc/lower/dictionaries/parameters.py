@@ -97,9 +97,9 @@ def add_dictionaries(f: Lowerer, arguments: ast.arguments, taken: DictionaryPara
 def default_value(f: Lowerer, trait: str) -> ast.expr:
     """Return the dictionary that serves a caller who does not know the type."""
     if trait == "FromJson":
-        return f.py.name(f.runtime("meshrt.json.decode", "json_to_unknown"))
+        return f.py.name(f.runtime("meshrt.values.json.decode", "json_to_unknown"))
     if trait == "ToJson":
-        return f.py.name(f.runtime("meshrt.json.encode", "json_value"))
+        return f.py.name(f.runtime("meshrt.values.json.encode", "json_value"))
     if trait in ("", STARTED, *EVIDENCE) or trait in OPTIONAL_TRAITS:
         return f.py.constant(None)
     if "." not in trait:

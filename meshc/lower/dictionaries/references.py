@@ -416,7 +416,7 @@ def _partially_applied(f: Lowerer, ref: FunctionRef, dictionaries: list[ast.expr
 
 def suspending(f: Lowerer, value: ast.expr) -> ast.expr:
     """Wrap a generator function so that it can be used as a function value."""
-    return f.py.call(f.runtime("meshrt.process", "Suspending"), [value])
+    return f.py.call(f.runtime("meshrt.process.api", "Suspending"), [value])
 
 
 def suspends(f: Lowerer, ref: Ref | PartialRef) -> bool:

@@ -442,7 +442,7 @@ def _define(
         if "trio" in code.options:
             function.decorator_list.append(py.name(f.runtime(MESSAGE_TYPES, "python_actor")))
     if terminate is not None:
-        terminating = f.runtime("meshrt.process", "terminating")
+        terminating = f.runtime("meshrt.process.api", "terminating")
         function.decorator_list.append(py.name(terminating))
     return function
 

@@ -239,7 +239,7 @@ def _select(
         timeout = f.spill(f.value(node.timeout, out), out, "timeout")
         wait.insert(0, py.expression(py.call(_me(f, "start_timer"), [timeout])))
         expired = py.compare(
-            py.name(message), "is", py.name(f.runtime("meshrt.process", "TIMEOUT"))
+            py.name(message), "is", py.name(f.runtime("meshrt.process.api", "TIMEOUT"))
         )
         wait.append(py.if_(expired, [py.assign(arm, py.constant(0)), py.break_()]))
     take: Statements = [

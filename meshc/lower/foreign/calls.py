@@ -139,7 +139,7 @@ class _Call:
         out.append(py.assign(value, expression))
         if not is_awaited and (kept := self.conversions.kept_class(self.result)) != "object":
             awaited = parse_expression(
-                f, f"{self.runtime('awaitables', 'awaited')}({value}, {kept})"
+                f, f"{self.runtime('calls.awaitables', 'awaited')}({value}, {kept})"
             )
             awaiting: ast.stmt = py.assign(value, awaited)
             # The usual result must not pay for the call of `awaited`.
@@ -149,9 +149,7 @@ class _Call:
                 ) in (value, "None"):
                     out.append(ast.If(test, [returning(usual)], [], **py.place))
                 case _:
-                    is_other = (
-                        f"{value}.__class__ not in {self.runtime('awaitables', 'DATA_CLASSES')}"
-                    )
+                    is_other = f"{value}.__class__ not in {self.runtime('calls.awaitables', 'DATA_CLASSES')}"
                     awaiting = ast.If(parse_expression(f, is_other), [awaiting], [], **py.place)
             out.append(awaiting)
         out.append(returning(parse_expression(f, text)))
@@ -169,14 +167,15 @@ class _Call:
         if place is None:
             self.emit_checked_return(expression, body)
             out.append(py.function(call, py.arguments([]), body))
-            entry = self.runtime("thread", "in_thread")
+            entry = self.runtime("calls.thread", "in_thread")
             arguments.insert(1, self.site())
         else:
             kept = parse_expression(f, self.conversions.kept_class(self.result))
-            resolved = py.call(self.runtime("awaitables", "resolve"), [expression, kept])
+            resolved = py.call(self.runtime("calls.awaitables", "resolve"), [expression, kept])
             self.emit_checked_return(ast.Await(resolved, **py.place), body, is_awaited=True)
             out.append(py.async_function(call, body))
-            entry = self.runtime(place, f"by_{place}")
+            module = "actors.trio" if place == "trio" else "calls.asyncio"
+            entry = self.runtime(module, f"by_{place}")
         attempt.append(py.return_(py.yield_from(py.call(entry, arguments))))
 
     def send_to_worker(self) -> ast.stmt:
@@ -224,14 +223,14 @@ class _Call:
         arguments = [converted, f.env[body].value]
         if "asyncio" in self.node.options:
             on_loop = py.lambda_(py.arguments([]), expression)
-            expression = py.call(self.runtime("awaitables", "BlockingManager"), [on_loop])
+            expression = py.call(self.runtime("calls.awaitables", "BlockingManager"), [on_loop])
         if self.crosses_threads:
             make = py.lambda_(py.arguments([]), expression)
-            entry = self.runtime("threaded_context_managers", "run_with_manager")
+            entry = self.runtime("calls.threaded_context_managers", "run_with_manager")
             result = py.yield_from(py.call(entry, [py.name("me"), make, *arguments]))
         else:
             result = py.call(
-                self.runtime("context_managers", "managed_here"), [expression, *arguments]
+                self.runtime("calls.context_managers", "managed_here"), [expression, *arguments]
             )
         if self.error is not None and type_.result != self.signature.result:
             result = py.call(self.ok(), [result])
@@ -240,7 +239,7 @@ class _Call:
     def site(self) -> ast.expr:
         """Return the module-level `CallSite` in which the runtime tracks calls to this function."""
         keeps = holds_object(self.f.module, self.result)
-        call_site = parse_expression(self.f, f"{self.runtime('thread', 'CallSite')}({keeps})")
+        call_site = parse_expression(self.f, f"{self.runtime('calls.thread', 'CallSite')}({keeps})")
         key = f"calls from {self.node.span.start}"
         return module_constant(self.f, key, f"{self.function}_calls", call_site)
 

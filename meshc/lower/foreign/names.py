@@ -44,7 +44,9 @@ def resolve_dotted(f: Lowerer, dotted: str, *, is_deferred: bool | None = None) 
         finder = "placeholder"
     else:
         finder = "deferred_package" if is_deferred else "package"
-    lookup = parse_expression(f, f"{f.runtime('meshrt.python.name_lookup', finder)}({package!r})")
+    lookup = parse_expression(
+        f, f"{f.runtime('meshrt.python.imports.name_lookup', finder)}({package!r})"
+    )
     constant = module_constant(f, f"Python {finder} {package}", package.replace(".", "_"), lookup)
     is_function = finder in ("lazy_package", "deferred_package")
     return ast.unparse(constant) + ("()" if is_function else "") + dotted.removeprefix(package)

@@ -34,7 +34,7 @@ _NO_PARAMETERS: _Parameters = {}
 
 
 def _runtime(module: ModuleContext, name: str) -> ast.expr:
-    return module.python.name(module.runtime("meshrt.json.decode", name))
+    return module.python.name(module.runtime("meshrt.values.json.decode", name))
 
 
 def _decode_composite(
@@ -60,9 +60,11 @@ def decoder(
     if type_.module is not None and not type_.args:
         return _function(module, type_.module, "from_json", type_.name)
     if type_.module is None and type_.name == "Decimal":
-        return module.python.name(module.runtime("meshrt.json.decimals", "json_to_decimal"))
+        return module.python.name(module.runtime("meshrt.values.json.decimals", "json_to_decimal"))
     if type_.module is None and type_.name == "DateTime":
-        return module.python.name(module.runtime("meshrt.json.datetimes", "json_to_datetime"))
+        return module.python.name(
+            module.runtime("meshrt.values.json.datetimes", "json_to_datetime")
+        )
     if type_.module is None and type_.name in _LEAVES:
         return _runtime(module, _LEAVES[type_.name])
     tree = "tree" if depth == 1 else f"tree_{depth}"

@@ -23,7 +23,7 @@ from meshc.syntax import tree
 from meshc.types.environment.declarations import StructInfo, SumInfo, parameter_names
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type
 from meshc.types.typed import Struct, Sum
-from meshrt.json.encode import json_string
+from meshrt.values.json.encode import json_string
 
 ENCODING = frozenset(
     f"{module}.{name}"
@@ -42,7 +42,7 @@ _NO_PARAMETERS: Parameters = {}
 
 
 def _runtime(module: ModuleContext, name: str) -> ast.expr:
-    return module.python.name(module.runtime("meshrt.json.encode", name))
+    return module.python.name(module.runtime("meshrt.values.json.encode", name))
 
 
 def part(
@@ -71,7 +71,7 @@ def part(
     if type_.name == "Any":
         return py.call(_runtime(module, "json_value"), [value])
     if type_.name == "DateTime":
-        return py.call(module.runtime("meshrt.json.datetimes", "json_datetime"), [value])
+        return py.call(module.runtime("meshrt.values.json.datetimes", "json_datetime"), [value])
     if type_.name == "Bool":
         return py.choose(value, py.constant("true"), py.constant("false"))
     if type_.name in _LEAVES:

@@ -17,7 +17,7 @@ from meshc.types.environment.declarations import DefaultValue, StructInfo, SumIn
 from meshc.types.terms.print import show_parts
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, children, instance_of, prune
 from meshc.types.typed import TypedModule
-from meshrt.schema import model
+from meshrt.durable.schema import model
 from meshrt.values.adt import wire_name
 
 _Declaration = StructInfo | SumInfo

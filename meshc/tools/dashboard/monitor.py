@@ -21,8 +21,8 @@ from meshc.tools.dashboard.routes import (
     count_server_errors,
     merge_routes,
 )
-from meshrt.node.admin_client import AdminRequestError, query_status
-from meshrt.observe.runtime_metrics import REFRESH_TIMEOUT
+from meshrt.cluster.admin.admin_client import AdminRequestError, query_status
+from meshrt.process.observe.runtime_metrics import REFRESH_TIMEOUT
 
 INTERVAL = 1.0
 """The seconds between two polls of a node."""

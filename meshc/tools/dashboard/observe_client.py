@@ -11,8 +11,8 @@ import json
 from types import FunctionType
 from typing import Any
 
-from meshrt.node.admin_client import AdminRequestError, query_subject
-from meshrt.observe.runtime_metrics import REFRESH_TIMEOUT
+from meshrt.cluster.admin.admin_client import AdminRequestError, query_subject
+from meshrt.process.observe.runtime_metrics import REFRESH_TIMEOUT
 
 _STACK_DEPTH = 100
 # This bound excludes NaN and the infinities, which are not JSON, and keeps sums finite.

@@ -12,8 +12,8 @@ from collections.abc import Iterable
 from operator import sub
 from typing import Any
 
-from meshrt.observe.metrics import MAX_SERIES
-from meshrt.observe.runtime_metrics import HTTP_DURATION
+from meshrt.process.observe.metrics import MAX_SERIES
+from meshrt.process.observe.runtime_metrics import HTTP_DURATION
 
 WINDOW = 60.0
 """The seconds for which a request counts as recent."""

@@ -25,8 +25,8 @@ from meshc.tools.dashboard.observe_client import (
     query_runs,
     request_change,
 )
-from meshrt.node.admin_client import AdminRequestError
-from meshrt.observe.overview import ORDERS
+from meshrt.cluster.admin.admin_client import AdminRequestError
+from meshrt.process.observe.overview import ORDERS
 
 _PROCESS_LIMIT = 200
 _MAX_BODY_BYTES = 16_384

@@ -11,8 +11,8 @@ from threading import Condition, Thread
 from time import monotonic
 from typing import Any, Final
 
-from meshrt.node.admin_client import AdminRequestError, query_subject
-from meshrt.node.wire.cookies import NoCookie, configured_cookie, read_cookie
+from meshrt.cluster.admin.admin_client import AdminRequestError, query_subject
+from meshrt.cluster.wire.cookies import NoCookie, configured_cookie, read_cookie
 
 _MAX_WAIT: Final = 0.07  # Seconds that an LSP request waits for fresh data.
 _FRESH: Final = 1.0  # Age in seconds after which the data is refreshed.

@@ -21,7 +21,7 @@ from types import MethodType, NoneType, UnionType
 from typing import Any, Final, NamedTuple
 
 from meshc.tools.python_signatures.names import scope_of
-from meshrt.python import project_package
+from meshrt.python.imports import project_package
 
 EMPTY: Final = inspect.Signature.empty
 

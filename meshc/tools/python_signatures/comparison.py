@@ -1,7 +1,7 @@
 """Comparison of a Mesh type with a Python annotation.
 
 A value for Python must satisfy the annotation after its conversion. A value from Python must be one
-that `meshrt.python.convert` accepts. One fitting member of a union is enough, because the arguments
+that `meshrt.python.conversion.convert` accepts. One fitting member of a union is enough, because the arguments
 often decide which one occurs. The exception is `None`, which the receiver must accept.
 """
 
@@ -34,7 +34,7 @@ from meshc.tools.python_signatures.annotations import (
 )
 from meshc.tools.python_signatures.names import Finder
 from meshc.tools.python_signatures.queries import Finding, MeshType
-from meshrt.python.class_fields import is_text_class
+from meshrt.python.conversion.class_fields import is_text_class
 
 
 class _Conversion(NamedTuple):

@@ -37,7 +37,7 @@ from meshc.tools.python_signatures.annotations import (
 )
 from meshc.tools.python_signatures.names import Finder, Missing, stub_scope_of
 from meshc.types.foreign.marshalling import CONVERTIBLE
-from meshrt.python.class_fields import is_text_class
+from meshrt.python.conversion.class_fields import is_text_class
 
 _Role = Literal["parameter", "result", "field"]
 

@@ -16,10 +16,10 @@ import sys
 from meshc.tools.python_signatures.expressions import check
 from meshc.tools.python_signatures.names import Finder, Missing
 from meshrt.process.core.test_mode import TEST_MODE
-from meshrt.python.django_support import guard_databases, set_up
-from meshrt.python.module_path import add_project
-from meshrt.python.name_lookup import add_directories
-from meshrt.python.project_package import offer, project_name
+from meshrt.python.calls.django_support import guard_databases, set_up
+from meshrt.python.imports.module_path import add_project
+from meshrt.python.imports.name_lookup import add_directories
+from meshrt.python.imports.project_package import offer, project_name
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import DJANGO_DATABASES
 

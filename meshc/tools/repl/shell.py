@@ -17,7 +17,7 @@ from meshc.source import Source
 from meshc.tools.repl.input import Lines
 from meshc.tools.repl.input_parsing import DISPLAY_PATH, as_expression
 from meshc.tools.repl.session import Prepared, Session
-from meshrt.repl.evaluation import Job, Outcome
+from meshrt.cluster.repl.evaluation import Job, Outcome
 from meshrt.system.crash_mode import shows_tracebacks
 from meshrt.system.stdio import write_error, write_out
 from meshrt.system.terminal import escape_lines, safe_line
@@ -35,7 +35,7 @@ class Backend(Protocol):
         """Evaluate a compiled input. `text` is its source, which a remote node logs."""
 
     async def query(self, command: str, argument: str) -> str:
-        """Run a query of `meshrt.repl.process_queries`, and return its output."""
+        """Run a query of `meshrt.cluster.repl.process_queries`, and return its output."""
 
     def interrupt(self) -> None:
         """Interrupt the current evaluation."""

@@ -240,11 +240,11 @@ class Runner:
 
     def inside(self, program: Program, file: str, writing: int, events: Events | None) -> int:
         """Run the tests in the child process, and return its exit status."""
-        from meshrt.loading.loader import install
         from meshrt.process.core.test_mode import TEST_MODE
         from meshrt.program.startup import start
         from meshrt.std.test import SETTINGS
         from meshrt.system.crash_mode import show_values_by_default
+        from meshrt.system.loading.loader import install
         from meshrt.system.settings import CORES, DJANGO_DATABASES
 
         def send_event(*fields: object) -> None:
@@ -271,7 +271,7 @@ class Runner:
             # Django has no test databases here, or in the workers.
             DJANGO_DATABASES.set("{}")
             if self.coverage_directory:
-                from meshrt.multicore.driver import available
+                from meshrt.process.multicore.driver import available
 
                 # A job on another core would not be measured. Simulations keep their cores.
                 cores = options.sim.cores or available()

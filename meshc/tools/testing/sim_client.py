@@ -32,9 +32,9 @@ from meshc.optimize.pipeline import CHECKED_BUILD
 from meshc.sim_options import DEFAULT_LIMIT, SimOptions
 from meshc.tools.testing.sim_builds import compile_build, compiled_build
 from meshc.tools.testing.sometimes_calls import sometimes_calls
-from meshrt.multicore.driver import available
-from meshrt.process import Process
+from meshrt.process.api import Process
 from meshrt.process.core.test_mode import TEST_MODE
+from meshrt.process.multicore.driver import available
 from meshrt.sim.code.copying import pack, pack_stub
 from meshrt.sim.report import diagram, rendering
 from meshrt.sim.results import MISSING_BUILD, CompiledBuild, Options, Position, Result

@@ -10,7 +10,7 @@ from meshc.modules import load
 from meshc.modules.import_paths import ImportPaths
 from meshc.modules.project import Parsed, ProjectModule, imported_modules
 from meshc.tools.testing.targets import program_of
-from meshrt.loading.source_snapshot import canonical
+from meshrt.system.loading.source_snapshot import canonical
 
 
 def depending(project: Inputs, changed: set[str]) -> Callable[[str], bool]:

@@ -15,9 +15,9 @@ from meshc.tools.values.json_values import Declarations
 from meshc.types.environment.declarations import BUILT_IN_STRUCTS, BUILT_IN_SUMS, StructInfo
 from meshc.types.terms.print import show_stored
 from meshc.types.terms.term import TCon, TTuple, Type, prune, substitute
-from meshrt.json.datetimes import json_datetime
-from meshrt.json.encode import json_array, json_object, json_string, json_value
 from meshrt.values import NONE, Panic
+from meshrt.values.json.datetimes import json_datetime
+from meshrt.values.json.encode import json_array, json_object, json_string, json_value
 from meshrt.values.to_string import inspect
 
 

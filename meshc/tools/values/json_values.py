@@ -21,13 +21,13 @@ from meshc.types.environment.declarations import (
 )
 from meshc.types.terms.print import show_stored
 from meshc.types.terms.term import INT, TCon, TTuple, Type, prune, substitute
-from meshrt.json import decode
-from meshrt.json.datetimes import json_to_datetime
-from meshrt.json.decimals import json_to_decimal
-from meshrt.json.decode import JsonMismatch
-from meshrt.json.parse import parse
 from meshrt.values import NONE, TYPES, Atom, Map, Queue, Set
 from meshrt.values.collections.range import Range
+from meshrt.values.json import decode
+from meshrt.values.json.datetimes import json_to_datetime
+from meshrt.values.json.decimals import json_to_decimal
+from meshrt.values.json.decode import JsonMismatch
+from meshrt.values.json.parse import parse
 from meshrt.values.structs.typed_names import Group, Name
 from meshrt.values.structs.workflows import Run, Signal, Stream
 

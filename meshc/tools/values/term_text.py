@@ -1,6 +1,6 @@
 """Formatting of encoded terms as Mesh expressions, without the program's type definitions.
 
-`meshrt.terms.codec` describes the encoding. The data is untrusted.
+`meshrt.cluster.terms.codec` describes the encoding. The data is untrusted.
 """
 
 from __future__ import annotations
@@ -10,10 +10,10 @@ from typing import Any
 
 import msgpack
 
-from meshrt.calendar.civil import from_microseconds
-from meshrt.calendar.iso8601 import format_instant
-from meshrt.terms import codec as terms
+from meshrt.cluster.terms import codec as terms
 from meshrt.values import List, Map, Queue, Set
+from meshrt.values.calendar.civil import from_microseconds
+from meshrt.values.calendar.iso8601 import format_instant
 from meshrt.values.containers import CONTAINERS
 from meshrt.values.printer import format_atom, format_scalar
 

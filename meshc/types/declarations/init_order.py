@@ -5,7 +5,7 @@ bindings and call any function, but it must not reach a binding that is still un
 
 The check uses `meshc.types.declarations.reachable_code`, and also follows the impls that dynamic
 dispatch, comparisons and string interpolation may call. Any case that it misses panics at startup
-(`meshrt.crash.report`).
+(`meshrt.system.crash.report`).
 """
 
 from __future__ import annotations

@@ -12,7 +12,7 @@ def check_schedule(
 ) -> None:
     """Report an invalid cron expression or zone at the value of its item of `options`."""
     # Imported lazily, because few programs have a schedule.
-    from meshrt.calendar import cron, zones
+    from meshrt.values.calendar import cron, zones
 
     try:
         cron.check(expression, zone)

@@ -14,13 +14,13 @@ from math import inf
 from time import monotonic
 from typing import Any, Final
 
-from meshrt import log
 from meshrt.process.behaviours.call_failure import OVERLOADED
 from meshrt.process.behaviours.service import Request, Server, StopHandler
 from meshrt.process.core.mailbox import CustomMailbox, Signal, Skipped
 from meshrt.process.core.process import OBSERVERS, Process, current
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.system_messages import SystemMessage
+from meshrt.system import log
 
 # The minimum time between two warnings about one mailbox, in seconds.
 _LOG_INTERVAL: Final = 1.0

@@ -7,11 +7,11 @@ from collections.abc import Callable
 from types import CodeType, FrameType, GeneratorType
 from typing import Any, Final
 
-from meshrt.crash.report import UnhandledErr, is_part, title
 from meshrt.process.behaviours.service import Server
 from meshrt.process.core.entry_points import function_of
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.system.crash.report import UnhandledErr, is_part, title
 
 
 def definition(process: Process) -> tuple[str, str]:

@@ -1,4 +1,4 @@
-"""The step of a workflow that a process executes, for the layers below `meshrt.workflows`."""
+"""The step of a workflow that a process executes, for the layers below `meshrt.durable.workflows`."""
 
 from __future__ import annotations
 
@@ -97,7 +97,7 @@ class WorkerUse:
 
 
 class RunningStep:
-    """A call of a step. `meshrt.workflows.step_context` extends it.
+    """A call of a step. `meshrt.durable.workflows.engine.step_context` extends it.
 
     Nested steps share the `workers` of the outermost one.
 

@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Callable, Generator
 from typing import Any
 
-from meshrt.crash.report import message_of
 from meshrt.process.behaviours.service import Server, Service, serve
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import SHUTDOWN, ExitSignal, error
 from meshrt.process.core.spawning import spawn
+from meshrt.system.crash.report import message_of
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 

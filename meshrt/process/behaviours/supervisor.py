@@ -27,8 +27,6 @@ from collections.abc import Callable, Generator, Iterable
 from time import monotonic
 from typing import Any, Final
 
-from meshrt import log
-from meshrt.crash.report import report
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.definitions import qualified_definition
 from meshrt.process.behaviours.event_counts import RESTARTS
@@ -49,6 +47,8 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import STARTED, spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.core.system_messages import DOWN, SystemMessage
+from meshrt.system import log
+from meshrt.system.crash.report import report
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 __all__ = [

@@ -34,13 +34,13 @@ import outcome
 import trio
 from trio.lowlevel import Abort, current_task, reschedule, wait_task_rescheduled
 
-from meshrt.crash.report import check_end, crash_site, report
 from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.process import OBSERVERS
 from meshrt.process.core.reason import KILLED, NORMAL, PROGRAM_END, ExitSignal, error
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import ready, scheduler
 from meshrt.process.core.spawning import STOP_DEADLINES
+from meshrt.system.crash.report import check_end, crash_site, report
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 

@@ -1,4 +1,4 @@
-"""The program's node, for the modules that must not load `meshrt.node.driver`."""
+"""The program's node, for the modules that must not load `meshrt.cluster.node.driver`."""
 
 from __future__ import annotations
 

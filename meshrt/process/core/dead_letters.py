@@ -72,7 +72,7 @@ def record_dead_letter(pid: Pid, cause: Cause, site: str = "", service: str = ""
         return
     _logged_at[key] = now
     # The compiler imports this module with the standard library, and does not need `logging`.
-    from meshrt import log
+    from meshrt.system import log
 
     origin = f" from {site}" if site else ""
     receiver = f"{service} {pid}" if service else pid

@@ -62,7 +62,7 @@ class Posted:
         try:
             self.callback()
         except Exception as failure:
-            from meshrt.crash.report import report
+            from meshrt.system.crash.report import report
 
             report(failure)
 

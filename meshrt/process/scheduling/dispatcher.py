@@ -29,11 +29,11 @@ from trio.lowlevel import (
     wait_task_rescheduled,
 )
 
-from meshrt.crash.report import report
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import PREEMPTED, QUEUE, ready, scheduler
 from meshrt.process.scheduling import async_stdio, preemption
 from meshrt.process.scheduling.gc_pacer import pacer
+from meshrt.system.crash.report import report
 
 # The number of steps between two checks of timers and I/O. Iterating over a tuple avoids allocating
 # the integers of a counter.

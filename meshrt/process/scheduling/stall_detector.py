@@ -13,7 +13,7 @@ from __future__ import annotations
 from time import monotonic
 from types import CodeType, FrameType
 
-from meshrt import log
+from meshrt.system import log
 from meshrt.values.preemption_marks import FOREIGN, PREEMPTIBLE_IN_CALLBACK
 
 # The duration in seconds after which a call counts as a stall.

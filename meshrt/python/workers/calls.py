@@ -5,19 +5,19 @@ from __future__ import annotations
 from collections.abc import Generator
 from typing import Any
 
-from meshrt import log
 from meshrt.process.behaviours.running_step import WorkerUse, step_of
 from meshrt.process.core.process import Process
 from meshrt.process.core.test_mode import TEST_MODE
-from meshrt.python.awaitables import awaited
-from meshrt.python.name_lookup import run_setup
-from meshrt.python.thread import CallSite, in_thread
+from meshrt.python.calls.awaitables import awaited
+from meshrt.python.calls.thread import CallSite, in_thread
+from meshrt.python.imports.name_lookup import run_setup
 from meshrt.python.workers.protocol import Target
+from meshrt.system import log
 from meshrt.system.platforms import require_posix
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import WORKERS
 
-# The lazy imports of this module, for `meshrt.node.preload`.
+# The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.python.workers.driver",)
 
 

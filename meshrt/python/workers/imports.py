@@ -17,10 +17,10 @@ from importlib import import_module
 from select import select
 from typing import Any, Final, NoReturn
 
-from meshrt.multicore.protocol import WorkerExited, frame, read_message
 from meshrt.process.core.test_mode import TEST_MODE
+from meshrt.process.multicore.protocol import WorkerExited, frame, read_message
 from meshrt.python.exception_mapping import export_failure, import_failure, text_of
-from meshrt.python.name_lookup import import_packages, run_setup, setup_name
+from meshrt.python.imports.name_lookup import import_packages, run_setup, setup_name
 from meshrt.python.workers.calls import uses_workers
 from meshrt.system.settings import NODE_ROLES, NODE_ROLES_ONLY
 from meshrt.values.panic import Panic

@@ -10,9 +10,9 @@ from typing import Any, Final
 
 import trio
 
-from meshrt.multicore.fork_server import Connection
-from meshrt.multicore.protocol import HEADER, frame
-from meshrt.sockets.reactor import NEVER, READ, WRITE, current_reactor
+from meshrt.process.multicore.fork_server import Connection
+from meshrt.process.multicore.protocol import HEADER, frame
+from meshrt.process.sockets.reactor import NEVER, READ, WRITE, current_reactor
 
 _READ_SIZE: Final = 1 << 16
 

@@ -1,6 +1,6 @@
 """Calls from Python code in a worker to Mesh functions that need a process.
 
-The node runs them like the calls of its own threads (`meshrt.python.inbound_calls`). It has the
+The node runs them like the calls of its own threads (`meshrt.python.hosting.inbound_calls`). It has the
 same program, so a function crosses the socket as its name.
 """
 
@@ -20,11 +20,11 @@ from pkgutil import resolve_name
 from types import FunctionType
 from typing import Any, Final
 
-from meshrt.multicore.serialization import NotPortable, decode, encode, reduce_value
 from meshrt.process.core.process import Process
-from meshrt.python.callers import CALLER
+from meshrt.process.multicore.serialization import NotPortable, decode, encode, reduce_value
+from meshrt.python.calls.callers import CALLER
 from meshrt.python.errors import MeshPanic
-from meshrt.python.inbound_calls import begin, stopped_attempt
+from meshrt.python.hosting.inbound_calls import begin, stopped_attempt
 from meshrt.python.workers import protocol
 from meshrt.values.panic import Panic
 

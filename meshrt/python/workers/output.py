@@ -16,8 +16,8 @@ from contextlib import contextmanager, suppress
 from threading import get_ident
 from typing import Any, Final
 
-from meshrt.log.handler import HANDLER, configure
 from meshrt.python.workers import protocol
+from meshrt.system.log.handler import HANDLER, configure
 from meshrt.system.settings import is_json
 from meshrt.system.stdio import ERROR, OUTPUT
 

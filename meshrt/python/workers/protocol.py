@@ -1,6 +1,6 @@
 """The messages between a node and a Python worker: tuples that start with one of these tags.
 
-`meshrt.multicore.protocol` frames them. Mesh values are bytes from `serialization.encode`.
+`meshrt.process.multicore.protocol` frames them. Mesh values are bytes from `serialization.encode`.
 """
 
 from __future__ import annotations

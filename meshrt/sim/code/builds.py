@@ -17,7 +17,7 @@ from meshrt.sim.kernel import sim
 from meshrt.sim.results import MISSING_BUILD, CompiledBuild, Failure
 
 PACKAGE: Final = "mesh"
-"""`meshrt.loading.loader.PACKAGE`. A shared module must not import that module at its top level."""
+"""`meshrt.system.loading.loader.PACKAGE`. A shared module must not import that module at its top level."""
 
 TEST_BUILD: Final = ""
 """The name of the test's own build."""
@@ -35,7 +35,7 @@ class Build:
     """
 
     def __init__(self, name: str, compiled: CompiledBuild) -> None:
-        from meshrt.loading.loader import ProgramFinder
+        from meshrt.system.loading.loader import ProgramFinder
 
         codes = marshal.loads(compiled.codes)
         self.name = name
@@ -64,7 +64,7 @@ class Build:
         self.python_imports.clear()
         for name in self._python_modules:
             sys.modules.pop(name, None)
-        # `meshrt.python.module_path` adds a finder instead of a path for some directories.
+        # `meshrt.python.imports.module_path` adds a finder instead of a path for some directories.
         self._search_entries = [
             (entries, index, entry)
             for entries in (sys.path, sys.meta_path)

@@ -25,11 +25,11 @@ class _Pickler(pickle.Pickler):
     def __init__(self, file: io.BytesIO) -> None:
         super().__init__(file, pickle.HIGHEST_PROTOCOL)
         # The running machine's copy, because it recognizes values by their classes.
-        self.values = import_module("meshrt.multicore.serialization")
+        self.values = import_module("meshrt.process.multicore.serialization")
         self.closures: list[FunctionType] = []
 
     def reducer_override(self, value: Any) -> Any:
-        if value.__class__.__module__ == "meshrt.workflows.registry":
+        if value.__class__.__module__ == "meshrt.durable.workflows.registry":
             # The function value of a step captures its definition.
             return value.__class__, tuple(value)
         if value.__class__ is not FunctionType:
@@ -58,7 +58,7 @@ def _try_pack(value: object) -> tuple[bytes, str, list[FunctionType]]:
     try:
         pickler.dump(value)
     except pickler.values.NotPortable as error:
-        is_pid = isinstance(error.value, import_module("meshrt.process").Pid)
+        is_pid = isinstance(error.value, import_module("meshrt.process.api").Pid)
         return b"", "a pid" if is_pid else str(error), pickler.closures
     except (pickle.PicklingError, RecursionError) as error:
         return b"", f"a value that cannot be serialized ({error})", pickler.closures

@@ -22,11 +22,11 @@ from pkgutil import resolve_name
 from types import CellType, CodeType, FunctionType, MethodType, ModuleType
 from typing import Any, Final, NamedTuple, NoReturn
 
+from meshrt.cluster.terms.primitives import PidTriple, ProtocolError
 from meshrt.sim.code.builds import PACKAGE, TEST_BUILD
 from meshrt.sim.code.copying import pack, unpack
 from meshrt.sim.code.isolates import IMPORTER, Isolate
 from meshrt.sim.kernel import sim
-from meshrt.terms.primitives import PidTriple, ProtocolError
 from meshrt.values import Struct, Variant
 from meshrt.values.adt import TYPES, wire_name
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -88,7 +88,7 @@ def _describe(value: Any) -> tuple[_Key, str] | None:
     """Return the key and the signature of a workflow, a step or the client of a handler."""
     captured = _captured(value)
     owner: Any = value.__self__ if isinstance(value, MethodType) else captured.get("handler")
-    if type(value).__module__ == "meshrt.workflows.registry":
+    if type(value).__module__ == "meshrt.durable.workflows.registry":
         return ("workflow", value.name), f"{value.parameters} -> {value.result_type}"
     if step := getattr(value, "mesh_step", None):
         return ("step", step.name), step.types
@@ -206,9 +206,9 @@ class _Linker:
             return self._constructor(value)
         if isinstance(value, ModuleType):
             return self._python_module(value.__name__)
-        if type(value).__module__ == "meshrt.python.thread":
+        if type(value).__module__ == "meshrt.python.calls.thread":
             # An `@python` declaration keeps the state of its calls in a global.
-            return import_module("meshrt.python.thread").CallSite(value.pins)
+            return import_module("meshrt.python.calls.thread").CallSite(value.pins)
         if type(value).__module__ == "meshrt.python.workers.calls":
             functions = value.function, value.target.call, value.target.convert
             site = import_module("meshrt.python.workers.calls").WorkerSite
@@ -238,7 +238,7 @@ class _Linker:
             self._reject(f"which has no {title}")
         if definition.signature != expected:
             self._reject(f"whose {title} is `{definition.signature}`, not `{expected}`")
-        from meshrt.node.wire.type_versions import difference, versions_in
+        from meshrt.cluster.wire.type_versions import difference, versions_in
 
         with self._source.entered():
             versions = versions_in(expected)
@@ -268,9 +268,9 @@ class _Linker:
         return self.unpack(data)
 
     def closure(self, code: bytes, module: str, cells: int) -> FunctionType:
-        """Replace `meshrt.multicore.serialization._new_function`."""
+        """Replace `meshrt.process.multicore.serialization._new_function`."""
         if not module.startswith(f"{PACKAGE}."):
-            from meshrt.multicore.serialization import _new_function
+            from meshrt.process.multicore.serialization import _new_function
 
             return _new_function(code, module, cells)
         if not self._is_test_module(module):
@@ -346,7 +346,7 @@ class _Linker:
 
     def _convert(self, constructor: Callable[..., Any], *fields: Any) -> Any:
         """Create a struct of the source, and return what the target would receive from a peer."""
-        from meshrt.terms import codec as terms
+        from meshrt.cluster.terms import codec as terms
 
         # The fields belong to the target already, so pids and functions pass through unchanged.
         opaque: list[object] = []
@@ -376,7 +376,7 @@ def _with_convention(original: Any, function: Any) -> Any:
     if _takes_process(original) == _takes_process(function):
         return function
     if _takes_process(function):
-        return import_module("meshrt.process").Suspending(function)
+        return import_module("meshrt.process.api").Suspending(function)
 
     @preemptible_in_callback
     def suspending(_me: object, *arguments: Any) -> Generator[Any, Any, Any]:
@@ -410,7 +410,7 @@ class _Unpickler(pickle.Unpickler):
     def find_class(self, module: str, name: str) -> Any:
         if module.startswith(f"{PACKAGE}."):
             return self._linker.definition(module, name)
-        if (module, name) == ("meshrt.multicore.serialization", "_new_function"):
+        if (module, name) == ("meshrt.process.multicore.serialization", "_new_function"):
             return self._linker.closure
         value = super().find_class(module, name)
         return self._linker.extended_constructor if value is ExtendedConstructor else value

@@ -47,11 +47,11 @@ def _announce_file_changes(_module: object) -> None:
     WRAPPERS.insert(0, _announce_if_change)
 
 
-@patches.each_copy("meshrt.entities.rules.instrument")
+@patches.each_copy("meshrt.durable.entities.rules.instrument")
 def _announce_entity_replies(_module: object) -> None:
-    from meshrt.entities.rules.caller import Call
-    from meshrt.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
-    from meshrt.entities.rules.protocol import OK
+    from meshrt.durable.entities.rules.caller import Call
+    from meshrt.durable.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
+    from meshrt.durable.entities.rules.protocol import OK
     from meshrt.sim.events.commit_events import handler_label
 
     class Announcer(EntityInstrument):

@@ -12,7 +12,7 @@ from meshrt.sim.events import entity_events
 from meshrt.sim.kernel import Incarnation, sim
 
 if TYPE_CHECKING:
-    from meshrt.entities.rules.batch import Batch
+    from meshrt.durable.entities.rules.batch import Batch
 
 # The batch that each incarnation has collected, until the store has applied it.
 _uncommitted: Final[dict[Incarnation, Batch]] = {}
@@ -20,8 +20,8 @@ _uncommitted: Final[dict[Incarnation, Batch]] = {}
 
 def handler_label(type_: str, handler: str) -> str:
     """Return the name of a handler in an event, such as `Order.pay` or `checkout.start`."""
-    from meshrt.schema.source_names import handler_title
-    from meshrt.store.shards import WORKFLOW_PREFIX
+    from meshrt.durable.schema.source_names import handler_title
+    from meshrt.durable.store.shards import WORKFLOW_PREFIX
 
     label = handler_title(type_, handler).removeprefix(WORKFLOW_PREFIX).removeprefix("Main.")
     return label.removesuffix(".advance") if type_.startswith(WORKFLOW_PREFIX) else label
@@ -49,9 +49,9 @@ def take_commit() -> Callable[[], None] | None:
     return None if batch is None else partial(_committed, batch)
 
 
-@patches.each_copy("meshrt.entities.rules.instrument")
+@patches.each_copy("meshrt.durable.entities.rules.instrument")
 def _observe_commits(_module: object) -> None:
-    from meshrt.entities.rules.instrument import INSTRUMENTS, EntityInstrument
+    from meshrt.durable.entities.rules.instrument import INSTRUMENTS, EntityInstrument
 
     class Recorder(EntityInstrument):
         def commit_started(self, batch: Batch) -> None:

@@ -15,9 +15,9 @@ from meshrt.sim.events.recording import call_text, entity_text, machine_of, reco
 from meshrt.sim.kernel import Incarnation, on_kill, sim
 
 if TYPE_CHECKING:
-    from meshrt.entities.rules.caller import Call
-    from meshrt.entities.rules.protocol import Reply
-    from meshrt.entities.rules.turn import Turn
+    from meshrt.durable.entities.rules.caller import Call
+    from meshrt.durable.entities.rules.protocol import Reply
+    from meshrt.durable.entities.rules.turn import Turn
 
 # The turns of each incarnation that have run and wait for their commit, with their `turn` events.
 _uncommitted: Final[dict[Incarnation, dict[Turn, int]]] = {}
@@ -28,14 +28,14 @@ _LONG_STATES: Final = 100
 
 # These are generators, so that `show` handles data that cannot be decoded.
 def _arguments(data: bytes) -> Iterator[object]:
-    from meshrt.terms.stored import decode_term
+    from meshrt.cluster.terms.stored import decode_term
 
     yield from decode_term(data)
 
 
 def _reply(outcome: Call | Reply | Turn) -> Iterator[object]:
-    from meshrt.entities.rules.caller import Call
-    from meshrt.terms.stored import decode_term
+    from meshrt.cluster.terms.stored import decode_term
+    from meshrt.durable.entities.rules.caller import Call
 
     if outcome.data is not None:
         yield decode_term(outcome.data)
@@ -44,13 +44,13 @@ def _reply(outcome: Call | Reply | Turn) -> Iterator[object]:
 
 
 def _is_run(type_: str) -> bool:
-    from meshrt.store.shards import WORKFLOW_PREFIX
+    from meshrt.durable.store.shards import WORKFLOW_PREFIX
 
     return type_.startswith(WORKFLOW_PREFIX)
 
 
 def _request_text(type_: str, key: bytes, handler: str, values: Iterable[object]) -> str:
-    from meshrt.schema.source_names import handler_name
+    from meshrt.durable.schema.source_names import handler_name
 
     entity = entity_text(type_, key)
     if not _is_run(type_):
@@ -133,7 +133,7 @@ def _effects(turn: Turn) -> Iterator[str]:
 
 
 def _track_blocked_run(run: str, turn: Turn) -> None:
-    from meshrt.workflows.rules.record import BLOCKED, Record
+    from meshrt.durable.workflows.rules.record import BLOCKED, Record
 
     state = turn.after.value if turn.after.exists and not turn.deletes else None
     if state and (stored := Record.from_stored(state)).state == BLOCKED:
@@ -144,7 +144,7 @@ def _track_blocked_run(run: str, turn: Turn) -> None:
 
 def record_commit(turn: Turn) -> None:
     """Record the outcome of a turn, which the store has just confirmed."""
-    from meshrt.entities.rules.protocol import OK, SITE_SEPARATOR
+    from meshrt.durable.entities.rules.protocol import OK, SITE_SEPARATOR
 
     request, name = turn.request, sim.running.name
     subject = entity_text(request.type, request.key)
@@ -192,10 +192,10 @@ def _trace_uncommitted_turns(incarnation: Incarnation) -> None:
         sim.record(incarnation.name, "lost", text, subject=turn.subject, start=start)
 
 
-@patches.each_copy("meshrt.entities.rules.instrument")
+@patches.each_copy("meshrt.durable.entities.rules.instrument")
 def _observe_entities(_module: object) -> None:
-    from meshrt.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
-    from meshrt.entities.rules.protocol import OK, REDIRECTED, UNKNOWN, Item, Reply, Request
+    from meshrt.durable.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
+    from meshrt.durable.entities.rules.protocol import OK, REDIRECTED, UNKNOWN, Item, Reply, Request
 
     def reply_text(call: Call, outcome: Call | Reply) -> str:
         return _reply_text(call.fields.type, call.fields.handler, outcome)
@@ -220,7 +220,7 @@ def _observe_entities(_module: object) -> None:
                 record("failure", text, is_detail=call.is_long_poll, **fields)
 
         def batch_received(self, node: str, items: list[Item]) -> None:
-            from meshrt.entities.runtime import running_driver
+            from meshrt.durable.entities.runtime import running_driver
 
             driver = running_driver()
             for item in items:

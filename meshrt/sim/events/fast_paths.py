@@ -19,7 +19,7 @@ from meshrt.sim.kernel import Incarnation, sim
 from meshrt.values.preemption_marks import preemptible
 
 if TYPE_CHECKING:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.process.behaviours.service import Handler
 
 
@@ -56,7 +56,7 @@ def _watched_subclass(base: type[deque[Any]]) -> type:
 
 @patches.on_start
 def _choose_paths(_incarnation: Incarnation) -> None:
-    from meshrt.observe import interception
+    from meshrt.process.observe import interception
 
     if not sim.options.uses_fast_paths:
         interception.disable_fast_send()
@@ -73,7 +73,7 @@ def watch_handoff(ready: Callable[[Process], None]) -> Callable[[Process], None]
     """Return a `ready` that records a request for an idle service, or a reply for its caller."""
 
     def hand_off(process: Process) -> None:
-        from meshrt.process import scheduler
+        from meshrt.process.api import scheduler
         from meshrt.process.behaviours.service import Request
 
         if isinstance(process.resume_value, Request):
@@ -87,7 +87,7 @@ def watch_handoff(ready: Callable[[Process], None]) -> Callable[[Process], None]
 
 def watch_inline(handler: Handler, function: Callable[..., Any]) -> Callable[..., Any]:
     """Return a wrapper of `function` that records the call and the reply, and takes a step."""
-    from meshrt.process import scheduler
+    from meshrt.process.api import scheduler
     from meshrt.process.behaviours.service import Request
 
     def run_inline(service: Process, state: object, *arguments: object) -> tuple[object, object]:

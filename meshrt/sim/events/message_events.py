@@ -18,7 +18,7 @@ from meshrt.sim.kernel import Incarnation, Machine, mesh_position, sim
 from meshrt.values import Ok, Variant
 
 if TYPE_CHECKING:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
 
 ORIGINS: Final[dict[Incarnation, str]] = {}
 """The machine whose messages an incarnation is delivering now."""
@@ -71,9 +71,9 @@ def record_reply(reply: object, service: object, caller: object) -> None:
     record_message(f"reply {show((reply,))}", service, caller)
 
 
-@patches.each_copy("meshrt.observe.interception")
+@patches.each_copy("meshrt.process.observe.interception")
 def _install(_module: object) -> None:
-    from meshrt.observe.interception import set_observer
+    from meshrt.process.observe.interception import set_observer
 
     # `message_text` needs this module, and recording must not import anything.
     import_module("meshrt.process.behaviours.service")

@@ -11,7 +11,7 @@ from collections.abc import Container
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, cast
 
-from meshrt.node.wire.messages import Call, CallReply, Message, Request, Send, SendMany, Spawn
+from meshrt.cluster.wire.messages import Call, CallReply, Message, Request, Send, SendMany, Spawn
 from meshrt.sim import patches
 from meshrt.sim.boundaries import reach
 from meshrt.sim.events.message_events import ORIGINS, record_message
@@ -25,14 +25,14 @@ from meshrt.sim.events.recording import (
 from meshrt.sim.kernel import Incarnation, sim
 
 if TYPE_CHECKING:
-    from meshrt.node.instrument import Exchange, HandlerName
-    from meshrt.node.state.cluster import Cluster
-    from meshrt.node.state.session import Session
-    from meshrt.node.wire.connection import Connection
-    from meshrt.node.wire.transport import TlsConnection
-    from meshrt.process import Pid
+    from meshrt.cluster.remote.instrument import Exchange, HandlerName
+    from meshrt.cluster.state.cluster import Cluster
+    from meshrt.cluster.state.session import Session
+    from meshrt.cluster.terms.primitives import PidTriple
+    from meshrt.cluster.wire.connection import Connection
+    from meshrt.cluster.wire.transport import TlsConnection
+    from meshrt.process.api import Pid
     from meshrt.process.groups import Key
-    from meshrt.terms.primitives import PidTriple
 
 
 @dataclass
@@ -111,7 +111,7 @@ def _take(sends: dict[tuple[str, int], deque[int]], address: tuple[str, int], in
 
 def _record_arrivals(cluster: Cluster, connection: Connection, messages: list[Message]) -> None:
     """Record that `messages` have arrived on a connection, or that they have no receiver."""
-    from meshrt.process import PROCESSES
+    from meshrt.process.api import PROCESSES
 
     sends = _inbound_at(_socket_of(connection)).sends
     session = cluster.sessions.of(connection)
@@ -193,7 +193,7 @@ class _Recorder:
         sim.record(sim.running.name, "peer", f"{machine_of(name)} joined")
 
     def peer_lost(self, name: str, reason: str) -> None:
-        from meshrt.process import scheduler
+        from meshrt.process.api import scheduler
 
         peer = machine_of(name)
         # Both ends of the connection have this reason.
@@ -273,15 +273,15 @@ class _Recorder:
         record("name", f"registers the global name {show((name,))} for {show((pid,))}")
 
 
-@patches.each_copy("meshrt.node.instrument")
+@patches.each_copy("meshrt.cluster.remote.instrument")
 def _install(_module: object) -> None:
-    from meshrt.node.instrument import INSTRUMENTS
+    from meshrt.cluster.remote.instrument import INSTRUMENTS
 
     INSTRUMENTS.append(_Recorder())
 
 
-@patches.each_copy("meshrt.node.wire.transport")
+@patches.each_copy("meshrt.cluster.wire.transport")
 def _observe_connections(_module: object) -> None:
-    from meshrt.node.wire.transport import ON_SEND
+    from meshrt.cluster.wire.transport import ON_SEND
 
     ON_SEND.append(_record_request)

@@ -12,7 +12,7 @@ from meshrt.sim.kernel import Incarnation, mesh_position, on_kill, sim
 from meshrt.sim.results import Position
 
 if TYPE_CHECKING:
-    from meshrt.process import Process, Reason
+    from meshrt.process.api import Process, Reason
     from meshrt.process.behaviours.service import Request
     from meshrt.process.groups import Key
 
@@ -56,14 +56,14 @@ class _ProcessRecorder:
         message_events.PUBLICATIONS[sim.running] = text
 
     def process_interrupted(self, process: Process) -> None:
-        from meshrt.process import scheduler
+        from meshrt.process.api import scheduler
 
         is_first = process.exit_reason is None and process.pending_exit is None
         if is_first and scheduler.exiting and (work := _interrupted_work(process)):
             sim.record(sim.running.name, "lost", f"{work[0]} at the shutdown", position=work[1])
 
     def process_exited(self, process: Process, reason: Reason) -> None:
-        from meshrt.process import scheduler
+        from meshrt.process.api import scheduler
 
         if process.unread and reason.kind != "normal" and not scheduler.exiting:
             text = f"{process} exited ({reason.text}) with {_unread_text(process)}"
@@ -119,7 +119,7 @@ def _unread_text(process: Process) -> str:
 def _trace_crash(incarnation: Incarnation) -> None:
     incarnation.enter()
     try:
-        from meshrt.process import PROCESSES
+        from meshrt.process.api import PROCESSES
 
         for text, position in filter(None, map(_interrupted_work, PROCESSES.values())):
             sim.record(incarnation.name, "lost", text, position=position)
@@ -131,12 +131,12 @@ def _trace_crash(incarnation: Incarnation) -> None:
 
 def _interrupted_work(process: Process) -> tuple[str, Position] | None:
     """Describe a process that dies with its machine. Return None if nothing of note is lost."""
-    from meshrt.process import scheduler
+    from meshrt.process.api import scheduler
 
     timers = scheduler.timers.by_receiver.get(process, ())
     if not (process.unread or timers) and process is scheduler.main:
         return None
-    from meshrt.observe.process_info import position
+    from meshrt.process.observe.process_info import position
 
     function, file, line = position(process)
     if not function:

@@ -17,7 +17,7 @@ _REMOTE_PID: Final = re.compile(r"<[\w-]+@([\w.-]+?)(?::\d+)?\.(\d+)\.\d+>")
 
 def show(values: Iterable[object]) -> str:
     """Return the values as in source code, separated by commas. This never raises."""
-    from meshrt.observe.value_preview import preview
+    from meshrt.process.observe.value_preview import preview
 
     try:
         return _REMOTE_PID.sub(r"<\1.\2>", preview(values))
@@ -42,9 +42,9 @@ def message_text(message: Any) -> str:
 
 def entity_text(type_: str, key: bytes) -> str:
     """Return the name of an entity or a run, such as `Account("ann")`."""
-    from meshrt.schema.source_names import type_title
-    from meshrt.store.interface import decode_key
-    from meshrt.store.shards import WORKFLOW_PREFIX
+    from meshrt.durable.schema.source_names import type_title
+    from meshrt.durable.store.interface import decode_key
+    from meshrt.durable.store.shards import WORKFLOW_PREFIX
 
     name = type_title(type_).removeprefix(WORKFLOW_PREFIX).removeprefix("Main.")
     return f"{name}({show((decode_key(key),)) if key else ''})"
@@ -52,7 +52,7 @@ def entity_text(type_: str, key: bytes) -> str:
 
 def run_text(address: tuple[str, str] | None) -> str:
     """Return the name of the run with a type and an id, or "" for None."""
-    from meshrt.store.interface import encode_key
+    from meshrt.durable.store.interface import encode_key
 
     if address is None:
         return ""
@@ -68,7 +68,7 @@ def group_text(key: str | tuple[str, str]) -> str:
 @cache
 def machine_of(node: str) -> str:
     """Return the machine in a node name, or the name itself if it has another host."""
-    from meshrt.node.wire import names
+    from meshrt.cluster.wire import names
 
     try:
         return addresses.locate(names.parse(node).host)[0]
@@ -79,14 +79,14 @@ def machine_of(node: str) -> str:
 def current_subject() -> str:
     """Return the entity or the run whose handler or step the running process executes, or ""."""
     # Importing these modules would change the machine.
-    if "meshrt.entities.rules.turn" in sys.modules:
-        from meshrt.entities.rules.turn import enclosing_turn
+    if "meshrt.durable.entities.rules.turn" in sys.modules:
+        from meshrt.durable.entities.rules.turn import enclosing_turn
         from meshrt.process.core.scheduler import scheduler
 
         if turn := enclosing_turn(scheduler.running):
             return entity_text(turn.request.type, turn.request.key)
-    if "meshrt.workflows.steps" in sys.modules:
-        from meshrt.workflows.steps import current_context
+    if "meshrt.durable.workflows.engine.steps" in sys.modules:
+        from meshrt.durable.workflows.engine.steps import current_context
 
         if context := current_context():
             return run_text(context.run)

@@ -11,11 +11,11 @@ from meshrt.sim.kernel import Incarnation, on_kill, sim
 from meshrt.values.preemption_marks import preemptible_passthrough
 
 if TYPE_CHECKING:
-    from meshrt.process import Process
-    from meshrt.workflows.instrument import Arguments, StepCall
-    from meshrt.workflows.registry import Step
-    from meshrt.workflows.rules.record import Address
-    from meshrt.workflows.step_context import StepContext
+    from meshrt.durable.workflows.engine.instrument import Arguments, StepCall
+    from meshrt.durable.workflows.engine.step_context import StepContext
+    from meshrt.durable.workflows.registry import Step
+    from meshrt.durable.workflows.rules.record import Address
+    from meshrt.process.api import Process
 
 # The incarnation that has last executed each run.
 _executors: Final[dict[str, Incarnation]] = {}
@@ -74,9 +74,9 @@ def _trace_step(
     return result
 
 
-@patches.each_copy("meshrt.workflows.instrument")
+@patches.each_copy("meshrt.durable.workflows.engine.instrument")
 def _observe_runs(_module: object) -> None:
-    from meshrt.workflows.instrument import INSTRUMENTS, WorkflowInstrument
+    from meshrt.durable.workflows.engine.instrument import INSTRUMENTS, WorkflowInstrument
 
     class Recorder(WorkflowInstrument):
         def run_assigned(self, address: Address) -> None:

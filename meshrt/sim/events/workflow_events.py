@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 from meshrt.values import INT_MAX
 
 if TYPE_CHECKING:
-    from meshrt.workflows.rules.commands import Command
+    from meshrt.durable.workflows.rules.commands import Command
 
 Show = Callable[[Iterable[object]], str]
 
@@ -35,8 +35,8 @@ def is_routine(handler: str) -> bool:
 
 def request_text(handler: str, term: object, show: Show) -> str:
     """Describe a request. The result follows the name of the run, as in `.signal(approval, 1)`."""
-    from meshrt.workflows.rules.commands import Advance
-    from meshrt.workflows.rules.requests import SignalRun, StartRun
+    from meshrt.durable.workflows.rules.commands import Advance
+    from meshrt.durable.workflows.rules.requests import SignalRun, StartRun
 
     if handler == "start":
         return f".start({show(_decoded(StartRun.from_term(term).arguments, is_sequence=True))})"
@@ -56,8 +56,8 @@ def request_text(handler: str, term: object, show: Show) -> str:
 
 def reply_text(handler: str, reply: object, show: Show) -> str:
     """Describe the reply to a request."""
-    from meshrt.workflows.rules.commands import AdvanceReply
-    from meshrt.workflows.rules.record import BLOCKED, Record
+    from meshrt.durable.workflows.rules.commands import AdvanceReply
+    from meshrt.durable.workflows.rules.record import BLOCKED, Record
 
     if handler == "advance":
         return AdvanceReply.from_term(reply).verdict
@@ -71,7 +71,7 @@ def reply_text(handler: str, reply: object, show: Show) -> str:
 
 
 def _entry_text(data: bytes, show: Show) -> str:
-    from meshrt.workflows.rules.journal import CANCELLED, Entry
+    from meshrt.durable.workflows.rules.journal import CANCELLED, Entry
 
     entry = Entry.decode(data)
     value = "" if entry.outcome == CANCELLED else f" {show(_decoded(entry.data))}"
@@ -79,7 +79,7 @@ def _entry_text(data: bytes, show: Show) -> str:
 
 
 def _command_text(command: Command, show: Show) -> str:
-    from meshrt.workflows.rules import commands
+    from meshrt.durable.workflows.rules import commands
 
     match command:
         case commands.Begin(operation):
@@ -109,7 +109,7 @@ def _command_text(command: Command, show: Show) -> str:
 
 def _decoded(data: bytes, *, is_sequence: bool = False) -> Iterator[object]:
     # This is a generator, so that `show` handles data that cannot be decoded.
-    from meshrt.terms.stored import decode_term
+    from meshrt.cluster.terms.stored import decode_term
 
     value = decode_term(data)
     yield from value if is_sequence else (value,)

@@ -25,7 +25,7 @@ from meshrt.values import Panic
 # The kinds that take a machine down.
 _DOWNTIMES: Final = ("crash", "stop", "pause")
 
-_DATABASES: Final = ("meshrt.entities.runtime", "meshrt.sql.sqlite.session")
+_DATABASES: Final = ("meshrt.durable.entities.runtime", "meshrt.sql.sqlite.session")
 _HTTP: Final = ("meshrt.web.client.exchange", "meshrt.web.http.server")
 
 # The kinds that affect only a program that uses one of these modules.
@@ -33,8 +33,8 @@ _REQUIREMENTS: Final = {
     "outage": _DATABASES,
     "drop": _HTTP,
     "delay": (*_DATABASES, *_HTTP),
-    "repeat": ("meshrt.workflows.definition",),
-    "timeouts": ("meshrt.entities.runtime", "meshrt.node.driver"),
+    "repeat": ("meshrt.durable.workflows.definition",),
+    "timeouts": ("meshrt.durable.entities.runtime", "meshrt.cluster.node.driver"),
 }
 
 # The seconds for which a stopped program may drain before it is killed and restarted.

@@ -10,7 +10,7 @@ from meshrt.sim.faults import actions
 from meshrt.sim.kernel import Incarnation, Machine, Waiter, sim
 
 if TYPE_CHECKING:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
 
 # The virtual seconds between SIGTERM and SIGKILL.
 _GRACE: Final = 60.0

@@ -18,7 +18,7 @@ from meshrt.values import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
 
 # The seconds for which a machine stays at its event once the test's function has begun.
 _HOLD: Final = 0.001
@@ -86,7 +86,7 @@ def _record_modules() -> None:
 
 def at(event: str, count: int, seconds: float, action: Any) -> None:
     """Call `action(name)` in a new process when a machine reaches an event. See `Sim.at`."""
-    from meshrt.process import spawn
+    from meshrt.process.api import spawn
     from meshrt.process.core.suspending import call
 
     if sim.running.name != TEST:

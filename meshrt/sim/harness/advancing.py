@@ -13,17 +13,17 @@ from functools import partial
 from math import inf
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.calendar.civil import LAST
 from meshrt.sim import patches
 from meshrt.sim.code.isolates import IMPORTER, Isolate
 from meshrt.sim.kernel import Incarnation, sim
 from meshrt.sim.results import TEST
 from meshrt.sim.world import guard, store
 from meshrt.values import Panic
+from meshrt.values.calendar.civil import LAST
 
 if TYPE_CHECKING:
-    from meshrt.entities.driver import Driver
-    from meshrt.process import Process
+    from meshrt.durable.entities.driver import Driver
+    from meshrt.process.api import Process
 
 # The virtual seconds for which the clock waits at a stop. A failover takes up to 10 by default.
 _PATIENCE: Final = 15.0
@@ -53,7 +53,7 @@ def _running_machines() -> list[Incarnation]:
 
 
 def _runtime(incarnation: Incarnation) -> Any:
-    return _isolates[incarnation].modules.get("meshrt.entities.runtime")
+    return _isolates[incarnation].modules.get("meshrt.durable.entities.runtime")
 
 
 def _drivers() -> dict[Incarnation, Driver | None]:
@@ -82,8 +82,8 @@ def _clock_of(incarnation: Incarnation) -> Iterator[None]:
 
 def _next_work(incarnation: Incarnation, driver: Driver, after: float) -> float:
     """Return the store's time at which a member has work, ignoring the work before `after`."""
-    from meshrt.store.sqlite.inspection import work_times
-    from meshrt.workflows.rules.record import LANES, RUNNING
+    from meshrt.durable.store.sqlite.inspection import work_times
+    from meshrt.durable.workflows.rules.record import LANES, RUNNING
 
     host = driver.host
     with _clock_of(incarnation):

@@ -13,7 +13,7 @@ from meshrt.sim.kernel import sim
 from meshrt.sim.world import store, trio_loop
 
 if TYPE_CHECKING:
-    from meshrt.entities.driver import Driver
+    from meshrt.durable.entities.driver import Driver
 
 # The number of shards is divided by this. That leaves 32 for an entity type and 8 for a workflow.
 _SHARD_DIVISOR: Final = 8
@@ -45,9 +45,9 @@ class _Shortcuts:
         return None if trio_loop.wait_in_place(due) else max(due - sim.now, 0)
 
 
-@patches.each_copy("meshrt.entities.runtime")
+@patches.each_copy("meshrt.durable.entities.runtime")
 def _take_shortcuts(_module: object) -> None:
-    from meshrt.entities.runtime import ON_START, running_driver
+    from meshrt.durable.entities.runtime import ON_START, running_driver
 
     def on_start() -> None:
         if driver := running_driver():
@@ -56,18 +56,18 @@ def _take_shortcuts(_module: object) -> None:
     ON_START.append(on_start)
 
 
-@patches.each_copy("meshrt.store.shards")
+@patches.each_copy("meshrt.durable.store.shards")
 def _use_fewer_shards(_module: object) -> None:
-    from meshrt.store.shards import SHARDING
+    from meshrt.durable.store.shards import SHARDING
 
     SHARDING.count //= _SHARD_DIVISOR
     # A handover must take as many steps as in production, so that a fault can interrupt it.
     SHARDING.handover //= _SHARD_DIVISOR
 
 
-@patches.each_copy("meshrt.store.tables")
+@patches.each_copy("meshrt.durable.store.tables")
 def _evaluate_annotations(module: object) -> None:
-    from meshrt.store.tables import field_types
+    from meshrt.durable.store.tables import field_types
 
     # Each machine would otherwise do this in each run.
     for value in [*vars(module).values()]:

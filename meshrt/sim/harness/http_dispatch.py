@@ -15,7 +15,7 @@ from meshrt.sim.world import http_messages
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.web.http.request_parser import Head
     from meshrt.web.http.test_client import Dispatch, Steps
 
@@ -42,7 +42,7 @@ class _Server:
 
     @preemptible_in_callback
     def dispatch_started(self, me: Process, request: Dispatch, steps: Steps) -> Steps:
-        from meshrt.process import ExitSignal, Reason, scheduler
+        from meshrt.process.api import ExitSignal, Reason, scheduler
 
         method, target, body, headers = request
         incarnation = sim.running

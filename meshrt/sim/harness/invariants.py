@@ -16,7 +16,7 @@ from meshrt.values import Panic
 from meshrt.values.preemption_marks import CALLS_IN_PLACE
 
 if TYPE_CHECKING:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
 
 HISTORY: Final[dict[str, list[tuple[str, str]]]] = {}
 """For each key, all notes as (machine, text)."""

@@ -15,7 +15,7 @@ from meshrt.sim.results import Position
 from meshrt.values import Panic
 
 if TYPE_CHECKING:
-    from meshrt.workflows.registry import Step
+    from meshrt.durable.workflows.registry import Step
 
 COPIES: Final[dict[str, Copy]] = {}
 """The serialized fakes, by the name of the step."""
@@ -47,8 +47,8 @@ class _SharedFakes:
         return fake
 
 
-@patches.each_copy("meshrt.workflows.steps")
+@patches.each_copy("meshrt.durable.workflows.engine.steps")
 def _share_fakes(_module: object) -> None:
-    from meshrt.workflows.steps import share_fakes
+    from meshrt.durable.workflows.engine.steps import share_fakes
 
     share_fakes(_SharedFakes())

@@ -27,12 +27,12 @@ from os import _exit
 from types import FrameType
 from typing import Any, Final, NamedTuple, NoReturn
 
-from meshrt.crash.report import is_part, title
 from meshrt.sim.failures import fail_with_processes, truncate
 from meshrt.sim.kernel import mesh_position, sim
 from meshrt.sim.results import MISSING_BUILD, Failure, Options, Position, Result
 from meshrt.sim.run import run_seed
 from meshrt.sim.search.protocol import Request
+from meshrt.system.crash.report import is_part, title
 from meshrt.system.crash_mode import shows_tracebacks
 
 INCOMPLETE: Final = ("CPU limit", "blocked", "killed", MISSING_BUILD)

@@ -129,9 +129,9 @@ async def _resolve_seed(seed: str) -> list[str]:
         )
 
 
-@patches.each_copy("meshrt.node.discovery_task")
+@patches.each_copy("meshrt.cluster.formation.discovery_task")
 def _discover_machines(module: object) -> None:
-    from meshrt.node.discovery_task import SEED_FILTERS
+    from meshrt.cluster.formation.discovery_task import SEED_FILTERS
 
     def choose_seed(node: str, seed: str) -> str:
         _nodes.add(sim.running)
@@ -142,7 +142,7 @@ def _discover_machines(module: object) -> None:
     patches.replace(module, "_resolve", _resolve_seed)
 
 
-@patches.each_copy("meshrt.node.client.target")
+@patches.each_copy("meshrt.cluster.clients.client.target")
 def _resolve_for_clients(module: Any) -> None:
     async def look_up(host: str, _port: int) -> list[str]:
         return await _resolve_seed(host)

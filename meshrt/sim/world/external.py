@@ -13,7 +13,7 @@ from meshrt.sim.world import guard, network
 from meshrt.values import Panic
 
 if TYPE_CHECKING:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
 
 _LABEL: Final = r"[a-z0-9]([a-z0-9_-]{0,61}[a-z0-9])?"
 _RESERVED: Final = (TEST, "localhost", addresses.LOOPBACK, addresses.ANY_ADDRESS)

@@ -58,13 +58,13 @@ _FUNCTIONS: Final = {
     "meshrt.std.command": {"run_bytes": _PROGRAM, "run_bytes_now": _PROGRAM},
     "meshrt.std.test_snapshots": {"_load": "`Test.assert_snapshot`"},
     "meshrt.sql.postgres.lazy_open": {"_open": "PostgreSQL"},
-    "meshrt.store.opening": {
+    "meshrt.durable.store.opening": {
         "PostgresStore": "PostgreSQL, which MESH_STORE selects",
         "DistributedStore": "distributed SQL, which MESH_STORE selects",
     },
-    "meshrt.python.asyncio": {"by_asyncio": "asyncio"},
-    "meshrt.python.awaitables": {"_open_portal": "asyncio"},
-    "meshrt.python.embedding": {"check_can_wait": "a Python thread that waits for Mesh"},
+    "meshrt.python.calls.asyncio": {"by_asyncio": "asyncio"},
+    "meshrt.python.calls.awaitables": {"_open_portal": "asyncio"},
+    "meshrt.python.hosting.embedding": {"check_can_wait": "a Python thread that waits for Mesh"},
 }
 
 # libpq connects without an audit event. Python's drivers reach it through these functions.
@@ -112,8 +112,8 @@ def _stop_after_rejected_import(incarnation: Incarnation) -> None:
 
 
 def _position_of_main() -> Position | None:
-    from meshrt.observe.process_info import position
-    from meshrt.process import scheduler
+    from meshrt.process.api import scheduler
+    from meshrt.process.observe.process_info import position
 
     main: Any = scheduler.main
     _, file, line = position(main) if main else ("", "", 0)

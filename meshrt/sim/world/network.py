@@ -399,27 +399,27 @@ def _wait_for_simulated_sockets() -> None:
     divert("notify_closing", lambda sock: None)
 
 
-@patches.each_copy("meshrt.node.wire.dialling")
+@patches.each_copy("meshrt.cluster.wire.dialling")
 def _use_simulated_sockets(dialling: Any) -> None:
     patches.replace(dialling, "_connect", _connect)
     patches.replace(dialling, "client_context", lambda: NoTls)
     patches.replace(dialling, "bind", lambda name: dialling.Listener([listen(*name.address)]))
 
 
-@patches.each_copy("meshrt.node.wire.tls")
+@patches.each_copy("meshrt.cluster.wire.tls")
 def _hide_poll(tls: Any) -> None:
     patches.replace(tls, "select", None)
 
 
-@patches.each_copy("meshrt.sockets.busy_polling")
+@patches.each_copy("meshrt.process.sockets.busy_polling")
 def _never_poll(busy_polling: Any) -> None:
     patches.replace(busy_polling, "LONGEST", 0.0)
 
 
-@patches.each_copy("meshrt.node.driver")
+@patches.each_copy("meshrt.cluster.node.driver")
 def _use_no_tls(driver: Any) -> None:
     def make_credentials() -> tuple[Any, None]:
-        from meshrt.node.wire.self_signed import Credentials, hash_of
+        from meshrt.cluster.wire.self_signed import Credentials, hash_of
 
         context: Any = NoTls
         return (Credentials(context, hash_of(_CERTIFICATE)), context), None
@@ -427,7 +427,7 @@ def _use_no_tls(driver: Any) -> None:
     patches.replace(driver, "_make_credentials", make_credentials)
 
 
-@patches.each_copy("meshrt.node.api", "meshrt.node.client.program")
+@patches.each_copy("meshrt.cluster.node.api", "meshrt.cluster.clients.client.program")
 def _reject_mutual_tls(module: Any) -> None:
     def start(*arguments: object) -> object:
         if settings.TLS_CA.is_set() or settings.TLS_CERT.is_set() or settings.TLS_KEY.is_set():

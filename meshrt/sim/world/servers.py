@@ -13,7 +13,7 @@ from meshrt.sim.world import network
 from meshrt.sim.world.http_messages import HttpSocket, route_of
 
 
-@patches.each_copy("meshrt.sockets.listener")
+@patches.each_copy("meshrt.process.sockets.listener")
 def _listen_in_memory(module: Any) -> None:
     def listen(port: int, address: str = "") -> network.Listener:
         if not 0 <= port <= 65535:
@@ -34,14 +34,14 @@ def _listen_in_memory(module: Any) -> None:
     patches.replace(module, "connection_limit", lambda: sys.maxsize)
 
 
-@patches.each_copy("meshrt.sockets.tls")
+@patches.each_copy("meshrt.process.sockets.tls")
 def _load_no_certificate(module: Any) -> None:
     context = SimpleNamespace(current=lambda: network.NoTls, watch=trio.lowlevel.checkpoint)
     patches.replace(module, "context", lambda _certificate, _key: context)
     patches.replace(module, "EncryptedSocket", lambda sock: sock)
 
 
-@patches.each_copy("meshrt.sockets.reactor")
+@patches.each_copy("meshrt.process.sockets.reactor")
 def _wait_in_tasks(module: Any) -> None:
     def sweep_later(reactor: Any) -> None:
         # Listeners have no deadlines. Sweeping them would hide deadlocks and slow down long waits.
@@ -52,9 +52,9 @@ def _wait_in_tasks(module: Any) -> None:
     real = patches.replace(module.Reactor, "_sweep_later", sweep_later)
 
 
-@patches.each_copy("meshrt.sockets.connection")
+@patches.each_copy("meshrt.process.sockets.connection")
 def _observe_responses(_module: object) -> None:
-    from meshrt.sockets.connection import BEFORE_SEND, Connection
+    from meshrt.process.sockets.connection import BEFORE_SEND, Connection
 
     # The socket itself would not see the response to a client that has disconnected.
     def observe(connection: Connection, data: bytes) -> None:
@@ -67,7 +67,7 @@ def _observe_responses(_module: object) -> None:
 
 @patches.each_copy("meshrt.web.http.connection")
 def _observe_routes(_module: object) -> None:
-    from meshrt.sockets.connection import Connection
+    from meshrt.process.sockets.connection import Connection
     from meshrt.web.http.connection import ON_HEAD
     from meshrt.web.http.request_parser import Head
 

@@ -18,8 +18,8 @@ from meshrt.sim.world.sqlite import SQLITE3, Connection, RequestQueue
 from meshrt.sim.world.threads import delay
 
 if TYPE_CHECKING:
-    from meshrt.store.sqlite.database import Database, Reply
-    from meshrt.store.sqlite.store import Request, SqliteProcessStore
+    from meshrt.durable.store.sqlite.database import Database, Reply
+    from meshrt.durable.store.sqlite.store import Request, SqliteProcessStore
 
 _STORE_OUTAGE: Final = sqlite3.SQLITE_BUSY, outages.ERROR
 
@@ -42,7 +42,7 @@ def first_due_time() -> float:
     if connection is None or connection.file is None:
         return -inf
     if connection.file not in _first_due_times:
-        from meshrt.store.sqlite.inspection import first_due
+        from meshrt.durable.store.sqlite.inspection import first_due
 
         try:
             due = first_due(connection)
@@ -52,7 +52,7 @@ def first_due_time() -> float:
     return _first_due_times[connection.file]
 
 
-@patches.each_copy("meshrt.store.sqlite.database")
+@patches.each_copy("meshrt.durable.store.sqlite.database")
 def _patch_store_database(module: Any) -> None:
     patches.replace(module, "sqlite3", SQLITE3)
     # Each transaction checks that the file has not been replaced.
@@ -74,9 +74,9 @@ def _patch_store_database(module: Any) -> None:
     real_connect = patches.replace(module, "connect", connect)
 
 
-@patches.each_copy("meshrt.store.sqlite.store")
+@patches.each_copy("meshrt.durable.store.sqlite.store")
 def _patch_store(module: Any) -> None:
-    from meshrt.store.sqlite.inspection import uses_messages
+    from meshrt.durable.store.sqlite.inspection import uses_messages
 
     queues: dict[object, RequestQueue] = {}
 
@@ -121,9 +121,9 @@ def _patch_store(module: Any) -> None:
     patches.replace(module.SqliteProcessStore, "_exchange", exchange)
 
 
-@patches.each_copy("meshrt.store.sqlite.store")
+@patches.each_copy("meshrt.durable.store.sqlite.store")
 def _shorten_polls(module: Any) -> None:
-    from meshrt.store.sqlite.inspection import is_poll
+    from meshrt.durable.store.sqlite.inspection import is_poll
 
     async def transact(store: SqliteProcessStore, request: Request, allowance: float) -> Any:
         _, steps, _ = request

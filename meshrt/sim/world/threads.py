@@ -46,12 +46,12 @@ def _offload_in_process(module: Any) -> None:
     patches.replace(module._parked, "generator", _in_place)
 
 
-@patches.each_copy("meshrt.multicore.driver")
+@patches.each_copy("meshrt.process.multicore.driver")
 def _use_one_core(module: Any) -> None:
     patches.replace(module, "available", lambda: 0)
 
 
-@patches.each_copy("meshrt.python.thread")
+@patches.each_copy("meshrt.python.calls.thread")
 def _call_python_in_place(module: Any) -> None:
     from meshrt.process.core.reason import ExitSignal
 

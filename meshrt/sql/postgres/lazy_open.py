@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from meshrt.values import Err, Ok, Variant
 
 if TYPE_CHECKING:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.sql.postgres.session import PostgresSession
 
 NOT_INSTALLED: Final = (

@@ -6,7 +6,7 @@ import os
 from collections.abc import Callable, Generator, Sequence
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.process import TIMEOUT, Pid, Process, Suspending, scheduler, spawn
+from meshrt.process.api import TIMEOUT, Pid, Process, Suspending, scheduler, spawn
 from meshrt.sql.fragment import LONGEST_NAME, identifier
 from meshrt.sql.handle import message
 from meshrt.sql.postgres.lazy_open import open_session

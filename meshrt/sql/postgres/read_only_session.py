@@ -13,13 +13,13 @@ from typing import TYPE_CHECKING, Any, Final
 
 from psycopg import pq
 
-from meshrt.process import scheduler
+from meshrt.process.api import scheduler
 from meshrt.sql.postgres.connecting import address_of
 from meshrt.sql.postgres.failover import READERS, REJECT_STANDBY, avoid
 from meshrt.sql.postgres.session import EXACT_FLOATS, PostgresSession
 
 if TYPE_CHECKING:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.values import Variant
 
 _BEGIN: Final = b"BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"

@@ -18,9 +18,9 @@ from typing import Any, Final, Literal
 import trio
 from psycopg import OperationalError, pq
 
-from meshrt.process import Process, scheduler
+from meshrt.process.api import Process, scheduler
 from meshrt.process.core.quiescence import begin_work, end_work
-from meshrt.sockets.reactor import NEVER, READ, WRITE, current_reactor
+from meshrt.process.sockets.reactor import NEVER, READ, WRITE, current_reactor
 from meshrt.sql.instrument import Steps, instrumented
 from meshrt.sql.postgres.instants import (
     DATE,

@@ -14,7 +14,7 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.sql.database import Dialect
     from meshrt.sql.instrument import Steps
     from meshrt.sql.pool import Opener

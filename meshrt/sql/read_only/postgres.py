@@ -12,7 +12,7 @@ from meshrt.sql.postgres.lazy_open import NOT_INSTALLED, ReadOnly, open_session
 from meshrt.values import Err
 
 if TYPE_CHECKING:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.sql.instrument import Steps
 
 # Unlike `read-write`, `primary` accepts a role whose transactions are read-only by default.

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import trio
 
-from meshrt.process import scheduler
+from meshrt.process.api import scheduler
 from meshrt.sql.read_only.statements import Kind, kind_of
 from meshrt.values import Err
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -21,7 +21,7 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
 
-    from meshrt.process import Process
+    from meshrt.process.api import Process
     from meshrt.process.core.timers import Timer
     from meshrt.sql.database import Dialect
     from meshrt.sql.handle import Session

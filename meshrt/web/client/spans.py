@@ -7,7 +7,7 @@ from http import HTTPMethod
 
 import httpx2
 
-from meshrt.observe.tracing.spans import AWAITING, CLIENT, Span
+from meshrt.process.observe.tracing.spans import AWAITING, CLIENT, Span
 from meshrt.web.client.instrument import INSTRUMENTS, Send
 from meshrt.web.client.requests import Request
 

@@ -15,11 +15,11 @@ from typing import Any, Final
 import httpx2
 import trio
 
-from meshrt import log
-from meshrt.process import Process, scheduler, spawn
+from meshrt.process.api import Process, scheduler, spawn
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.suspending import call
+from meshrt.system import log
 from meshrt.system.atomic_files import overwriting
 from meshrt.system.tracebacks import drop_tracebacks
 from meshrt.system.tracing_switch import is_tracing
@@ -34,7 +34,7 @@ from meshrt.web.client.requests import NUMBERS, Request
 
 _IS_TRACING = is_tracing()
 if _IS_TRACING:
-    from meshrt.observe.tracing.spans import CURRENT, await_in
+    from meshrt.process.observe.tracing.spans import CURRENT, await_in
 
 # The number of bytes that are decoded at a time. The decoder may have buffered 3 bytes of a split
 # character, so a chunk has at most 8192 bytes.

@@ -7,12 +7,12 @@ from collections.abc import Generator
 from functools import partial
 from typing import Any, Final
 
-from meshrt.observe.extra import load_extra
-from meshrt.observe.health import readiness
-from meshrt.observe.timing import enable_timing
-from meshrt.process import Process, Suspending
-from meshrt.sockets.listener import announce
-from meshrt.sockets.reactor import current_reactor
+from meshrt.process.api import Process, Suspending
+from meshrt.process.observe.extra import load_extra
+from meshrt.process.observe.health import readiness
+from meshrt.process.observe.timing import enable_timing
+from meshrt.process.sockets.listener import announce
+from meshrt.process.sockets.reactor import current_reactor
 from meshrt.system import settings
 from meshrt.system.redaction import redact_data
 from meshrt.web.http.connection import HttpConnection, Server
@@ -32,7 +32,7 @@ def with_admin_routes(router: Router, switch: str) -> Router:
 
     Raises `StartupFailure` if `prometheus_client` is missing. The error message names `switch`.
     """
-    prometheus = load_extra(switch, "meshrt.observe.prometheus")
+    prometheus = load_extra(switch, "meshrt.process.observe.prometheus")
     enable_timing()
 
     def metrics(me: Process, _request: Request) -> Generator[Any, Any, Response]:

@@ -11,15 +11,15 @@ from collections.abc import Callable, Generator
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt import log
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import SHUTDOWN
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
-from meshrt.sockets.connection import CHUNK, STALLED, Connection
-from meshrt.sockets.reactor import NEVER, READ
+from meshrt.process.sockets.connection import CHUNK, STALLED, Connection
+from meshrt.process.sockets.reactor import NEVER, READ
+from meshrt.system import log
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.body_parser import Body, Chunked, FixedLengthBody
 from meshrt.web.http.request_parser import BODY, CHUNKED, Head, HttpError, Request
@@ -29,7 +29,7 @@ from meshrt.web.http.response_writer import failure_response, plain, protocol_er
 if TYPE_CHECKING:
     import trio
 
-    from meshrt.sockets.reactor import Reactor
+    from meshrt.process.sockets.reactor import Reactor
     from meshrt.web.http.request_parser import RequestParser
 
 IDLE: Final = 30.0

@@ -17,12 +17,12 @@ from typing import TYPE_CHECKING, Final
 import trio
 
 from meshrt.process.core.scheduler import scheduler
-from meshrt.sockets.reactor import READ
+from meshrt.process.sockets.reactor import READ
 from meshrt.system.settings import HTTP_DRAIN_MS
 
 if TYPE_CHECKING:
-    from meshrt.sockets.listener import Listener
-    from meshrt.sockets.tls import Handshake
+    from meshrt.process.sockets.listener import Listener
+    from meshrt.process.sockets.tls import Handshake
     from meshrt.web.http.connection import HttpConnection, Server
 
 # The maximum grace period after Ctrl-C, in seconds. A browser keeps idle connections open, and

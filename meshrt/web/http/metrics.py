@@ -12,11 +12,17 @@ from http import HTTPMethod
 from time import monotonic
 from typing import Any, Final
 
-from meshrt.observe.runtime_metrics import HTTP_ACTIVE, HTTP_DURATION, Sample, batches, collector
-from meshrt.observe.timing import follow_timing
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.suspending import Suspending
+from meshrt.process.observe.runtime_metrics import (
+    HTTP_ACTIVE,
+    HTTP_DURATION,
+    Sample,
+    batches,
+    collector,
+)
+from meshrt.process.observe.timing import follow_timing
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.connection import Server
 from meshrt.web.http.request_parser import Request, RequestParser, Target

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 from trio import to_thread
 
-from meshrt import log
-from meshrt.json.encode import json_string
 from meshrt.process.core.suspending import call
+from meshrt.system import log
+from meshrt.values.json.encode import json_string
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Response, encode_text
 from meshrt.web.http.response_writer import GZIP_FIELDS, SWITCHING

@@ -8,12 +8,12 @@ from contextlib import ExitStack
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from meshrt import log
 from meshrt.process.cluster_functions import DECLARED, offering
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.server_output import become_server
-from meshrt.sockets.listener import announce
-from meshrt.sockets.reactor import current_reactor
+from meshrt.process.sockets.listener import announce
+from meshrt.process.sockets.reactor import current_reactor
+from meshrt.system import log
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.web.http.connection import HttpConnection, Server
 from meshrt.web.http.drain import Drain, grace_period
@@ -23,7 +23,7 @@ from meshrt.web.http.routes import Router, Routes
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
-    from meshrt.sockets.renewal import Renewable
+    from meshrt.process.sockets.renewal import Renewable
 
 _IS_TRACING = is_tracing()
 if _IS_TRACING:

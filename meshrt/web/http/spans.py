@@ -7,8 +7,8 @@ from functools import partial
 from http import HTTPMethod
 from typing import TYPE_CHECKING, Any
 
-from meshrt.observe.tracing.spans import SERVER, Span, parse_headers, run_in, start_trace
 from meshrt.process.core.suspending import Suspending, call
+from meshrt.process.observe.tracing.spans import SERVER, Span, parse_headers, run_in, start_trace
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.request_parser import HttpError
 from meshrt.web.http.response_writer import failure_response

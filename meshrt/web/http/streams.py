@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.crash.report import report
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.suspending import Suspending, call
+from meshrt.system.crash.report import report
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import BODILESS, Deferred, Fields, Response, encode_text
 from meshrt.web.http.response_writer import start_of

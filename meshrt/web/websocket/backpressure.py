@@ -14,9 +14,9 @@ from typing import TYPE_CHECKING, Any, Final, Protocol
 
 import trio
 
-from meshrt import log
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.parking import parkable
+from meshrt.system import log
 from meshrt.web.websocket.frames import CloseFrame
 
 if TYPE_CHECKING:

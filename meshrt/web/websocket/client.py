@@ -45,7 +45,7 @@ from meshrt.web.websocket.connection_ids import HIGH_WATER_MARK, PEERS, encode, 
 from meshrt.web.websocket.frames import LOST, MESSAGE, CloseFrame, Inbox, memory_size
 from meshrt.web.websocket.options import Options
 
-# The lazy imports of this module, for `meshrt.node.preload`.
+# The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.web.client.pool",)
 
 HANDSHAKE: Final = 30.0

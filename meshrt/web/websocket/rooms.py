@@ -22,7 +22,7 @@ from meshrt.web.websocket import backpressure
 from meshrt.web.websocket.connection_ids import HIGH_WATER_MARK, PEERS
 
 if TYPE_CHECKING:
-    from meshrt.node.groups import Groups
+    from meshrt.cluster.remote.groups import Groups
     from meshrt.process.core.process import Process
 
 # Each member gets its own copy of a message. After this many bytes, other processes may run.
@@ -115,7 +115,7 @@ def _room(name: str) -> Room:
 
 
 def _peers() -> Groups | None:
-    api = sys.modules.get("meshrt.node.api")
+    api = sys.modules.get("meshrt.cluster.node.api")
     return api.program_node().groups if api is not None and api.self_name() else None
 
 

@@ -9,13 +9,13 @@ import trio
 
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.server_output import become_server
-from meshrt.sockets.listener import announce
-from meshrt.sockets.reactor import READ, current_reactor
+from meshrt.process.sockets.listener import announce
+from meshrt.process.sockets.reactor import READ, current_reactor
 from meshrt.web.http.drain import grace_period
 from meshrt.web.websocket.connection import Callbacks, Server, WebSocketConnection
 
 if TYPE_CHECKING:
-    from meshrt.sockets.renewal import Renewable
+    from meshrt.process.sockets.renewal import Renewable
 
 # The seconds between two checks of the handshakes during a shutdown.
 _INTERVAL: Final = 0.02

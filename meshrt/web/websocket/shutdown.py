@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
-from meshrt.observe.runtime_metrics import WEBSOCKETS, Sample, collector
 from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.observe.runtime_metrics import WEBSOCKETS, Sample, collector
 from meshrt.web.websocket.frames import CloseFrame, Inbox, failure
 
 if TYPE_CHECKING:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from meshrt.observe.tracing.spans import CONSUMER, run_in, start_trace
 from meshrt.process.core.suspending import Suspending, call
+from meshrt.process.observe.tracing.spans import CONSUMER, run_in, start_trace
 
 
 def traced_callback(callback: Callable[..., Any]) -> Suspending:

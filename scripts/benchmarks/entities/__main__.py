@@ -26,9 +26,9 @@ from typing import NamedTuple
 
 import trio
 
-from meshrt.store.interface import Commit, Member, StateRow, StoreError, encode_key
-from meshrt.store.postgres.store import PostgresStore
-from meshrt.store.sqlite.store import SqliteStore
+from meshrt.durable.store.interface import Commit, Member, StateRow, StoreError, encode_key
+from meshrt.durable.store.postgres.store import PostgresStore
+from meshrt.durable.store.sqlite.store import SqliteStore
 from scripts.benchmarks.command import ROOT
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting

@@ -20,8 +20,8 @@ def main(arguments: list[str], path: Path = PROGRAM) -> int:
     from meshc.build.pipeline import compile_program
     from meshc.build.program import ENTRY_MODULE
     from meshc.discovery import discover
-    from meshrt.loading.loader import install
     from meshrt.program.startup import start
+    from meshrt.system.loading.loader import install
 
     program, _warnings = compile_program(discover(str(path)))
     install(program.codes)

@@ -21,9 +21,9 @@ from statistics import median
 
 import psycopg
 
-from meshrt.entities.rules.placement import homes_of
-from meshrt.store.interface import encode_key
-from meshrt.store.shards import SHARDING, shard_of, shards_of
+from meshrt.durable.entities.rules.placement import homes_of
+from meshrt.durable.store.interface import encode_key
+from meshrt.durable.store.shards import SHARDING, shard_of, shards_of
 from scripts.benchmarks.entities.__main__ import DURABLE
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting

@@ -106,9 +106,9 @@ def _node(
 
 def _run_one(has_view: bool, arguments: list[str]) -> int:
     """Run the Mesh program in this process, and then print the counts of `Node.per_commit`."""
-    from meshrt.store.postgres.store import PostgresStore
-    from meshrt.store.sqlite.store import SqliteProcessStore
-    from meshrt.store.tables import SqlStore
+    from meshrt.durable.store.postgres.store import PostgresStore
+    from meshrt.durable.store.sqlite.store import SqliteProcessStore
+    from meshrt.durable.store.tables import SqlStore
 
     # The traffic of the running commit, and the totals of the commits that have written a state.
     current: Counter[str] = Counter()

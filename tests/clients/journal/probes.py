@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import os
 
-from meshrt.entities.rules.protocol import Request
-from meshrt.entities.rules.replies import Replies
-from meshrt.entities.runtime import current_driver
+from meshrt.durable.entities.rules.protocol import Request
+from meshrt.durable.entities.rules.replies import Replies
+from meshrt.durable.entities.runtime import current_driver
 
 _flags: dict[str, bool] = {}
 

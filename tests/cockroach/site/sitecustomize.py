@@ -9,9 +9,9 @@ import os
 import time
 from typing import Any
 
-from meshrt.store.distributed.connection import DistributedConnection
-from meshrt.store.distributed.store import DistributedStore
-from meshrt.store.postgres.connection import sqlstate
+from meshrt.durable.store.distributed.connection import DistributedConnection
+from meshrt.durable.store.distributed.store import DistributedStore
+from meshrt.durable.store.postgres.connection import sqlstate
 
 _EVENTS = os.open(os.environ["STORE_EVENTS"], os.O_WRONLY | os.O_APPEND)
 

@@ -24,12 +24,18 @@ from typing import Any
 
 import trio
 
-from meshrt.entities import runtime
-from meshrt.entities.rules.activation import Activation
-from meshrt.entities.rules.caller import Call
-from meshrt.entities.rules.turn import Turn
-from meshrt.store.interface import Commit, Member, MembershipSnapshot, Receipt, StoreUnavailable
-from meshrt.store.opening import configured_store
+from meshrt.durable.entities import runtime
+from meshrt.durable.entities.rules.activation import Activation
+from meshrt.durable.entities.rules.caller import Call
+from meshrt.durable.entities.rules.turn import Turn
+from meshrt.durable.store.interface import (
+    Commit,
+    Member,
+    MembershipSnapshot,
+    Receipt,
+    StoreUnavailable,
+)
+from meshrt.durable.store.opening import configured_store
 
 _CLIENT = os.environ["CLIENT"]
 _HISTORY = os.open(os.environ["HISTORY"], os.O_WRONLY | os.O_APPEND | os.O_CREAT)

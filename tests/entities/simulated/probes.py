@@ -88,7 +88,7 @@ class FaultyStore:
         return perform
 
     def _check_rejection(self, commit: Any) -> None:
-        from meshrt.store.interface import StoreFailure
+        from meshrt.durable.store.interface import StoreFailure
 
         is_rejecting = time.monotonic() < self._rejects_until and not is_calm()
         if is_rejecting and any(row.key == self._rejected_key for row in commit.states):
@@ -96,8 +96,8 @@ class FaultyStore:
             raise StoreFailure("planted rejection")
 
     async def _fail(self, operation: Callable[[], Awaitable[Any]]) -> Any:
+        from meshrt.durable.store.interface import StoreError, StoreUnavailable
         from meshrt.process.core.scheduler import scheduler
-        from meshrt.store.interface import StoreError, StoreUnavailable
 
         async def arrive_late() -> None:
             await trio.sleep(delay)
@@ -131,8 +131,8 @@ def _check_commit(commit: Any) -> None:
 
 def economize() -> None:
     """Reduce the calling machine's heartbeats and views, which a short lease makes frequent."""
-    from meshrt.entities import writer
-    from meshrt.entities.rules.settings import Settings
+    from meshrt.durable.entities import writer
+    from meshrt.durable.entities.rules.settings import Settings
 
     Settings.heartbeat = property(lambda self: self.lease / 3)
     writer._VIEW_INTERVAL = 0.06
@@ -140,12 +140,12 @@ def economize() -> None:
 
 def install(removed: str) -> None:
     """Instrument the calling machine, and remove the safeguard with the name `removed`."""
-    from meshrt.entities import runtime
-    from meshrt.entities.rules.owner import Owner
-    from meshrt.entities.rules.replies import Replies
-    from meshrt.entities.rules.settings import Settings
-    from meshrt.store import tables
-    from meshrt.store.sqlite.views import SQLITE
+    from meshrt.durable.entities import runtime
+    from meshrt.durable.entities.rules.owner import Owner
+    from meshrt.durable.entities.rules.replies import Replies
+    from meshrt.durable.entities.rules.settings import Settings
+    from meshrt.durable.store import tables
+    from meshrt.durable.store.sqlite.views import SQLITE
 
     economize()
     store, lease = runtime.configured_store, Settings.from_environment().lease
@@ -181,7 +181,7 @@ def install(removed: str) -> None:
 
 def use_build(build: str) -> None:
     """Switch the calling machine to another build: "no view", or "negated" for `view(-state)`."""
-    from meshrt.entities import runtime
+    from meshrt.durable.entities import runtime
 
     (behaviour,) = (each for each in runtime.TYPES.values() if each.view is not None)
     view, function = behaviour.view, behaviour.view.function

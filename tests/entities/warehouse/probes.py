@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.entities.views.keeper import Keeper
+from meshrt.durable.entities.views.keeper import Keeper
 from tests.entities.bank import probes as bank
 from tests.entities.bank.probes import flag as flag
 from tests.entities.bank.probes import record as record

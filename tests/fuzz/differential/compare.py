@@ -20,7 +20,7 @@ from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
 from meshc.types.typed import TypedModule
-from meshrt.crash.report import message_of, position_of
+from meshrt.system.crash.report import message_of, position_of
 from meshrt.values.panic import Panic
 from tests.fuzz.differential.generator import generate_program
 

@@ -18,8 +18,8 @@ import trio
 from trio.testing import MockClock
 
 from meshc.build.program import ENTRY_MODULE, Program
-from meshrt.loading import loader
 from meshrt.program.startup import finish, start
+from meshrt.system.loading import loader
 from tests.support.cpu_time import scaled
 
 _MAX_OUTPUT_BYTES = 1 << 20
@@ -32,7 +32,11 @@ _TRIO_RUN = trio.run
 _SEPARATOR = "\0end of run\0"
 
 _PRELOADED = (
-    *("meshrt.process.lifecycle", "meshrt.testing.assertions", "meshrt.observe.crash_context"),
+    *(
+        "meshrt.process.lifecycle",
+        "meshrt.testing.assertions",
+        "meshrt.process.observe.crash_context",
+    ),
     *("meshrt.process.behaviours.service_receive", "meshrt.process.behaviours.service_init"),
     *("meshrt.process.behaviours.supervisor", "meshrt.values.generic_operators"),
 )

@@ -20,10 +20,10 @@ from typing import Any
 
 from meshc.build.pipeline import CompilationFailed, analyse_program, program_of
 from meshc.diagnostics import render
-from meshrt.store.interface import decode_key
-from meshrt.store.sqlite.database import MEMORY, Database
-from meshrt.terms.stored import decode_term
-from meshrt.workflows.rules.record import Record
+from meshrt.cluster.terms.stored import decode_term
+from meshrt.durable.store.interface import decode_key
+from meshrt.durable.store.sqlite.database import MEMORY, Database
+from meshrt.durable.workflows.rules.record import Record
 from tests.properties.deployments.model import Status
 from tests.support.builds import inputs_of
 

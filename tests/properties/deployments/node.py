@@ -19,28 +19,29 @@ import trio
 from greenlet import getcurrent, greenlet
 from trio.testing import MockClock
 
-from meshrt import log
-from meshrt.crash.report import EXAMINE
-from meshrt.entities import driver, runtime
-from meshrt.entities.rules.settings import Settings
-from meshrt.loading import loader
-from meshrt.process import Process, lifecycle
+from meshrt.durable.entities import driver, runtime
+from meshrt.durable.entities.rules.settings import Settings
+from meshrt.durable.schema.registry import SCHEMA_TEXTS
+from meshrt.durable.schema.source_names import SOURCE_NAMES
+from meshrt.durable.store.opening import MemoryStore
+from meshrt.durable.store.shards import SHARDING
+from meshrt.durable.workflows.admin.replay import Checker
+from meshrt.durable.workflows.operations import api
+from meshrt.durable.workflows.registry import WORKFLOWS
+from meshrt.durable.workflows.scheduling.dispatcher import current_dispatcher
+from meshrt.process import lifecycle
+from meshrt.process.api import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling import preemption
 from meshrt.program import startup
-from meshrt.schema.registry import SCHEMA_TEXTS
-from meshrt.schema.source_names import SOURCE_NAMES
-from meshrt.store.opening import MemoryStore
-from meshrt.store.shards import SHARDING
+from meshrt.system import log
+from meshrt.system.crash.report import EXAMINE
+from meshrt.system.loading import loader
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values.structs.workflows import Run, Signal
-from meshrt.workflows import api
-from meshrt.workflows.admin.replay import Checker
-from meshrt.workflows.dispatcher import current_dispatcher
-from meshrt.workflows.registry import WORKFLOWS
 
 _run_trio = trio.run
 _current: Any = None

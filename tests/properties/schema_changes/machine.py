@@ -18,25 +18,25 @@ from meshc.diagnostics import render
 from meshc.optimize.pipeline import ALL_PASSES
 from meshc.tools.compat import contract_of
 from meshrt import values
-from meshrt.entities import runtime
-from meshrt.entities.admin.states import rewrite_states
-from meshrt.entities.schemas import start_up
-from meshrt.entities.schemas.start_up import admit
-from meshrt.entities.schemas.tasks import Task
-from meshrt.loading import loader
-from meshrt.process import Process
+from meshrt.cluster.terms.codec import RETIRED_FIELDS
+from meshrt.durable.entities import runtime
+from meshrt.durable.entities.admin.states import rewrite_states
+from meshrt.durable.entities.schemas import start_up
+from meshrt.durable.entities.schemas.start_up import admit
+from meshrt.durable.entities.schemas.tasks import Task
+from meshrt.durable.schema.comparison import differences
+from meshrt.durable.schema.difference import Difference
+from meshrt.durable.schema.registry import SCHEMA_TEXTS
+from meshrt.durable.schema.source_names import SOURCE_NAMES
+from meshrt.durable.store.interface import Member
+from meshrt.durable.store.opening import MemoryStore
+from meshrt.durable.workflows.registry import WORKFLOWS
+from meshrt.process.api import Process
 from meshrt.program import startup as program
-from meshrt.schema.comparison import differences
-from meshrt.schema.difference import Difference
-from meshrt.schema.registry import SCHEMA_TEXTS
-from meshrt.schema.source_names import SOURCE_NAMES
-from meshrt.store.interface import Member
-from meshrt.store.opening import MemoryStore
+from meshrt.system.loading import loader
 from meshrt.system.wall_clock import wall_clock
-from meshrt.terms.codec import RETIRED_FIELDS
 from meshrt.values.collections.list import List
 from meshrt.values.collections.map import Map
-from meshrt.workflows.registry import WORKFLOWS
 from tests.support.builds import inputs_of
 
 Steps = Generator[Any, Any, Any]

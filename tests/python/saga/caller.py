@@ -10,6 +10,7 @@ import saga
 import trio
 from saga import aio, sales, stock
 
+from meshrt.durable.workflows.python import AsyncRunHandle, RunHandle, RunState
 from meshrt.python import (
     CallRejected,
     MeshError,
@@ -19,7 +20,6 @@ from meshrt.python import (
     StringException,
     WorkflowError,
 )
-from meshrt.workflows.python import AsyncRunHandle, RunHandle, RunState
 
 E = TypeVar("E", bound=Exception)
 LONG = 60000

@@ -9,6 +9,7 @@ from saga.sales import sell
 from saga.stock import Closed, Item, OutOfStock, Refusal, RefusalException, Shelf
 
 import meshrt.python
+from meshrt.durable.workflows.python import AsyncRunHandle, RunHandle, RunState, RunStatus
 from meshrt.python import (
     AuthenticationFailed,
     CallInDoubt,
@@ -28,7 +29,6 @@ from meshrt.python import (
     connect,
     disconnect,
 )
-from meshrt.workflows.python import AsyncRunHandle, RunHandle, RunState, RunStatus
 
 
 def start() -> None:

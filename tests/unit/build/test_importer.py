@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 import meshc.importer
-from meshrt.loading.loader import install
+from meshrt.system.loading.loader import install
 from tests.support.project_files import write_files
 
 

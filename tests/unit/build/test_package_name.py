@@ -13,12 +13,12 @@ import meshc.importer
 from meshc.build import artifact
 from meshc.build.pipeline import compile_program
 from meshc.discovery import discover
-from meshrt.loading.loader import install, package_name
+from meshrt.system.loading.loader import install, package_name
 from tests.support.project_files import write_files
 
 MANIFEST = '[package]\nname = "{}"\nversion = "1.0.0"\n'
 MAIN = """\
-@python("meshrt.loading.loader.package_name") fn package_name() -> String
+@python("meshrt.system.loading.loader.package_name") fn package_name() -> String
 
 let name = package_name()
 
@@ -69,8 +69,8 @@ def test_top_level_let_of_a_built_program_sees_the_name(project: Path, tmp_path:
     artifact.write_runnable(program, built)
     artifact.write_unpacked(program, unpacked)
     importing = (
-        f"import sys; sys.path.insert(0, {built!r}); import mesh.rates, meshrt.loading.loader; "
-        "print(meshrt.loading.loader.package_name())"
+        f"import sys; sys.path.insert(0, {built!r}); import mesh.rates, meshrt.system.loading.loader; "
+        "print(meshrt.system.loading.loader.package_name())"
     )
     for arguments in ([built], [unpacked], ["-c", importing]):
         assert subprocess.check_output([sys.executable, *arguments], text=True) == "shop\n"

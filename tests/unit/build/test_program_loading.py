@@ -10,8 +10,8 @@ from types import CodeType
 
 import pytest
 
-from meshrt.loading.loader import install
 from meshrt.program.startup import start
+from meshrt.system.loading.loader import install
 
 
 @pytest.fixture(autouse=True)
@@ -82,7 +82,7 @@ def test_panic_is_reported_on_one_line(
 
 def test_exception_in_native_code_is_reported_at_the_mesh_call_site() -> None:
     script = (
-        "from meshrt.loading.loader import install\nfrom meshrt.program.startup import start\n"
+        "from meshrt.system.loading.loader import install\nfrom meshrt.program.startup import start\n"
         'text = \'__mesh__ = "Main"\\ndef __mesh_main__():\\n\\n    int("no number")\'\n'
         "install({'mesh.main': compile(text, 'shop/main.mpl', 'exec')})\n"
         "raise SystemExit(start('mesh.main', uses_processes=False))"
@@ -119,7 +119,7 @@ def test_recursion_can_be_100000_calls_deep(capsys: pytest.CaptureFixture[str]) 
 
 @pytest.mark.slow
 def test_loader_does_not_import_the_compiler(tmp_path: Path) -> None:
-    assert not any(name.startswith("meshc") for name in _imports_of("meshrt.loading.loader"))
+    assert not any(name.startswith("meshc") for name in _imports_of("meshrt.system.loading.loader"))
 
 
 def _imports_of(name: str) -> set[str]:

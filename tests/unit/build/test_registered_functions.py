@@ -23,11 +23,11 @@ end
 """
 SCRIPT = """from meshc.build.pipeline import compile_program
 from meshc.discovery import discover
-from meshrt.loading.loader import install
+from meshrt.system.loading.loader import install
 from meshrt.program.startup import start
 install(compile_program(discover("."))[0].codes)
 start("mesh.main", uses_processes=True)
-from meshrt.process import FUNCTIONS
+from meshrt.process.api import FUNCTIONS
 print(*sorted(f"{name}/{arity}" for name, arity in FUNCTIONS))
 """
 

@@ -12,7 +12,7 @@ from meshc.discovery import discover
 from meshc.tools.compat_bodies import body_differences
 from meshc.types.durable.determinism import outline
 from meshc.types.typed import TypedModule
-from meshrt.schema.versions import Version, patch_history
+from meshrt.durable.schema.versions import Version, patch_history
 from tests.support.tiers import slow
 
 PRELUDE = """

@@ -8,12 +8,12 @@ from pathlib import Path
 import pytest
 
 from meshc.cli import main
-from meshrt.terms.stored import UnreadableState, decode_state, encode_state
+from meshrt.cluster.terms.stored import UnreadableState, decode_state, encode_state
 from tests.support.project_files import write_files
 from tests.unit.cli.commands import meshc
-from tests.unit.entities import two_builds
-from tests.unit.entities.two_builds import build as build
-from tests.unit.schema.programs import compare, edited, field
+from tests.unit.durable.entities import two_builds
+from tests.unit.durable.entities.two_builds import build as build
+from tests.unit.durable.schema.programs import compare, edited, field
 
 CART = """\
 struct Item do

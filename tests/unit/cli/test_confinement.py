@@ -20,8 +20,8 @@ from meshc.confinement import readable, writable
 from meshc.discovery import discover, project_root
 from meshc.tools.lsp.projects import Projects
 from meshc.tools.lsp.protocol import ResponseError
-from meshrt.python import name_lookup
-from meshrt.python.module_path import add_project
+from meshrt.python.imports import name_lookup
+from meshrt.python.imports.module_path import add_project
 from tests.support import forking
 from tests.support.project_files import write_files
 

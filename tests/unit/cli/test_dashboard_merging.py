@@ -9,8 +9,8 @@ import pytest
 from meshc.tools.dashboard import leases, monitor, observe_client
 from meshc.tools.dashboard.leases import LeaseTable
 from meshc.tools.dashboard.routes import WINDOW, Counts, RouteHistory, count_routes, merge_routes
-from meshrt.observe.metrics import Metric
-from meshrt.observe.runtime_metrics import HTTP_DURATION
+from meshrt.process.observe.metrics import Metric
+from meshrt.process.observe.runtime_metrics import HTTP_DURATION
 
 Requests = tuple[str, float, int]
 

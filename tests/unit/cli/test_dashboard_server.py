@@ -16,8 +16,8 @@ import pytest
 from meshc.tools.dashboard import monitor, observe_client
 from meshc.tools.dashboard.monitor import Monitor, summarize
 from meshc.tools.dashboard.server import Server
-from meshrt.node.admin_client import AdminRequestError
-from meshrt.observe import runtime_metrics
+from meshrt.cluster.admin.admin_client import AdminRequestError
+from meshrt.process.observe import runtime_metrics
 
 HOST = "Host: 127.0.0.1:9"
 

@@ -12,9 +12,9 @@ from meshc.optimize import pipeline
 from meshc.optimize.pipeline import ALL_PASSES
 from meshc.reporting.reporter import internal_error_text
 from meshc.types.untyped_values import has_untyped_values
-from meshrt.crash.report import message_of
-from meshrt.loading.loader import install
 from meshrt.python.exception_mapping import to_python_exception
+from meshrt.system.crash.report import message_of
+from meshrt.system.loading.loader import install
 from tests.support.planted_pass import run_with_pass
 
 REPORT = "this is a bug in Mesh, please report it"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from meshc.tools.values.json_values import value_of
-from meshrt.json.decode import JsonMismatch
+from meshrt.values.json.decode import JsonMismatch
 
 
 @pytest.mark.parametrize("text", ["[1]", "[1, 2, 3]", "1"])

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.node.wire import tokens
+from meshrt.cluster.wire import tokens
 from tests.support import forking
 
 COOKIE = "the cookie of these tests"

@@ -13,7 +13,7 @@ from meshc.tools.testing.last_failed import load_failed, save_failed
 from meshc.tools.testing.sometimes_calls import unreached_error
 from meshc.tools.testing.targets import project_modules
 from meshc.tools.testing.watch import depending
-from meshrt.loading.source_snapshot import canonical
+from meshrt.system.loading.source_snapshot import canonical
 from meshrt.testing.snapshots import take_snapshot
 from meshrt.values import Panic
 from meshrt.values.collections.iter import Iter

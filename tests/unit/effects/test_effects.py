@@ -10,7 +10,7 @@ from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
 from meshrt.library.functions import LIBRARY
-from meshrt.multicore.portable_stdlib import LOCAL_MODULES, PORTABLE_MODULES
+from meshrt.library.portable_stdlib import LOCAL_MODULES, PORTABLE_MODULES
 from meshrt.std import load
 
 

@@ -7,7 +7,7 @@ from types import CodeType
 
 from meshc.build.pipeline import compile_program
 from meshc.discovery import discover
-from meshrt.crash.report import title as title_of
+from meshrt.system.crash.report import title as title_of
 
 PROGRAM = """
 interface Show do

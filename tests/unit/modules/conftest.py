@@ -17,7 +17,7 @@ from meshc.build.pipeline import (
 from meshc.build.program import ENTRY_MODULE
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.discovery import discover
-from meshrt.loading.loader import install
+from meshrt.system.loading.loader import install
 from tests.support.project_files import write_files
 
 

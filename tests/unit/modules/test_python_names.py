@@ -13,7 +13,7 @@ import meshc.importer
 from meshc.build.artifact import write_runnable
 from meshc.build.pipeline import compile_program
 from meshc.discovery import discover
-from meshrt.loading.loader import install
+from meshrt.system.loading.loader import install
 
 # `Orders` imports `Web.Auth`, whose parent imports `Orders`. `Web` defines `auth` too.
 SHOP = """

@@ -9,7 +9,7 @@ import traceback
 from contextlib import redirect_stdout
 from typing import Any
 
-from meshrt.crash.report import message_of
+from meshrt.system.crash.report import message_of
 from meshrt.values import Panic
 
 SEEDS = range(*map(int, os.environ.get("MESH_SEEDS", "0:120").split(":")))

@@ -373,7 +373,7 @@ def test_program_exits_when_the_reader_closes_stdout(tmp_path: Path) -> None:
 
 # Log more than the pipe and the queue hold, and exit while the queue is still full.
 LOGS = """
-from meshrt import log
+from meshrt.system import log
 from meshrt.process.scheduling import async_stdio
 
 async_stdio.MAX_UNATTENDED = 100_000

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from meshrt import log
 from meshrt.process.behaviours import bounded_mailbox
+from meshrt.system import log
 
 Program = Callable[..., Any]
 

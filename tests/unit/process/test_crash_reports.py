@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
-from meshrt.crash import history as crash_history
-from meshrt.crash.report import recent_reports, report
-from meshrt.observe import crash_context
-from meshrt.observe.collection import collect
+from meshrt.process.observe import crash_context
+from meshrt.process.observe.collection import collect
+from meshrt.system.crash import history as crash_history
+from meshrt.system.crash.report import recent_reports, report
 
 Program = Callable[..., Any]
 
@@ -257,7 +257,7 @@ def test_empty_mailbox_threshold_disables_the_warning(
 def test_instrumentation_is_removed_after_the_run(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    from meshrt.process import Process
+    from meshrt.process.api import Process
 
     send = Process.send
     monkeypatch.setenv("MESH_MAILBOX_WARN", "5")

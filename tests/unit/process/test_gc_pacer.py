@@ -148,7 +148,7 @@ def main(me):
 def test_old_cycles_of_a_thread_are_freed_while_the_dispatcher_sleeps(check: Check) -> None:
     check("""
 import threading
-from meshrt.python.thread import CallSite, in_thread
+from meshrt.python.calls.thread import CallSite, in_thread
 heaps._RECENT_STEPS = 1
 
 def work():
@@ -174,7 +174,7 @@ def main(me):
 @pytest.mark.slow
 def test_explicit_collection_frees_frozen_cycles_and_is_exported(check: Check) -> None:
     check("""
-from meshrt.observe.collection import collect
+from meshrt.process.observe.collection import collect
 cycle = [Cycle()]
 
 def main(me):

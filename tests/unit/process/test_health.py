@@ -9,12 +9,12 @@ from unittest.mock import Mock
 
 import pytest
 
-from meshrt.observe import health
+from meshrt.process.observe import health
 
 Program = Callable[..., Any]
 
 IMPORTS = """
-from meshrt.observe import health
+from meshrt.process.observe import health
 from meshrt.std.health import check
 
 def ask(me):

@@ -7,13 +7,13 @@ from typing import Any
 
 import pytest
 
-from meshrt.multicore import cost_model, jobs, parallel_map
+from meshrt.process.multicore import cost_model, jobs, parallel_map
 
 Program = Callable[..., Any]
 
 # `log` gets the number of jobs that had started locally when the first one was offloaded.
 JOBS = """
-from meshrt.multicore import jobs, parallel_map
+from meshrt.process.multicore import jobs, parallel_map
 from meshrt.process.behaviours import job
 
 started = []

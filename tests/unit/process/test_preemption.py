@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.process import Process
+from meshrt.process.api import Process
 from meshrt.process.core.scheduler import PREEMPTED
 from meshrt.process.scheduling import preemption, stall_detector
 from tests.support.cpu_time import scaled

@@ -11,15 +11,15 @@ import pytest
 import trio
 import trio.testing
 
-from meshrt.process import Process, Suspending, spawn
+from meshrt.process.api import Process, Suspending, spawn
 from meshrt.process.behaviours import job
 from meshrt.process.core.quiescence import await_quiescence, is_quiescent, when_quiescent
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.trio_call import exit_of
 from meshrt.process.scheduling import thread_offload
 from meshrt.program.startup import run
-from meshrt.python import asyncio as asyncio_calls
-from meshrt.python.threaded_context_managers import run_with_manager
+from meshrt.python.calls import asyncio as asyncio_calls
+from meshrt.python.calls.threaded_context_managers import run_with_manager
 from meshrt.sql.sqlite.session import connect
 from tests.support.blocked_call import BlockedCall, Steps
 

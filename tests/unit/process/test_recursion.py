@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.crash.report import position_of
+from meshrt.system.crash.report import position_of
 from tests.support.tiers import sampled, slow
 
 Start = Callable[..., "subprocess.Popen[str]"]

@@ -26,28 +26,28 @@ PACKAGES = (
 
 PROCESS_WIDE = {
     # Caches, and tables that are filled on import.
-    "multicore.cost_model": {"_estimates"},
-    "multicore.portable_functions": {"_portability_cache"},
-    "multicore.serialization": {"_decoded_code", "_encoded_code"},
-    "node.admin_server": {"SESSION_HANDLERS"},
-    "node.client_operations": {"FOR_TOKENS", "OPERATIONS"},
-    "node.permissions": {"CATALOGUES"},
-    "node.wire.messages": {"MESSAGES"},
-    "observe.health": {"BUILT_IN"},
-    "observe.metrics": {"REGISTRY"},
-    "observe.runtime_metrics": {"COLLECTORS", "DECLARED", "REFRESHERS"},
+    "process.multicore.cost_model": {"_estimates"},
+    "process.multicore.portable_functions": {"_portability_cache"},
+    "process.multicore.serialization": {"_decoded_code", "_encoded_code"},
+    "cluster.admin.admin_server": {"SESSION_HANDLERS"},
+    "cluster.clients.gateway.operations": {"FOR_TOKENS", "OPERATIONS"},
+    "cluster.clients.gateway.permissions": {"CATALOGUES"},
+    "cluster.wire.messages": {"MESSAGES"},
+    "process.observe.health": {"BUILT_IN"},
+    "process.observe.metrics": {"REGISTRY"},
+    "process.observe.runtime_metrics": {"COLLECTORS", "DECLARED", "REFRESHERS"},
     "process.behaviours.definitions": {"_NAMES"},
     "process.behaviours.service": {"CALL_OBSERVERS", "HANDLER_NAMES"},
     "sql.instrument": {"INSTRUMENTS"},
     "web.client.instrument": {"INSTRUMENTS", "OBSERVERS"},
     "web.http.routes": {"_NO_PARAMETERS"},
     # The simulator adds its listeners on import.
-    "node.discovery_task": {"SEED_FILTERS"},
-    "node.instrument": {"INSTRUMENTS"},
-    "node.wire.transport": {"ON_SEND"},
+    "cluster.formation.discovery_task": {"SEED_FILTERS"},
+    "cluster.remote.instrument": {"INSTRUMENTS"},
+    "cluster.wire.transport": {"ON_SEND"},
     "process.core.instrument": {"POLICY"},
     "process.core.process": {"OBSERVERS"},
-    "sockets.connection": {"BEFORE_SEND"},
+    "process.sockets.connection": {"BEFORE_SEND"},
     "web.http.connection": {"ON_HEAD"},
     "web.http.test_client": {"INSTRUMENTS"},
     "process.core.scheduler": {"ON_FINISH"},
@@ -57,36 +57,36 @@ PROCESS_WIDE = {
     "process.core.run_state": {"REGISTERED"},
     # Python code may create a client before the run that uses it.
     "web.client.pool": {"POOLS", "_contexts"},
-    "node.client.background": {"_threads"},
-    "node.client.current": {"HOST_CLIENT"},
+    "cluster.clients.client.background": {"_threads"},
+    "cluster.clients.client.current": {"HOST_CLIENT"},
     # The state of threads, signal handlers, standard streams and debuggers.
-    "observe.cpu_sampler": {"_cpu_time", "_queried_at", "_samples", "_started_at"},
-    "observe.interception": {"_debugging", "_observer"},
+    "process.observe.cpu_sampler": {"_cpu_time", "_queried_at", "_samples", "_started_at"},
+    "process.observe.interception": {"_debugging", "_observer"},
     "process.scheduling.async_stdio": {"_streams"},
     "process.scheduling.stall_detector": {"_before", "_held", "_last", "_reported"},
-    "python.event_loop": {"_loop", "_starting", "_tasks"},
-    "python.embedding": {
+    "python.calls.event_loop": {"_loop", "_starting", "_tasks"},
+    "python.hosting.embedding": {
         *("_forked", "_idle_hook_count", "_started", "_starting", "_thread", "_ticker")
     },
-    "python.inbound_calls": {"SUBMIT_TO_NODE"},
-    "python.thread": {"_free", "_starts"},
+    "python.hosting.inbound_calls": {"SUBMIT_TO_NODE"},
+    "python.calls.thread": {"_free", "_starts"},
     "sql.sqlite.session": {"_workers"},
     # The launcher sets these once, in the OS process of a node.
-    "node.bootstrap": {"LAUNCHED"},
-    "sockets.listener": {"SHARED_LISTEN"},
+    "cluster.formation.bootstrap": {"LAUNCHED"},
+    "process.sockets.listener": {"SHARED_LISTEN"},
     # Django is set up once for each OS process.
-    "python.bound_classes": {"BOUND_ATTRIBUTES", "_BINDINGS"},
-    "python.classes": {"CLASSES"},
-    "python.django_support": {"_redirected"},
+    "python.conversion.bound_classes": {"BOUND_ATTRIBUTES", "_BINDINGS"},
+    "python.conversion.classes": {"CLASSES"},
+    "python.calls.django_support": {"_redirected"},
     # The state of Python modules lasts as long as the OS process.
-    "python.name_lookup": {"_finished_setups"},
+    "python.imports.name_lookup": {"_finished_setups"},
 }
 
 LEAKY_PROGRAM = """
-from meshrt.node import api
+from meshrt.cluster.node import api
 from meshrt.process.behaviours.service import Service
 from meshrt.process.core.process import NAMES
-from meshrt.observe import message_trace
+from meshrt.process.observe import message_trace
 from meshrt.web.websocket import connection_ids, rooms
 
 Store = Service("Main.Store")

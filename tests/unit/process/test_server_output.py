@@ -13,7 +13,7 @@ import pytest
 # The server waits for a line of input, prints 3 MB in several ways, and runs `LAST`.
 SERVER = """
 import atexit, logging, os, threading
-from meshrt import log
+from meshrt.system import log
 from meshrt.process import lifecycle
 from meshrt.process.scheduling.server_output import become_server
 from meshrt.std.prelude import panic, println
@@ -92,7 +92,7 @@ def test_server_exits_normally_with_closed_stdout_and_unread_stderr(
 # The program could become a server, but never does.
 COMMAND = """
 import os
-from meshrt.loading.loader import declare_server, start_logging
+from meshrt.system.loading.loader import declare_server, start_logging
 from meshrt.process import lifecycle
 from meshrt.std.prelude import println
 

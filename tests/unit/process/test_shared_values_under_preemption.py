@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.process import Process
+from meshrt.process.api import Process
 from meshrt.process.scheduling import preemption
 from meshrt.values.structural import OWN_EQUALITY
 

@@ -12,7 +12,8 @@ import pytest
 
 PROGRAM = """
 import ctypes, os, signal, threading, time
-from meshrt.process import scheduler, shutdown_deadline
+from meshrt.process.api import scheduler
+from meshrt.process import shutdown_deadline
 from meshrt.process.scheduling.server_output import become_server
 from meshrt.system.run_mode import RUN_MODE
 

@@ -270,7 +270,7 @@ def test_constant_socket_traffic_does_not_starve_timers(program: Program) -> Non
 import select, socket
 from importlib import import_module
 
-sockets = import_module("meshrt.sockets.reactor")
+sockets = import_module("meshrt.process.sockets.reactor")
 
 class Conversation:
     def __init__(self):

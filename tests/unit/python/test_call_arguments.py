@@ -6,9 +6,9 @@ from datetime import timedelta
 
 import pytest
 
-from meshrt.python.convert import Mismatch
-from meshrt.python.marshalling import plain
-from meshrt.python.timeouts import to_timeout
+from meshrt.python.conversion.convert import Mismatch
+from meshrt.python.conversion.marshalling import plain
+from meshrt.python.conversion.timeouts import to_timeout
 from meshrt.values import NONE, Some
 
 

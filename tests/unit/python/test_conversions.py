@@ -10,7 +10,7 @@ from typing import Any, ClassVar, NamedTuple
 
 import pytest
 
-from meshrt.python import convert
+from meshrt.python.conversion import convert
 from meshrt.python.errors import Mismatch
 from meshrt.python.exception_mapping import error_of, panic_of
 from meshrt.values import Atom, Err, Panic

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.loading.loader import ProgramFinder
-from meshrt.python.name_lookup import package
+from meshrt.python.imports.name_lookup import package
+from meshrt.system.loading.loader import ProgramFinder
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Panic
 

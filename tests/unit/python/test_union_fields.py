@@ -11,7 +11,7 @@ from uuid import UUID
 
 import pytest
 
-from meshrt.python.class_fields import fields_of_class, instantiate
+from meshrt.python.conversion.class_fields import fields_of_class, instantiate
 
 
 class Color(Enum):

@@ -12,7 +12,7 @@ from meshc.syntax import tree
 from meshc.tools.repl.commands import command
 from meshc.tools.repl.session import Prepared, Session
 from meshc.tools.repl.shell import Shell
-from meshrt.repl.evaluation import Job, Outcome
+from meshrt.cluster.repl.evaluation import Job, Outcome
 
 
 class FakeReader:

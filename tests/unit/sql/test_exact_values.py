@@ -10,15 +10,15 @@ from typing import Any
 
 import pytest
 
-from meshrt.calendar.civil import FIRST, LAST
-from meshrt.multicore import serialization
+from meshrt.cluster.terms.codec import TermCodec
+from meshrt.process.multicore import serialization
 from meshrt.sql.row_decoding import RowMismatch, decode_row, row_column, row_float, row_optional
 from meshrt.sql.sqlite.database import Database
 from meshrt.sql.timestamps import parse_timestamp, timestamp_text
 from meshrt.std import datetime as dates
 from meshrt.std import repo
-from meshrt.terms.codec import TermCodec
 from meshrt.values import Err, List, Ok, float_text
+from meshrt.values.calendar.civil import FIRST, LAST
 from meshrt.values.sql_strings import EMPTY, NULL, Blob, Typed
 from tests.unit.sql.pools import SqlitePool, finished, row
 

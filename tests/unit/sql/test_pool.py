@@ -12,7 +12,7 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from meshrt.process import Suspending, spawn
+from meshrt.process.api import Suspending, spawn
 from meshrt.process.core.reason import KILLED
 from meshrt.sql import pool as pools
 from meshrt.sql.handle import Handle
@@ -487,7 +487,7 @@ def test_pool_without_a_read_timeout_waits_for_a_slow_query(
     postgres: str, in_process: InProcess, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("meshrt.sql.postgres.session._READ_TIMEOUT", 0.0)
-    monkeypatch.setattr("meshrt.sockets.reactor._SWEEP", 0.01)
+    monkeypatch.setattr("meshrt.process.sockets.reactor._SWEEP", 0.01)
 
     def main(me: Any) -> Generator[Any, Any, Any]:
         pool: Any = yield from open_pool(me, postgres, 1, 1, 60_000, no_read_timeout=True)

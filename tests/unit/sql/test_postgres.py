@@ -13,7 +13,7 @@ import pytest
 
 pytest.importorskip("psycopg")
 
-from meshrt.process import spawn
+from meshrt.process.api import spawn
 from meshrt.process.core.quiescence import await_quiescence
 from meshrt.process.core.reason import KILLED
 from meshrt.sql import ddl
@@ -372,7 +372,7 @@ def test_transaction_commits_on_ok_and_otherwise_rolls_back(
                 yield from connection.execute(me, sql, [str(n)])
                 return result
 
-            from meshrt.process import Suspending
+            from meshrt.process.api import Suspending
 
             return Suspending(body)
 
@@ -415,7 +415,7 @@ def test_the_transaction_of_a_killed_process_is_rolled_back(
         yield from db.execute(me, "CREATE TABLE t (n int)", [])
 
         def body(connection: Handle) -> Any:
-            from meshrt.process import Suspending, current
+            from meshrt.process.api import Suspending, current
 
             def steps(me: Any) -> Any:
                 yield from connection.execute(me, "INSERT INTO t VALUES (1)", [])

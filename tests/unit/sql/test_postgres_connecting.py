@@ -14,7 +14,7 @@ pytest.importorskip("psycopg")
 
 from psycopg.conninfo import conninfo_to_dict
 
-from meshrt.process import spawn
+from meshrt.process.api import spawn
 from meshrt.sql.pool import open_pool
 from meshrt.sql.postgres import connecting
 from meshrt.values import Ok

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from meshrt.calendar.civil import from_microseconds
 from meshrt.sql.parameters import instant_parameter
 from meshrt.sql.postgres.instants import align_decimals, separate_uses, times_of_day
+from meshrt.values.calendar.civil import from_microseconds
 
 MIDNIGHT, LATER = instant_parameter(0), instant_parameter(1)
 

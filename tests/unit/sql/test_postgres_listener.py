@@ -9,7 +9,7 @@ import pytest
 
 pytest.importorskip("psycopg")
 
-from meshrt.process import spawn
+from meshrt.process.api import spawn
 from meshrt.process.core.reason import KILLED
 from meshrt.sql.postgres.session import PostgresSession
 from meshrt.std import pg

@@ -9,7 +9,7 @@ import pytest
 
 pytest.importorskip("psycopg")
 
-from meshrt.process import Suspending
+from meshrt.process.api import Suspending
 from meshrt.program import migrations
 from meshrt.std import pg
 from meshrt.values import Err, List, Ok, display

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.process import spawn
+from meshrt.process.api import spawn
 from meshrt.process.core.reason import KILLED
 from meshrt.sql.handle import Handle
 from meshrt.sql.sqlite.session import SqliteSession, connect

@@ -10,18 +10,18 @@ import trio
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.calendar.civil import FIRST, LAST, from_microseconds
+from meshrt.durable.store.conformance.rows import published_view, state
+from meshrt.durable.store.interface import Column, ViewDefinition, encode_key
+from meshrt.durable.store.opening import memory_store
 from meshrt.sql.parameters import instant_parameter
 from meshrt.sql.sqlite.database import Database
 from meshrt.sql.timestamps import parse_timestamp, sqlite_timestamp, timestamp_text
 from meshrt.std import query, repo
-from meshrt.store.conformance.rows import published_view, state
-from meshrt.store.interface import Column, ViewDefinition, encode_key
-from meshrt.store.opening import memory_store
 from meshrt.values import Atom, Err, Ok
+from meshrt.values.calendar.civil import FIRST, LAST, from_microseconds
 from tests.docs.code_blocks import BLOCKS, ROOT
+from tests.unit.durable.store.costs import without_autovacuum
 from tests.unit.sql.pools import SqlitePool, finished, row
-from tests.unit.store.costs import without_autovacuum
 
 SCHEMA = "CREATE TABLE t (id INTEGER PRIMARY KEY, at TIMESTAMPTZ)", "CREATE INDEX by_time ON t (at)"
 

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.process import Suspending, spawn
+from meshrt.process.api import Suspending, spawn
 from meshrt.process.core.reason import KILLED
 from meshrt.sql import shared_session
 from meshrt.sql.pool import open_pool

@@ -7,7 +7,7 @@ from itertools import pairwise
 
 import pytest
 
-from meshrt.calendar import cron
+from meshrt.values.calendar import cron
 
 BERLIN = "Europe/Berlin"
 

@@ -10,9 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.json.encode import json_value
+from meshrt.cluster.terms.codec import TermCodec, Unsendable
 from meshrt.library.types import LIBRARY_TYPES
-from meshrt.terms.codec import TermCodec, Unsendable
 from meshrt.values import (
     display,
     equal,
@@ -20,6 +19,7 @@ from meshrt.values import (
     inspect,
     order,
 )
+from meshrt.values.json.encode import json_value
 from tests.support.library_values import OF_ANY_CLASS, OF_RUNNING_PROGRAMS, VALUES
 
 

@@ -46,7 +46,7 @@ def test_invalid_format_stops_the_program_before_it_is_imported() -> None:
 @pytest.mark.slow
 def test_levels_apply_by_logger_and_do_not_hide_crashes() -> None:
     code = """
-from meshrt import log
+from meshrt.system import log
 for logger in ("app", "http", "crash"):
     for level in ("debug", "info", "error"):
         log.report(level, f"mesh.{logger}", f"{logger} {level}")
@@ -61,7 +61,7 @@ log.report("error", "mesh.app", "enabled again")
 def test_uncaught_python_exceptions_and_fatal_errors_are_json() -> None:
     code = """
 import sys, threading
-from meshrt.loading.loader import start_logging
+from meshrt.system.loading.loader import start_logging
 from meshrt.system.stdio import exit_on_write_error
 start_logging()
 class Leaky:
@@ -85,8 +85,8 @@ exit_on_write_error(OSError(28, "disk full"))
 def test_python_host_keeps_its_configuration_and_gets_each_record_once() -> None:
     code = """
 import logging, sys
-from meshrt import log
-from meshrt.crash import report as crash_report
+from meshrt.system import log
+from meshrt.system.crash import report as crash_report
 from meshrt.values.panic import Panic
 log.report("info", "mesh.http", "before the host has a handler")
 logging.basicConfig(stream=sys.stdout, level="INFO", format="%(name)s %(levelname)s %(message)s")
@@ -110,8 +110,8 @@ log.write("error", "", '{"price":1.5}')
 def test_json_lines_escape_a_newline_once_and_hide_passwords() -> None:
     code = r"""
 import logging
-from meshrt import log
-from meshrt.loading import loader
+from meshrt.system import log
+from meshrt.system.loading import loader
 loader.start_logging()
 text = "one\ntwo\x9b postgres://ann:secret@db"
 log.report("error", "mesh.crash", text, fields={"state": text, "stack": [text]})
@@ -128,8 +128,8 @@ logging.warning(text)
 def test_early_warning_of_a_library_does_not_change_the_format_of_a_program() -> None:
     code = """
 import logging
-from meshrt import log
-from meshrt.loading import loader
+from meshrt.system import log
+from meshrt.system.loading import loader
 loader.start_logging()
 logging.warning("early")
 log.report("error", "mesh.crash", "no tea", details=["  in main"])

@@ -9,10 +9,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from meshrt.cluster.terms.codec import TermCodec
 from meshrt.std import base64, crypto, string
 from meshrt.std import bytes as octets
 from meshrt.std import hex as hexadecimal
-from meshrt.terms.codec import TermCodec
 from meshrt.values import NONE, Err, List, Map, Ok, Panic, Some, display, inspect
 from meshrt.values.hashing import hash_value
 from meshrt.values.structural import equal, order

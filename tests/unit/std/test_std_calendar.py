@@ -9,10 +9,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.calendar.civil import FIRST, LAST
-from meshrt.calendar.zones import names
 from meshrt.std import datetime as dates
 from meshrt.values import NONE, Atom, Err, Ok, Panic, Some
+from meshrt.values.calendar.civil import FIRST, LAST
+from meshrt.values.calendar.zones import names
 
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 INSTANTS = st.integers(FIRST, LAST)

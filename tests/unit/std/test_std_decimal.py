@@ -8,10 +8,6 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from meshrt.json.decimals import json_to_decimal
-from meshrt.json.decode import (
-    decode_json,
-)
 from meshrt.std import decimal as decimals
 from meshrt.std import float as floats
 from meshrt.values import (
@@ -29,6 +25,10 @@ from meshrt.values import (
     order,
 )
 from meshrt.values.decimal import Decimal, parsed_decimal
+from meshrt.values.json.decimals import json_to_decimal
+from meshrt.values.json.decode import (
+    decode_json,
+)
 
 digits = st.text("0123456789", min_size=1, max_size=40)
 texts = st.builds(lambda sign, a, b: f"{sign}{a}.{b}", st.sampled_from(["", "-"]), digits, digits)

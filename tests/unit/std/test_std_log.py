@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from meshrt import log
+from meshrt.system import log
 
 TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z"
 

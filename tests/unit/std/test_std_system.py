@@ -131,7 +131,7 @@ def test_env_get_int(monkeypatch: pytest.MonkeyPatch, value: str, number: int) -
 
 def test_env_get_int_warns_about_an_invalid_value(monkeypatch: pytest.MonkeyPatch) -> None:
     logged: list[tuple[str, str]] = []
-    monkeypatch.setattr("meshrt.log.write", lambda *line, logger: logged.append(line))
+    monkeypatch.setattr("meshrt.system.log.write", lambda *line, logger: logged.append(line))
     for value in ("", "80", "80a"):
         monkeypatch.setenv("MESH_TEST", value)
         env.get_int("MESH_TEST", 7)

@@ -17,8 +17,8 @@ from zoneinfo import ZoneInfo
 import pytest
 import trio
 
-from meshrt.node import discovery_task
-from meshrt.node.wire import dialling
+from meshrt.cluster.formation import discovery_task
+from meshrt.cluster.wire import dialling
 from meshrt.std import datetime, file
 from meshrt.system.descriptors import connection_limit
 from meshrt.values import Err, Ok, Panic
@@ -70,7 +70,7 @@ def test_glob_panics_instead_of_returning_too_few_paths() -> None:
 
 
 def test_time_zone_is_not_reported_as_unknown() -> None:
-    import_module("meshrt.calendar.zones")
+    import_module("meshrt.values.calendar.zones")
     ZoneInfo.clear_cache(only_keys=["Asia/Thimphu"])
     with no_free_descriptors(), pytest.raises(Panic, match=f"Asia/Thimphu.*{TOO_MANY}"):
         datetime.offset(0, "Asia/Thimphu")

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from meshrt import log
 from meshrt.std import io, prelude
 from meshrt.std import log as program_log
+from meshrt.system import log
 from meshrt.system.muting import MUTED
 
 

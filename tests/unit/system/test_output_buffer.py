@@ -11,7 +11,7 @@ from typing import BinaryIO
 
 import pytest
 
-from meshrt.launcher.output import Output
+from meshrt.cluster.launcher.output import Output
 from meshrt.system import output_buffer
 from meshrt.system.nonblocking_write import Sink
 from meshrt.system.output_buffer import CAPACITY, OutputBuffer

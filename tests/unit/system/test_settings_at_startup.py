@@ -15,7 +15,7 @@ import meshc.importer
 import meshrt.python
 from meshc.cli import main
 from meshc.pytest_plugin import isolation
-from meshrt.python.embedding import ensure
+from meshrt.python.hosting.embedding import ensure
 from meshrt.system import unknown_variables
 from meshrt.system.settings import InvalidSetting
 from tests.support import forking

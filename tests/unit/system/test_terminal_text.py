@@ -5,9 +5,9 @@ import unicodedata
 
 import pytest
 
-from meshrt import log
-from meshrt.crash import report as crash_report
 from meshrt.std.io import inspect_labelled
+from meshrt.system import log
+from meshrt.system.crash import report as crash_report
 from meshrt.system.terminal import escape_controls, escape_lines, safe_line
 from meshrt.testing.diff import difference
 from meshrt.values.panic import Panic

@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 
 from meshc.tools.values.term_text import term_text
+from meshrt.cluster.terms.codec import TermCodec
 from meshrt.library.types import LIBRARY_TYPES
-from meshrt.multicore.serialization import NotPortable, decode, encode
-from meshrt.observe.value_preview import preview
 from meshrt.process.core.sendable import sendable
-from meshrt.terms.codec import TermCodec
+from meshrt.process.multicore.serialization import NotPortable, decode, encode
+from meshrt.process.observe.value_preview import preview
 from meshrt.testing.diff import difference
 from meshrt.testing.exact_printer import format_exactly
 from meshrt.testing.snapshots import take_snapshot

@@ -96,7 +96,7 @@ SCRIPT = """import sys
 from meshc.build.pipeline import compile_program
 from meshc.discovery import discover
 from meshc.optimize.pipeline import ALL_PASSES
-from meshrt.loading.loader import install
+from meshrt.system.loading.loader import install
 from meshrt.program.startup import start
 install(compile_program(discover("."), frozenset() if sys.argv[1] == "on" else ALL_PASSES)[0].codes)
 start("mesh.main", uses_processes=True)

@@ -10,8 +10,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from meshrt.calendar.civil import from_microseconds
-from meshrt.observe.value_preview import LIMIT, UNAVAILABLE, preview
+from meshrt.process.observe.value_preview import LIMIT, UNAVAILABLE, preview
 from meshrt.regex.pattern import Regex
 from meshrt.sql.changeset import Changeset
 from meshrt.sql.expression import Expression
@@ -19,6 +18,7 @@ from meshrt.sql.fragment import BoundParameters
 from meshrt.std.http_server import static
 from meshrt.testing.snapshots import Snapshots, take_snapshot
 from meshrt.values import NONE, Atom, List, Map, Queue, Range, Set, Some, Struct, equal, implement
+from meshrt.values.calendar.civil import from_microseconds
 from meshrt.values.decimal import decimal_of
 from meshrt.values.panic import Panic
 from meshrt.values.printer import format_value

@@ -13,7 +13,7 @@ def test_missing_package_stops_the_start_with_one_line(
     monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setenv("MESH_ADMIN", "0")
-    monkeypatch.delitem(sys.modules, "meshrt.observe.prometheus", raising=False)
+    monkeypatch.delitem(sys.modules, "meshrt.process.observe.prometheus", raising=False)
     monkeypatch.setitem(sys.modules, "prometheus_client", None)
     assert run(lambda _me: print("started"), admin=True) == 1
     error = "MESH_ADMIN needs prometheus_client: pip install 'mesh-lang-py[observe]'\n"

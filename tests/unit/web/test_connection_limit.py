@@ -10,9 +10,9 @@ from unittest.mock import Mock
 
 import pytest
 
-from meshrt.sockets import listener, reactor
-from meshrt.sockets.connection import Connection
-from meshrt.sockets.reactor import READ, Reactor
+from meshrt.process.sockets import listener, reactor
+from meshrt.process.sockets.connection import Connection
+from meshrt.process.sockets.reactor import READ, Reactor
 
 
 class Site:

@@ -11,7 +11,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from meshrt.sockets.reactor import Handler
+from meshrt.process.sockets.reactor import Handler
 from meshrt.system.settings import HTTP_DRAIN_MS
 from meshrt.web.client.pool import Pool
 from meshrt.web.http.connection import IDLE, REQUEST_TIMEOUT, HttpConnection, Server

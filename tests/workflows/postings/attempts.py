@@ -10,7 +10,7 @@ from sqlalchemy import text
 
 from meshrt.process.behaviours.step_key import StepKey
 from meshrt.python import Step
-from meshrt.python.callers import Caller
+from meshrt.python.calls.callers import Caller
 from meshrt.system.wall_clock import wall_clock
 
 IS_POSTGRES = URL.startswith("postgres")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import signal
 
-from meshrt.entities.runtime import current_driver
+from meshrt.durable.entities.runtime import current_driver
 
 
 def die() -> None:

@@ -154,15 +154,15 @@ def track_step(subject: str, key: str, ms: int) -> None:
 
 
 def _select(sql: str) -> list[Any]:
-    from meshrt.entities.runtime import current_driver
+    from meshrt.durable.entities.runtime import current_driver
 
     return current_driver()._store._database.run(False, [(sql, [()])])[0]
 
 
 def _records() -> Iterator[tuple[tuple[str, str], Any]]:
-    from meshrt.store.interface import decode_key
-    from meshrt.terms.stored import decode_term
-    from meshrt.workflows.rules.record import Address, Record
+    from meshrt.cluster.terms.stored import decode_term
+    from meshrt.durable.store.interface import decode_key
+    from meshrt.durable.workflows.rules.record import Address, Record
 
     tables = "_mesh_store_runs JOIN _mesh_store_states AS entity USING (type, key)"
     for type_, key, state in _select(f"SELECT type, key, entity.state FROM {tables}"):
@@ -176,10 +176,10 @@ def _check_error(error: str) -> None:
 
 def resume_blocked_runs() -> None:
     """Act as an operator."""
-    from meshrt.entities.runtime import current_driver
-    from meshrt.process import spawn
-    from meshrt.workflows import client
-    from meshrt.workflows.rules.requests import ResumeRun
+    from meshrt.durable.entities.runtime import current_driver
+    from meshrt.durable.workflows import client
+    from meshrt.durable.workflows.rules.requests import ResumeRun
+    from meshrt.process.api import spawn
 
     for address, record in _records():
         if record.state == "blocked":
@@ -194,8 +194,8 @@ def violations() -> list[str]:
 
 def attempt_violations() -> list[str]:
     """Check that the executions of `track_step` never overlap, and that each was counted."""
-    from meshrt.store.interface import decode_key
-    from meshrt.workflows.rules.journal import Entry
+    from meshrt.durable.store.interface import decode_key
+    from meshrt.durable.workflows.rules.journal import Entry
 
     texts = [
         f"overlap: {first} and {second}"
@@ -244,8 +244,8 @@ def _limit_violations() -> Iterator[str]:
 
 
 def _leftovers() -> Iterator[str]:
-    from meshrt.terms.stored import decode_term
-    from meshrt.workflows.rules.limits import LimiterState
+    from meshrt.cluster.terms.stored import decode_term
+    from meshrt.durable.workflows.rules.limits import LimiterState
 
     for address, record in _records():
         if record.state not in ("completed", "cancelled"):
@@ -268,8 +268,8 @@ def _leftovers() -> Iterator[str]:
 
 
 def _observe(commit: Any) -> None:
-    from meshrt.terms.stored import decode_term
-    from meshrt.workflows.rules.record import Record
+    from meshrt.cluster.terms.stored import decode_term
+    from meshrt.durable.workflows.rules.record import Record
 
     for row in commit.states:
         if row.type.startswith("@workflow") and row.state and (term := decode_term(row.state)):
@@ -285,7 +285,7 @@ def _observe(commit: Any) -> None:
 async def _commit(perform: Callable[..., Awaitable[Any]], store: Any, commit: Any) -> Any:
     import trio
 
-    from meshrt.store.interface import decode_key
+    from meshrt.durable.store.interface import decode_key
 
     _observe(commit)
     if not any(commit[1 : commit._fields.index("claim")]):
@@ -311,10 +311,10 @@ async def _commit(perform: Callable[..., Awaitable[Any]], store: Any, commit: An
 
 def install(removed: str, has_faults: bool) -> None:
     """Instrument the calling machine, and remove "fence", "deduplication" or "retention"."""
-    from meshrt.entities.rules.caller import Caller
-    from meshrt.store.sqlite.store import SqliteStore
-    from meshrt.workflows import attempt
-    from meshrt.workflows.rules.lifecycle import Lifecycle
+    from meshrt.durable.entities.rules.caller import Caller
+    from meshrt.durable.store.sqlite.store import SqliteStore
+    from meshrt.durable.workflows.engine import attempt
+    from meshrt.durable.workflows.rules.lifecycle import Lifecycle
 
     if has_faults:
         entity_probes.install("")
@@ -362,7 +362,7 @@ _journal_reads = [0]
 
 def count_journal_reads() -> None:
     """Count the calling machine's statements that read journals or signals, from zero."""
-    from meshrt.store.sqlite.store import SqliteStore
+    from meshrt.durable.store.sqlite.store import SqliteStore
 
     find = SqliteStore._find_journals
     _journal_reads[0] = 0

@@ -31,8 +31,8 @@ from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import ClientRef, FunctionRef, GlobalRef, LocalRef, library_name
 from meshc.types.terms.term import UNIT, TFun, built_in_name
 from meshc.types.typed import TypedModule
+from meshrt.durable.schema.versions import Version
 from meshrt.library.determinism import Determinism, determinism_of
-from meshrt.schema.versions import Version
 
 # Inlining can take exponential time. After this many nodes, each function is evaluated only once.
 _INLINING_BUDGET: Final = 20_000

@@ -11,7 +11,7 @@ _polls: list[int] = []
 
 def watch() -> None:
     """Count the polls of the calling machine from now on."""
-    from meshrt.store.tables import SqlStore
+    from meshrt.durable.store.tables import SqlStore
 
     def due_queues(store: SqlStore, now: int) -> Any:
         _polls.append(now)

@@ -1,0 +1,197 @@
+"""The admin protocol's server. Each connection carries one query and one reply.
+
+An admin tool authenticates with the cookie like a node, but does not join the cluster. It has no
+session, appears in no node list, and receives only the reply.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from typing import TYPE_CHECKING, Any, Final, Protocol
+
+import trio
+
+from meshrt.cluster.wire.messages import (
+    Call,
+    CallReply,
+    Message,
+    NameStatus,
+    SessionStatus,
+    StatusReply,
+    StatusRequest,
+)
+from meshrt.process.core.process import PROCESSES
+from meshrt.process.core.run_state import per_run
+from meshrt.process.core.scheduler import QUEUE, scheduler
+
+if TYPE_CHECKING:
+    from meshrt.cluster.clients.gateway.server import ClientServer
+    from meshrt.cluster.state.cluster import Cluster
+    from meshrt.cluster.state.session import Session
+    from meshrt.cluster.wire.connection import Connection
+    from meshrt.cluster.wire.transport import TlsConnection
+
+DEADLINE: Final = 10.0
+"""The maximum lifetime of an admin connection, in seconds."""
+
+MAX_NAMES: Final = 1000
+_MAX_SESSIONS: Final = 1024
+
+
+QUERY_HANDLERS: Final[dict[str, Callable[[str, int], Awaitable[str]]]] = per_run({})
+"""The query handlers of clustered work, keyed by the names in `SUBJECTS`.
+
+A handler takes a key (empty for all) and a maximum number of entries, and returns JSON. A
+ValueError becomes an error reply.
+"""
+
+
+SESSION_HANDLERS: Final[dict[str, Callable[[str, tuple[Any, ...]], Awaitable[Any]]]] = {}
+"""The handlers that `MESH_REPL=allow` adds, which may return any serializable value.
+
+A handler takes the tool's name and the query's arguments. A ValueError becomes an error reply.
+"""
+
+_NOT_ALLOWED = "permission denied: the node must be started with MESH_REPL=allow"
+
+SUBJECTS: Final = frozenset({"continuity", "diagnostics"})
+
+_OBSERVE_SUBJECTS: Final = frozenset(
+    {"processes", "process", "snapshot", "clients", "runs", "run", "control"}
+)
+
+_ALL_SUBJECTS: Final = frozenset({"repl", "messages", *_OBSERVE_SUBJECTS, *SUBJECTS})
+
+
+class Host(Protocol):
+    """The part of the node that the admin server uses."""
+
+    cluster: Cluster
+    clients: ClientServer
+    started_at: float
+
+    @property
+    def unauthenticated_count(self) -> int:
+        """The number of connections that have not authenticated yet."""
+
+    def flush(self) -> None:
+        """Execute the cluster's pending effects."""
+
+
+class AdminServer:
+    """The server for admin tools, and the `ConnectionOwner` of their connections."""
+
+    def __init__(self, host: Host) -> None:
+        self._host = host
+        self._connections: dict[TlsConnection, None] = {}
+        self._queried: set[Connection] = set()
+
+    async def serve(self, connection: TlsConnection) -> None:
+        """Serve one connection until it closes or `DEADLINE` expires."""
+        self._connections[connection] = None
+        with trio.move_on_after(DEADLINE):
+            await connection.run(self)
+        self._connections.pop(connection, None)
+
+    def close(self) -> None:
+        """Abort all admin connections, because the node is stopping."""
+        for connection in self._connections:
+            connection.abort("the node is stopping")
+
+    def send_status(self, connection: Connection, request: int) -> None:
+        """Reply to a status request and close the connection."""
+        if connection in self._connections:
+            connection.send(self._status(request))
+            connection.close("answered")
+
+    def _status(self, request: int) -> StatusReply:
+        now = trio.current_time()
+        cluster = self._host.cluster
+        sessions = cluster.sessions.all()[:_MAX_SESSIONS]
+        names, names_total = cluster.some_names(MAX_NAMES)
+        return StatusReply(
+            request,
+            cluster.name,
+            cluster.creation,
+            _milliseconds(now - self._host.started_at),
+            _milliseconds(cluster.settings.ticktime),
+            tuple(self._session(session, now) for session in sessions),
+            tuple(cluster.sessions.connecting()[:_MAX_SESSIONS]),
+            tuple(NameStatus(name, pid) for name, pid in names),
+            names_total,
+            len(PROCESSES),
+            len(QUEUE) + len(scheduler.background),
+            self._host.unauthenticated_count,
+        )
+
+    def _session(self, session: Session, now: float) -> SessionStatus:
+        connection = session.connection
+        round_trip = session.round_trip
+        return SessionStatus(
+            session.name,
+            session.creation,
+            self._host.cluster.sessions.state(session.name).value,
+            connection.peer.dialled,
+            _milliseconds(now - session.opened_at),
+            _milliseconds(now - connection.last_received),
+            connection.received_bytes,
+            connection.sent_bytes,
+            connection.queued_bytes,
+            None if round_trip is None else max(0, round(round_trip * 1e6)),
+        )
+
+    # ----------------------------------------------------------- connection callbacks
+
+    def messages_received(self, connection: Connection, messages: list[Message]) -> None:
+        """Handle the connection's single query. Abort the connection on any other message."""
+        message = messages[0]
+        is_first_query = len(messages) == 1 and connection not in self._queried
+        if is_first_query and isinstance(message, StatusRequest):
+            self._queried.add(connection)
+            self._host.cluster.request_status(connection, message.request, trio.current_time())
+            self._host.flush()
+        elif is_first_query and isinstance(message, Call) and message.name in _ALL_SUBJECTS:
+            self._queried.add(connection)
+            scheduler.nursery.start_soon(_handle_query, self._host, connection, message)
+        else:
+            connection.abort("invalid admin query")
+
+    def message_dropped(self, connection: Connection, message: Message, name: str) -> None:
+        """Abort the connection, because admin queries contain no user-defined types."""
+        connection.abort("invalid admin query")
+
+    def connection_lost(self, connection: Connection, reason: str) -> None:
+        """Discard the state of a closed connection."""
+        self._queried.discard(connection)
+
+
+async def _handle_query(host: Host, connection: Connection, call: Call) -> None:
+    try:
+        reply_value = await _handle_call(host, connection, call)
+        connection.send(CallReply(call.request, True, reply_value, ""))
+    except ValueError as error:
+        connection.send(CallReply(call.request, False, None, str(error)))
+    except Exception as error:
+        # An exception in this task would stop the node, which no query may do.
+        connection.send(CallReply(call.request, False, None, f"internal error: {error!r}"))
+    connection.close("answered")
+
+
+async def _handle_call(host: Host, connection: Connection, call: Call) -> Any:
+    if call.name in _OBSERVE_SUBJECTS:
+        from meshrt.cluster.admin.observe_queries import handle_query
+
+        shows_values = "messages" in SESSION_HANDLERS
+        return await handle_query(host.cluster, host.clients, call.name, call.args, shows_values)
+    if call.name in SUBJECTS:
+        match call.args:
+            case (str(key), int(limit)) if call.name in QUERY_HANDLERS:
+                return await QUERY_HANDLERS[call.name](key, limit)
+        raise ValueError("this program has no clustered work")
+    if call.name not in SESSION_HANDLERS:
+        raise ValueError(_NOT_ALLOWED)
+    return await SESSION_HANDLERS[call.name](connection.peer.name, call.args)
+
+
+def _milliseconds(seconds: float) -> int:
+    return max(0, round(seconds * 1000))

@@ -1,0 +1,218 @@
+"""The operations on services, names and groups that a node performs for its clients."""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Iterator
+from typing import TYPE_CHECKING, Any, Final
+
+from meshrt.cluster.clients.gateway.operations import (
+    RequestFailed,
+    malformed,
+    operation,
+    timeout_of,
+)
+from meshrt.cluster.clients.gateway.permissions import (
+    CATALOGUES,
+    Action,
+    Definition,
+    Value,
+    authorize,
+    needs_cookie,
+)
+from meshrt.cluster.remote import service_requests
+from meshrt.cluster.remote.sending import unsendable_message
+from meshrt.cluster.terms.primitives import ProtocolError
+from meshrt.cluster.wire.messages import ClientEvent, ClientRequest
+from meshrt.cluster.wire.statuses import INCOMPATIBLE, MATCH_BUILDS, PANICKED
+from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.process.behaviours.group_relay import relay
+from meshrt.process.behaviours.service import HANDLER_NAMES
+from meshrt.process.core.current_node import CURRENT_NODE
+from meshrt.process.core.pid import Pid
+from meshrt.process.core.process import Process
+from meshrt.values import Panic
+
+if TYPE_CHECKING:
+    from meshrt.cluster.wire.connection import Connection
+
+Steps = Generator[Any, Any, Any]
+
+MAX_UNREAD_EVENTS: Final = 8 << 20
+"""The bytes that a client may leave unread before its subscriptions pause."""
+
+
+_SUBSCRIBE: Final = Action("group", "", "subscribe")
+_PUBLISH: Final = Action("group", "", "publish")
+
+
+def _definitions() -> Iterator[Definition]:
+    services: dict[str, dict[str, Action]] = {}
+    for (stored_name, handler, _), (name, source_name) in HANDLER_NAMES.items():
+        # The runtime's own services are in no module.
+        if "." in name:
+            services.setdefault(name, {})[source_name] = Action("service", stored_name, handler)
+    yield from map(Definition._make, services.items())
+    yield Definition("Group", {"subscribe": _SUBSCRIBE, "publish": _PUBLISH})
+
+
+CATALOGUES.append(_definitions)
+
+
+@operation("service.call", for_tokens=True)
+def _call(me: Process, connection: Connection, request: ClientRequest) -> Steps:
+    """Take a target, a handler and the arguments, and return the reply."""
+    target, handler, arguments = yield from _service_request(me, connection, request)
+    if handler is None:
+        raise malformed(request)
+    steps = service_requests.call(me, target, handler, arguments, timeout_of(request))
+    return _encode((yield from _reporting(steps)))
+
+
+@operation("service.cast", for_tokens=True)
+def _cast(me: Process, connection: Connection, request: ClientRequest) -> Steps:
+    """Take a target, a handler or None, and the arguments or the message in a tuple."""
+    target, handler, arguments = yield from _service_request(me, connection, request)
+    steps = service_requests.deliver(me, target, handler, arguments, timeout_of(request))
+    yield from _reporting(steps)
+
+
+def _service_request(
+    me: Process, connection: Connection, request: ClientRequest
+) -> Generator[Any, Any, tuple[Pid | str, service_requests.HandlerName | None, tuple[Any, ...]]]:
+    match request.args:
+        case (bytes(target), (str(), str(), str()) | None as handler, bytes(data)):
+            pass
+        case _:
+            raise malformed(request)
+    if (claims := connection.peer.claims) is not None:
+        if handler is None or not _is_name(target):
+            raise needs_cookie(claims, "send to a pid, or send a message without a handler")
+        service, name, signature = handler
+        yield from authorize(
+            me, connection, Action("service", service, name), Value(data, signature)
+        )
+    receiver, arguments = _decode(request, target), _decode(request, data)
+    if not isinstance(receiver, Pid | str) or arguments.__class__ is not tuple:
+        raise malformed(request)
+    if handler is None and len(arguments) not in (1, 2):
+        raise malformed(request)
+    return receiver, handler, arguments
+
+
+def _is_name(target: bytes) -> bool:
+    """Return whether a serialized target is a string in msgpack's format."""
+    return b"\xa0" <= target[:1] <= b"\xbf" or b"\xd9" <= target[:1] <= b"\xdb"
+
+
+def _reporting(steps: Steps) -> Steps:
+    """Run `steps`, and pass a failure on to the client in the form of `call_failure`."""
+    try:
+        return (yield from steps)
+    except CallFailed as failure:
+        reason = failure.kind if failure.text == failure.kind else f"{failure.kind}: {failure.text}"
+        raise RequestFailed(failure.status or PANICKED, reason) from None
+    except Panic as failure:
+        raise RequestFailed(PANICKED, f"exit: {failure.message}") from None
+
+
+@operation("name.whereis")
+def _whereis(_me: Process, _connection: Connection, request: ClientRequest) -> Steps:
+    """Take a global name, and return its pid."""
+    yield from ()
+    match request.args:
+        case (str(name),):
+            return _encode(service_requests.whereis(name))
+    raise malformed(request)
+
+
+@operation("group.publish", for_tokens=True)
+def _publish(me: Process, connection: Connection, request: ClientRequest) -> Steps:
+    """Take the text and the type of a group, and a message."""
+    match request.args:
+        case (str(text), str(type_), bytes(data)):
+            message = Value(data, type_, is_signature=False)
+            yield from authorize(me, connection, _PUBLISH, message, text=text)
+            _node().groups.publish((text, type_), _decode(request, data))
+        case _:
+            raise malformed(request)
+
+
+@operation("group.members")
+def _members(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
+    """Take the text and the type of a group, and return its members on all nodes."""
+    return _encode((yield from _reporting(_node().groups.members(me, _group_key(request)))))
+
+
+@operation("subscribe", for_tokens=True)
+def _subscribe(me: Process, connection: Connection, request: ClientRequest) -> Steps:
+    """Take the text and the type of a group and its `versions_in`, and send events. Never return.
+
+    The first event is None. Each later one is a serialized message, or the reason for a gap.
+    """
+    node, key = _node(), _checked_group(request)
+    yield from authorize(me, connection, _SUBSCRIBE, text=key[0])
+
+    def emit(event: bytes | str | None) -> None:
+        node.clients.send(connection, ClientEvent(request.request, event))
+
+    def forward(message: object) -> None:
+        try:
+            emit(node.codec.terms.pack(message))
+        except Exception as error:
+            emit(unsendable_message(error))
+
+    def has_room() -> bool:
+        return connection.queued_bytes < MAX_UNREAD_EVENTS
+
+    yield from relay(me, key, forward, emit, has_room)
+
+
+def _checked_group(request: ClientRequest) -> tuple[str, str]:
+    """Return the group of a subscription. Raises `RequestFailed` if its type differs here."""
+    # Programs that start no node do not need this.
+    from meshrt.cluster.wire.type_versions import difference
+
+    match request.args:
+        case (str(text), str(type_), tuple(versions)):
+            pass
+        case _:
+            raise malformed(request)
+    for version in versions:
+        if version.__class__ is not tuple or {part.__class__ for part in version} != {str}:
+            raise malformed(request)
+        if (reason := difference(version)) is not None:
+            subject = f"cannot subscribe to the group `{text}`"
+            raise RequestFailed(INCOMPATIBLE, f"{subject}: {reason}. {MATCH_BUILDS}")
+    return text, type_
+
+
+def _group_key(request: ClientRequest) -> tuple[str, str]:
+    match request.args:
+        case (str(text), str(type_)):
+            return text, type_
+    raise malformed(request)
+
+
+def _node() -> Any:
+    return CURRENT_NODE.value
+
+
+def _decode(request: ClientRequest, data: bytes) -> Any:
+    # This import is slow, and programs that start no node do not need it.
+    from meshrt.cluster.terms.codec import UnknownType
+
+    try:
+        return _node().codec.terms.decode(data)
+    except UnknownType as error:
+        failure = service_requests.incompatible(f"the node does not know the type {error.name}")
+        raise RequestFailed(INCOMPATIBLE, failure.text) from None
+    except ProtocolError:
+        raise malformed(request) from None
+
+
+def _encode(value: object) -> bytes:
+    try:
+        data: bytes = _node().codec.terms.pack(value)
+    except Exception as error:
+        raise RequestFailed(PANICKED, f"exit: {unsendable_message(error)}") from None
+    return data

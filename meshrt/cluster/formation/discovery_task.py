@@ -1,0 +1,211 @@
+"""The Trio task that runs DNS discovery while the node is started. See `discovery`."""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Callable, Collection
+from functools import partial
+from typing import TYPE_CHECKING, Protocol
+
+import trio
+
+from meshrt.cluster.formation.bootstrap import BadEnvironment, cluster_port
+from meshrt.cluster.formation.discovery import Discovery
+from meshrt.cluster.state.session import Outcome
+from meshrt.cluster.wire.connection import PeerInfo
+from meshrt.cluster.wire.names import NodeName
+from meshrt.cluster.wire.peer_log import Reporter, log_line
+from meshrt.system.descriptors import real_cause
+from meshrt.system.settings import DISCOVERY_INTERVAL_MS, DISCOVERY_SEED
+
+if TYPE_CHECKING:
+    from meshrt.cluster.state.cluster import Cluster
+    from meshrt.cluster.wire.dialling import DialFailed, TransportConfig
+    from meshrt.cluster.wire.transport import TlsConnection
+
+
+MAX_DIALS = 64
+"""The maximum number of concurrent dials. Each one uses a socket."""
+PROOF_TIME = 2.0
+"""The seconds that a peer has to authenticate after it claims a name.
+
+The limit is short because connections to the real node of that name may be delayed until then.
+If the handshake has been slow up to the claim, the peer gets twice the time that it took.
+"""
+FIRST_PAUSE = 0.1
+MAX_EARLY_PAUSE = 1.0
+"""The range of the seconds between two lookups while a starting node has not reached all peers."""
+
+SEED_FILTERS: list[Callable[[str, str], str]] = []
+"""Hooks that map the name of a starting node and its seed to the seed to use, or "" for none."""
+
+
+class Host(Protocol):
+    """The part of the node that discovery uses."""
+
+    cluster: Cluster
+
+    def adopt_connection(self, connection: TlsConnection) -> None:
+        """Adopt a connection that has completed the handshake."""
+
+    def dial_failed(self, name: str, attempt: int, failure: DialFailed) -> None:
+        """Report the failure of a dial that the cluster was tracking."""
+
+    def report(self, text: str, /) -> None:
+        """Write a line to the node's log."""
+
+
+class DiscoveryTask:
+    """A task that resolves the seed every `interval` seconds and dials its addresses on `port`.
+
+    Attributes:
+        on_change: Called when the result of `unreached_addresses` may have changed.
+    """
+
+    def __init__(
+        self, host: Host, wire: TransportConfig, seed: str, port: int, interval: float
+    ) -> None:
+        self._host = host
+        self._wire = wire
+        self._seed = seed
+        self._port = port
+        self._interval = interval
+        self._discovery = Discovery()
+        self.on_change: Callable[[], object] = lambda: None
+        self._report_success = Reporter(partial(log_line, level="info"))
+
+    async def run(self) -> None:
+        """Run discovery until cancelled."""
+        # A starting node waits for its peers, whose DNS records and listeners may be moments away.
+        early_until = trio.current_time() + self._host.cluster.settings.join_time
+        pause = FIRST_PAUSE
+        await self.resolve_and_dial()
+        while (
+            self.unreached_addresses(self._connected_names()) and trio.current_time() < early_until
+        ):
+            await trio.sleep(min(pause, self._interval))
+            pause = min(2 * pause, MAX_EARLY_PAUSE)
+            await self.resolve_and_dial()
+        while True:
+            await trio.sleep(self._interval)
+            await self.resolve_and_dial()
+
+    def unreached_addresses(self, connected: Collection[str]) -> list[str]:
+        """Return the addresses that belong neither to this node nor to one in `connected`.
+
+        While the seed has no address, the result has one item that describes the seed.
+        """
+        addresses = self._discovery.unreached_addresses(connected)
+        return [f"the nodes of {self._seed}"] if addresses is None else addresses
+
+    async def resolve_and_dial(self) -> None:
+        """Resolve the seed once and dial the addresses that are not connected."""
+        failures: list[str] = []
+        try:
+            addresses = await _resolve(self._seed)
+        except OSError as error:
+            addresses = []
+            failures.append(error.strerror or str(error))
+        due = self._discovery.to_dial(addresses, self._connected_names())
+        self.on_change()
+        places = trio.Semaphore(MAX_DIALS)
+        async with trio.open_nursery() as nursery:
+            for address in due:
+                await places.acquire()
+                nursery.start_soon(self._try_and_leave, places, address, failures)
+        line = self._discovery.status_change(self._seed, len(addresses), failures)
+        if line is not None:
+            # The seed's DNS server controls how often this line changes, so use the rate limit for
+            # unauthenticated peers.
+            report = self._wire.report_unauthenticated or self._host.report
+            (report if failures else self._report_success)(line)
+
+    def _connected_names(self) -> list[str]:
+        return [session.name for session in self._host.cluster.sessions.all()]
+
+    async def _try_and_leave(
+        self, places: trio.Semaphore, address: str, failures: list[str]
+    ) -> None:
+        try:
+            await self._try(address, failures)
+        finally:
+            places.release()
+        self.on_change()
+
+    async def _try(self, address: str, failures: list[str]) -> None:
+        from meshrt.cluster.wire.dialling import DialFailed, dial
+        from meshrt.cluster.wire.handshake import Rejection
+
+        host = f"[{address}]" if ":" in address else address
+        where = NodeName(f"discovery@{host}:{self._port}", "discovery", address, self._port)
+        attempts: list[tuple[str, int]] = []
+        scope, started_at = trio.CancelScope(), trio.current_time()
+
+        def inspect(peer: PeerInfo) -> str | None:
+            """Return None to continue the handshake with `peer`, or the reason to abandon it."""
+            self._discovery.record_name(address, peer.name)
+            attempt = self._host.cluster.meet(peer.name, peer.creation, trio.current_time())
+            if attempt is None:
+                return "no connection is needed"
+            attempts.append((peer.name, attempt))
+            now = trio.current_time()
+            scope.deadline = now + max(PROOF_TIME, 2 * (now - started_at))
+            return None
+
+        try:
+            with scope:
+                connection = await dial(self._wire, where, check_name=False, inspect=inspect)
+            if scope.cancelled_caught:
+                raise DialFailed(f"{where} did not authenticate in time")
+        except DialFailed as failure:
+            if attempts:
+                self._host.dial_failed(*attempts[0], failure)
+                if failure.rejection is not None:
+                    # The cluster logs the rejection if necessary.
+                    return
+            elif failure.own_name or failure.rejection == Rejection.OWN_NAME:
+                self._discovery.mark_own(address)
+                return
+            elif failure.rejection == Rejection.OTHER_CLUSTER:
+                self._discovery.mark_foreign(address)
+            elif failure.rejection == Rejection.ALREADY_CONNECTED:
+                self._discovery.mark_connected(address, self._connected_names())
+                return
+            elif failure.rejection == Rejection.ALREADY_CONNECTING or failure.rejected_locally:
+                return
+            failures.append(str(failure))
+            return
+        self._host.adopt_connection(connection)
+
+
+def configured_discovery(host: Host, wire: TransportConfig) -> DiscoveryTask | None:
+    """Create the discovery task. Return None if no seed is set or the port is invalid."""
+    seed = DISCOVERY_SEED.get()
+    for choose in SEED_FILTERS:
+        seed = choose(wire.identity.name, seed)
+    if not seed:
+        return None
+    try:
+        port = cluster_port()
+    except BadEnvironment as error:
+        host.report(f"discovery: {error}")
+        return None
+    return DiscoveryTask(host, wire, seed, port, DISCOVERY_INTERVAL_MS.seconds())
+
+
+async def _resolve(seed: str) -> list[str]:
+    """Return the sorted addresses of a host name. Raises OSError."""
+    try:
+        address_infos = await trio.socket.getaddrinfo(seed, None, type=socket.SOCK_STREAM)
+    except socket.gaierror as error:
+        raise real_cause(error) from None
+    except UnicodeError:
+        raise OSError(f"not a host name: {seed}") from None
+    return sorted({str(address[0]) for *_, address in address_infos})
+
+
+def outcome_of(failure: DialFailed) -> Outcome:
+    """Convert a dial failure to the state machine's `Outcome`."""
+    from meshrt.cluster.formation.handshake_errors import outcome_of_rejection
+
+    return Outcome.NO_ANSWER if failure.tcp else outcome_of_rejection(failure.rejection)

@@ -1,0 +1,50 @@
+"""The static list of peers, `MESH_PEERS`, like the `Epmd` strategy of Elixir's libcluster.
+
+`Cluster.join` dials the peers. This module validates the list, and explains why a peer is missing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+
+from meshrt.cluster.state.session import Outcome
+from meshrt.cluster.wire import names
+from meshrt.system.settings import PEERS
+
+
+def configured_peers() -> list[names.NodeName]:
+    """Return the nodes in `MESH_PEERS`, which may include this one. Raises `InvalidName`."""
+    peers = []
+    for entry in filter(None, map(str.strip, PEERS.get().split(","))):
+        try:
+            peers.append(names.parse(entry))
+            # The default port of a name is not that of `Node.start_from_env`.
+            if not entry.endswith(f":{peers[-1].port}"):
+                raise names.InvalidName(f"node name without a port: {entry}")
+        except names.InvalidName as error:
+            raise names.InvalidName(
+                f"{PEERS} has an invalid entry ({error}). Use NAME@HOST:PORT, separated by commas"
+            ) from None
+    return peers
+
+
+class StaticPeers:
+    """The log of failed dials to `peers`, which are expected to be up by the time `due`."""
+
+    def __init__(self, peers: Iterable[str], due: float, report: Callable[[str], None]) -> None:
+        self._logged_reasons = dict.fromkeys(peers, "")
+        self._due = due
+        self._report = report
+
+    def on_dial_failed(self, name: str, outcome: Outcome, reason: str, now: float) -> None:
+        """Log the failure if its reason is new, unless the peer may still be starting."""
+        if outcome is Outcome.SUPERSEDED or (outcome is Outcome.NO_ANSWER and now < self._due):
+            return
+        if self._logged_reasons.get(name, reason) != reason:
+            self._logged_reasons[name] = reason
+            self._report(f"cannot connect to {name} ({PEERS}), still trying: {reason}")
+
+    def on_connected(self, name: str) -> None:
+        """Arrange to log the next failure of a peer again."""
+        if name in self._logged_reasons:
+            self._logged_reasons[name] = ""

@@ -1,0 +1,81 @@
+"""A node's reports to the launcher: heartbeats, and replies about its health and metrics.
+
+The launcher sends the byte `HEALTH` or `METRICS`. Each message of the node is a line with the JSON
+array `[kind, phase, reply]`. The kind is the request or `HEARTBEAT`, and the phase is that of
+`meshrt.process.observe.health`. The reply is null if the node could not compute it.
+"""
+
+from __future__ import annotations
+
+import json
+import socket
+from contextlib import suppress
+from typing import Final
+
+import trio
+
+from meshrt.cluster.launcher.health import labelled_families
+from meshrt.cluster.launcher.watchdog import check_interval
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.observe.health import Readiness, phase
+from meshrt.system import settings
+from meshrt.system.crash.report import report
+from meshrt.system.redaction import redact_data
+
+HEARTBEAT: Final = "b"
+HEALTH: Final = "h"
+METRICS: Final = "m"
+
+
+class Reporter:
+    """The reporter of node `number`, which counts from 1. `stream` leads to the launcher."""
+
+    def __init__(self, stream: socket.socket, number: int) -> None:
+        self._socket = stream
+        self._number = number
+        self._lock = trio.Lock()
+
+    def start(self) -> None:
+        """Start to report until the program exits. This does not keep the program alive."""
+        self._stream = trio.SocketStream(trio.socket.from_stdlib_socket(self._socket))
+        # These tasks share the thread of all processes, so they stop when the scheduler does.
+        scheduler.nursery.start_soon(self._send_heartbeats, name="heartbeat")
+        scheduler.nursery.start_soon(self._serve, name="launcher")
+
+    async def _send_heartbeats(self) -> None:
+        interval = check_interval(settings.WATCHDOG_MS.seconds())
+        while True:
+            await self._send(HEARTBEAT, None)
+            await trio.sleep(interval)
+
+    async def _serve(self) -> None:
+        with suppress(trio.BrokenResourceError):
+            async for requests in self._stream:
+                for kind in requests.decode():
+                    scheduler.nursery.start_soon(self._reply, kind)
+
+    async def _reply(self, kind: str) -> None:
+        reply = None
+        try:
+            reply = await (_failing_checks() if kind == HEALTH else self._metrics())
+        except Exception as failure:
+            # The collector of a Python library must not stop the node.
+            report(failure)
+        await self._send(kind, reply)
+
+    async def _metrics(self) -> object:
+        # `prometheus_client` is optional. The node's own admin port has already loaded it.
+        from meshrt.process.observe.prometheus import render
+
+        return labelled_families((await render()).decode(), self._number)
+
+    async def _send(self, kind: str, reply: object) -> None:
+        with suppress(trio.BrokenResourceError):
+            async with self._lock:
+                await self._stream.send_all(json.dumps([kind, phase(), reply]).encode() + b"\n")
+
+
+async def _failing_checks() -> object:
+    readiness = Readiness()
+    await readiness.wait()
+    return redact_data(sorted(name for name, passed in readiness.result()[1].items() if not passed))

@@ -1,0 +1,146 @@
+"""One run of a node as the launcher sees it: an OS process, its reports and its termination."""
+
+from __future__ import annotations
+
+import json
+import math
+import os
+import signal
+import socket
+from contextlib import suppress
+from typing import Final
+
+from meshrt.cluster.launcher.reporter import HEALTH, METRICS
+from meshrt.cluster.launcher.watchdog import Activity, Watchdog
+
+DUMP_SIGNAL: Final = signal.SIGVTALRM
+"""The signal that makes a node write its stack and die.
+
+Unlike SIGABRT, it writes no core file. Unlike SIGUSR1, it is hardly ever used by a library.
+"""
+
+KILL_SECONDS: Final = 1.0
+"""The time that an OS process has to die, after `DUMP_SIGNAL` and again after SIGKILL."""
+
+# The scheduler's thread is the last one in a dump, and has at most 100 frames there.
+_STACK_LINES: Final = 200
+
+
+class Run:
+    """An OS process of a node. Times are in the seconds of an `AwakeClock`.
+
+    Attributes:
+        pid: The ID of the OS process, which the caller sets after the fork.
+        reports: The socket of the node's `Reporter`. `node_reports` is the node's end.
+        dumps: The pipe to which the node writes its stack. `node_dumps` is the node's end.
+        streams: Those of `reports` and `dumps` that the node has not closed.
+        phase: `starting`, `stopping`, or "" between the two.
+        failing: The names of the checks that failed when they last ran.
+        metrics: The reply to the last request for metrics, or None.
+        requests: The deadlines of the requests without a reply, by kind.
+        cause: The reason why the launcher kills the node, or "".
+        kill_due: The time of the next step of the termination.
+    """
+
+    def __init__(self, limit: float, now: float) -> None:
+        self.pid = 0
+        self.started_at = now
+        self.watchdog = Watchdog(limit, now)
+        self.reports, self.node_reports = socket.socketpair()
+        reader, writer = os.pipe()
+        self.dumps, self.node_dumps = os.fdopen(reader, "rb", 0), os.fdopen(writer, "wb", 0)
+        self.streams = [self.reports.fileno(), reader]
+        for descriptor in self.streams:
+            os.set_blocking(descriptor, False)
+        self.phase = "starting"
+        self.failing: list[str] = []
+        self.metrics: list[tuple[str, str]] | None = None
+        self.requests: dict[str, float] = {}
+        self.cause = ""
+        self.kill_due = math.inf
+        self._is_killed = False
+        self._partial = bytearray()
+        self._dump: list[bytes] = []
+
+    def close_node_ends(self) -> None:
+        """Close the descriptors that only the node needs."""
+        self.node_reports.close()
+        self.node_dumps.close()
+
+    def close(self) -> None:
+        """Close all descriptors."""
+        self.close_node_ends()
+        self.reports.close()
+        self.dumps.close()
+
+    def request(self, kind: str, deadline: float) -> None:
+        """Request a reply of `kind` from the node, unless it still owes one."""
+        if kind == METRICS:
+            self.metrics = None
+        if kind not in self.requests:
+            self.requests[kind] = deadline
+            with suppress(OSError):
+                self.reports.send(kind.encode())
+
+    def receive(self, descriptor: int, now: float) -> None:
+        """Read from one of `streams`."""
+        try:
+            data = os.read(descriptor, 1 << 20)
+        except BlockingIOError:
+            return
+        except ConnectionError:
+            data = b""
+        if not data:
+            self.streams.remove(descriptor)
+        elif descriptor == self.dumps.fileno():
+            self._dump.append(data)
+        else:
+            self._partial += data
+            if b"\n" in data:
+                *lines, self._partial = self._partial.split(b"\n")
+                for line in lines:
+                    self._on_message(line, now)
+
+    def _on_message(self, line: bytearray, now: float) -> None:
+        kind, self.phase, reply = json.loads(line)
+        self.watchdog.record_heartbeat(now)
+        if self.phase != "starting":
+            self.watchdog.finish_start()
+        self.requests.pop(kind, None)
+        if kind == HEALTH:
+            self.failing = reply or []
+        elif kind == METRICS:
+            self.metrics = reply
+
+    def stack(self) -> list[str]:
+        """Return the lines that the node wrote after `DUMP_SIGNAL`."""
+        text = (b"".join(self._dump) + (self.dumps.read() or b"")).decode(errors="replace")
+        return [line for line in text.splitlines() if line][-_STACK_LINES:]
+
+    def activity(self) -> Activity:
+        """Return the state of the node's main thread, if the OS has /proc. See proc_pid_stat(5)."""
+        state = b""
+        with suppress(OSError), open(f"/proc/{self.pid}/stat", "rb") as file:
+            state = file.read().rpartition(b") ")[2][:1]
+        if state == b"t":
+            return Activity.EXCUSED
+        return Activity.PAUSED if state == b"T" else Activity.RUNNING
+
+    def send_signal(self, number: int) -> None:
+        """Send a signal, and resume the OS process, because a paused one cannot handle it."""
+        with suppress(ProcessLookupError, PermissionError):
+            os.kill(self.pid, number)
+            os.kill(self.pid, signal.SIGCONT)
+
+    def terminate(self, cause: str, now: float) -> None:
+        """Make the node write its stack and die. `kill` must follow at `kill_due`."""
+        self.cause, self.kill_due = cause, now + KILL_SECONDS
+        self.send_signal(DUMP_SIGNAL)
+
+    def kill(self, now: float) -> bool:
+        """Send SIGKILL, unless that has been done. Return False if the node has survived it."""
+        if self._is_killed:
+            return now < self.kill_due
+        self._is_killed, self.kill_due = True, now + KILL_SECONDS
+        self.send_signal(signal.SIGKILL)
+        return True

@@ -1,0 +1,195 @@
+"""The supervision of the nodes: the reactions to exits, stuck nodes and the shutdown deadline."""
+
+from __future__ import annotations
+
+import math
+import os
+import signal
+from collections.abc import Sequence
+from contextlib import suppress
+from typing import Final
+
+from meshrt.cluster.launcher.node import FORBIDS_RESTART, Node
+from meshrt.cluster.launcher.restarts import DRAINED, must_give_up
+from meshrt.cluster.launcher.run import KILL_SECONDS
+from meshrt.cluster.launcher.watchdog import START_FACTOR, check_interval
+from meshrt.process.sockets.rotation import remove_node, shared_times
+from meshrt.process.sockets.sharing import SharedPorts
+from meshrt.system import log
+from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS, WATCHDOG_MS
+
+EXIT_SECONDS: Final = 2 * KILL_SECONDS + 1
+"""The time after the shutdown timeout in which the launcher kills the nodes and reports that."""
+
+
+class Supervision:
+    """The nodes of a launcher. Times are in the seconds of an `AwakeClock`.
+
+    Attributes:
+        status: The launcher's exit status once the shutdown has begun, and None before.
+        exit_due: The time at which the launcher must exit, whatever is unfinished.
+    """
+
+    def __init__(self, nodes: Sequence[Node]) -> None:
+        self.nodes = nodes
+        self.ports = SharedPorts()
+        self.accept_times = shared_times(len(nodes))
+        self.status: int | None = None
+        self.exit_due = self._drained_due = math.inf
+        self._check_due = 0.0
+
+    def is_active(self) -> bool:
+        """Return whether a node is running or will be started."""
+        return any(node.run or node.due < math.inf for node in self.nodes)
+
+    def expected_peers(self, starter: Node, now: float) -> tuple[str, ...]:
+        """Return the names of the nodes for which `starter` should wait, including its own."""
+        return tuple(
+            node.plan.name
+            for node in self.nodes
+            if node is starter
+            or node.is_healthy(now)
+            or ((node.run or node.due < math.inf) and not node.policy.verdict)
+        )
+
+    def next_due(self) -> float:
+        """Return the time of the next start of a node, or of the next call of `check`."""
+        times = [node.run.kill_due if node.run else node.due for node in self.nodes]
+        return min(self._check_due, self._drained_due, self.exit_due, *times)
+
+    def check(self, now: float) -> None:
+        """Kill the nodes that are stuck or have missed the shutdown timeout."""
+        if now >= self._drained_due:
+            self._drained_due = math.inf
+            problem = f"has not stopped within {SHUTDOWN_TIMEOUT_MS.seconds():g} s"
+            for node in self.nodes:
+                _terminate(node, f"{problem} ({SHUTDOWN_TIMEOUT_MS})", "was still running", now)
+        if now >= self._check_due:
+            limit = WATCHDOG_MS.seconds()
+            self._check_due = now + check_interval(limit)
+            for node in self.nodes:
+                if node.run and node.is_stuck(now):
+                    problem = f"has sent no heartbeat for {limit:g} s ({WATCHDOG_MS})"
+                    if node.run.watchdog.is_starting:
+                        problem = (
+                            "has sent no heartbeat during start-up, which may block for "
+                            f"{START_FACTOR * limit:g} s ({START_FACTOR} times {WATCHDOG_MS})"
+                        )
+                    _terminate(node, problem, "was stuck", now)
+        for node in self.nodes:
+            if node.run and now >= node.run.kill_due and not node.run.kill(now):
+                # It is in uninterruptible sleep, and will never run the program's code again.
+                text = f"{node.plan.name} (OS process {node.run.pid}) has survived SIGKILL"
+                report("error", f"{text}; abandoning it. Check the disks and network mounts")
+                self.on_exit(node, -signal.SIGKILL, now)
+
+    def stop(self, status: int, number: int, now: float) -> None:
+        """Begin the shutdown with the signal `number`, unless it has already begun."""
+        if self.status is not None:
+            return
+        self.status = status
+        self._drained_due = now + SHUTDOWN_TIMEOUT_MS.seconds()
+        self.exit_due = self._drained_due + EXIT_SECONDS
+        self.ports.hand_over({node.channel for node in self.nodes if node.run})
+        for node in self.nodes:
+            node.due = math.inf
+            if node.run:
+                node.run.send_signal(number)
+            else:
+                self.ports.release(node.channel)
+
+    def kill(self, now: float) -> None:
+        """Cut the shutdown short."""
+        self.exit_due = min(self.exit_due, now + KILL_SECONDS)
+        for node in self.nodes:
+            if node.run:
+                node.run.kill(now)
+
+    def serve_port(self, node: Node) -> None:
+        """Handle a node's request to open or close a shared port."""
+        self.ports.serve(node.channel)
+        # The first request to the server may block the node before its next heartbeat.
+        if node.run:
+            node.run.watchdog.finish_start()
+
+    def on_exit(self, node: Node, code: int, now: float) -> None:
+        """Handle the exit of a node. `code` is its status, or the negated number of a signal."""
+        assert node.run is not None
+        # The node's subprocesses must not outlive it.
+        with suppress(ProcessLookupError, PermissionError):
+            os.killpg(node.run.pid, signal.SIGKILL)
+        for pipe in node.pipes:
+            pipe.forward(is_last=True)
+        remove_node(self.accept_times, self.nodes.index(node))
+        self.ports.discard_pending(node.channel, node.far)
+        cause, stack, uptime = node.run.cause, node.run.stack(), node.uptime(now)
+        node.close_run()
+        # A node that the launcher has killed is reported in the same way, whichever signal it took.
+        node.code = -signal.SIGKILL if cause and code < 0 else code
+        text = f"{node.plan.name} {cause or _describe(code)}"
+        if self.status is not None:
+            if cause or code not in (0, *DRAINED, -signal.SIGTERM):
+                report("warning", text, stack)
+        elif code != 0:
+            self._on_failure(node, text, uptime, now, stack)
+        elif not any(other.run for other in self.nodes):
+            self._give_up_if_hopeless(now)
+        if node.due == math.inf:
+            self.ports.release(node.channel)
+
+    def on_fork_error(self, node: Node, error: OSError, now: float) -> None:
+        """Handle a failure to create a node's OS process, for example from a lack of memory."""
+        node.close_run()
+        node.code = 1
+        self._on_failure(node, f"{node.plan.name} could not be forked ({error.strerror})", 0, now)
+
+    def _on_failure(
+        self, node: Node, text: str, uptime: float, now: float, stack: Sequence[str] = ()
+    ) -> None:
+        assert node.code is not None
+        is_forbidden = bool(node.flags[FORBIDS_RESTART])
+        delay = node.policy.record_failure(node.code, uptime, is_forbidden=is_forbidden)
+        node.due = now + delay
+        text = f"{text} {node.policy.verdict}".rstrip()
+        if self._is_hopeless(now):
+            report("error", f"{text}; stopping all nodes, because none is healthy", stack)
+            self.stop(_exit_status(node.code), signal.SIGTERM, now)
+        elif is_forbidden:
+            report("error", f"{text}; continuing without it", stack)
+        else:
+            report("warning", f"{text}; restarting it in {delay:g} s", stack)
+
+    def _give_up_if_hopeless(self, now: float) -> None:
+        """Stop if the nodes that have finished leave only nodes that keep failing."""
+        failed = next((node for node in self.nodes if node.code), None)
+        if failed and failed.code and self._is_hopeless(now):
+            text = f"{failed.plan.name} {_describe(failed.code)} {failed.policy.verdict}"
+            report("error", f"{text}; giving up, because the other nodes have finished")
+            self.stop(_exit_status(failed.code), signal.SIGTERM, now)
+
+    def _is_hopeless(self, now: float) -> bool:
+        unfinished = [node for node in self.nodes if node.code != 0]
+        return must_give_up((node.policy, node.is_healthy(now)) for node in unfinished)
+
+
+def _terminate(node: Node, problem: str, cause: str, now: float) -> None:
+    if node.run and not node.run.cause:
+        report("error", f"{node.plan.name} (OS process {node.run.pid}) {problem}; killing it")
+        node.run.terminate(cause, now)
+
+
+def _exit_status(code: int) -> int:
+    return code if code > 0 else 128 - code
+
+
+def _describe(code: int) -> str:
+    if code >= 0:
+        return f"exited with status {code}"
+    names = {number.value: number.name for number in signal.Signals}
+    return f"was killed by {names.get(-code, f'signal {-code}')}"
+
+
+def report(level: str, text: str, stack: Sequence[str] = ()) -> None:
+    """Log a message of the launcher, with the lines of a node's `stack`."""
+    fields = {"stack": list(stack)} if stack else None
+    log.report(level, "mesh.launcher", text, prefix="[launcher] ", details=stack, fields=fields)

@@ -1,0 +1,373 @@
+"""The implementation of `Node.*` and `Global.*`. Functions that may suspend are generators.
+
+The program's `Node` is created on first use and stops with the program. It then flushes its queued
+messages and sends `Goodbye` to its peers.
+"""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Callable, Generator
+from typing import Any
+
+import trio
+
+from meshrt.cluster.clients.client.current import (
+    IS_SERVER,
+    Client,
+    current_client,
+    is_client,
+    may_become_client,
+)
+from meshrt.cluster.formation.bootstrap import LAUNCHED, BadEnvironment, describe_bind, plan
+from meshrt.cluster.formation.static_peers import configured_peers
+from meshrt.cluster.node.driver import ALREADY_STARTED, CANNOT_BIND, STARTED, Node
+from meshrt.cluster.node.joining import wait_for_peers
+from meshrt.cluster.remote import service_requests
+from meshrt.cluster.remote.instrument import INSTRUMENTS
+from meshrt.cluster.remote.remote_pid import RemotePid, pid_to_triple, reason_from_wire
+from meshrt.cluster.state.calls import TIMEOUT
+from meshrt.cluster.state.effects import NOCONNECTION
+from meshrt.cluster.state.name_table import is_global_name
+from meshrt.cluster.state.session import CONNECTED, REFUSED
+from meshrt.cluster.terms.primitives import PidTriple
+from meshrt.cluster.wire import names
+from meshrt.cluster.wire.messages import CallReply
+from meshrt.process.behaviours import subscriptions
+from meshrt.process.behaviours.supervisor import supervisor_state
+from meshrt.process.core import spawning
+from meshrt.process.core.entity_runtime import ENTITIES
+from meshrt.process.core.named_dictionaries import local_arguments
+from meshrt.process.core.pid import Pid
+from meshrt.process.core.process import NULL_PID, Process, current
+from meshrt.process.core.run_state import RunLocal
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.suspending import Suspending
+from meshrt.process.core.system_messages import NO_REPLACEMENT
+from meshrt.system.crash.report import report_failed_call
+from meshrt.system.settings import REVOKED_TOKENS_FILE
+from meshrt.values import Err, Ok, Panic
+from meshrt.values.structs.bootstrap_status import BootstrapStatus
+
+IntLater = Generator[Any, Any, int]
+
+# The seconds for which a restart with backoff waits for a connection. A full dial timeout would
+# delay the supervisor's other children. The dial continues, so the next attempt can use its result.
+_RESTART_DIAL_WAIT = 0.25
+
+_node: RunLocal[Node] = RunLocal()
+
+
+def program_node() -> Node:
+    """Return the node of the running program, creating it on first use."""
+    if _node.value is None:
+        node = _node.value = Node(scheduler.nursery)
+
+        async def leave() -> None:
+            await node.stop("the program is exiting")
+
+        scheduler.at_shutdown(leave)
+    return _node.value
+
+
+# ------------------------------------------------------------------------------- Node
+
+
+def start(me: Process, name: str, cookie: str, cookie_file: str = "") -> IntLater:
+    """Start the node. Return 0, -1 (already started), -2 (cannot bind) or -3 (bad name or
+    cookie).
+    """
+    code: int = yield from me.trio(program_node().start, name, cookie, cookie_file)
+    return code
+
+
+def start_from_env(me: Process, started: Callable[[], object]) -> Generator[Any, Any, Any]:
+    """Start the node from environment variables, call `started`, and wait for the node's peers.
+
+    Returns `Ok(BootstrapStatus)` or `Err(message)`.
+    """
+    try:
+        startup_plan = LAUNCHED[0] if LAUNCHED else plan(socket.gethostname())
+    except BadEnvironment as error:
+        return Err(str(error))
+    if not startup_plan.name:
+        if may_become_client() and not is_client():
+            IS_SERVER.value = True
+            if ENTITIES.runtime is not None:
+                ENTITIES.runtime.program_started()
+        return Ok(BootstrapStatus("standalone", "", "", startup_plan.port))
+    code = yield from start(me, startup_plan.name, startup_plan.cookie, startup_plan.cookie_file)
+    if code == STARTED:
+        node = program_node()
+        for peer in startup_plan.peers:
+            node.cluster.join(peer, _now())
+            node.flush()
+        status = BootstrapStatus("cluster", self_name(), startup_plan.seed, startup_plan.port)
+        # The peers that are connected already may send work during the wait.
+        started()
+        peers = [*startup_plan.peers, *map(str, configured_peers())]
+        yield from me.trio(wait_for_peers, node, peers)
+        return Ok(status)
+    if is_client():
+        return Err("this program is a client, so it cannot be a node. Start only one of the two")
+    if code == ALREADY_STARTED:
+        return Err("this node is already started")
+    if code == CANNOT_BIND:
+        return Err(f"cannot listen on {describe_bind(startup_plan.name)}")
+    files = f"TLS files or {REVOKED_TOKENS_FILE}" if REVOKED_TOKENS_FILE.is_set() else "TLS files"
+    return Err(f"cannot start {startup_plan.name}: invalid node name, cookie or {files}")
+
+
+def stop(me: Process) -> IntLater:
+    """Stop the node and wait for all connections to close. Return 0, or 1 if it is not started."""
+    stopped = yield from me.trio(_stop_in_own_task, program_node())
+    return 0 if stopped else 1
+
+
+async def _stop_in_own_task(node: Node) -> bool:
+    # The stop kills the body of a lease, which may be the caller. It must finish all the same.
+    send, receive = trio.open_memory_channel[bool](1)
+
+    async def run() -> None:
+        send.send_nowait(await node.stop("stop"))
+
+    scheduler.nursery.start_soon(run, name="node stop")
+    return await receive.receive()
+
+
+def connect(me: Process, name: str) -> IntLater:
+    """Connect to a node. Return 0, -1 (not started), -2 (unreachable) or -3 (rejected or bad
+    name).
+    """
+    node = program_node()
+    if node.cluster.is_started and not _is_name(name):
+        node.report(f"connect: not a node name: {name}")
+        return REFUSED
+    code: int = yield from node.call(me, lambda key: node.cluster.connect(name, key, _now()))
+    return code
+
+
+def ping(me: Process, name: str) -> Generator[Any, Any, bool]:
+    """Connect to a node if necessary, and return whether it is connected."""
+    return (yield from connect(me, name)) == CONNECTED
+
+
+def disconnect(name: str) -> int:
+    """Disconnect from a node. Return 0, or 1 if it is not connected."""
+    node = program_node()
+    was_connected = node.cluster.disconnect(name, _now())
+    node.flush()
+    return 0 if was_connected else 1
+
+
+def self_name() -> str:
+    """Return this node's name, or "" if it is not started."""
+    cluster = program_node().cluster
+    return cluster.name if cluster.is_started else ""
+
+
+def nodes() -> list[str]:
+    """Return the names of the connected nodes, sorted."""
+    return program_node().cluster.nodes()
+
+
+def node_of(pid: Pid) -> str:
+    """Return the name of the node of a process, or "" for the null pid."""
+    if isinstance(pid, RemotePid):
+        return pid.triple.node
+    if pid.is_routed:
+        return getattr(pid.target, "node", "")  # type: ignore[attr-defined]
+    return "" if pid == NULL_PID else self_name()
+
+
+def monitor(name: str, replacement: object = NO_REPLACEMENT) -> int:
+    """Monitor the node `name`. Return 0, or 1 if this node is not started or `name` is empty.
+
+    The caller receives `replacement`, if it is given, instead of `nodedown`, and no `nodeup`.
+    """
+    node = program_node()
+    if not node.cluster.is_started or not name:
+        return 1
+    number = current().number
+    node.watch_exit(number)
+    node.monitor_messages.setdefault(number, {})[name] = replacement
+    node.cluster.monitor_node(number, name)
+    node.flush()
+    return 0
+
+
+def demonitor(name: str) -> int:
+    """Stop monitoring a node. Return 0, or 1 if the caller was not monitoring it."""
+    node, number = program_node(), current().number
+    node.monitor_messages.get(number, {}).pop(name, None)
+    return 0 if node.cluster.demonitor_node(number, name) else 1
+
+
+def subscribe(joined: Callable[[str], Any], left: Callable[[str], Any]) -> None:
+    """Send the caller `joined(name)` and `left(name)` for each node in `nodes()`, now and later."""
+    cluster = _hosting_node("use `Node.subscribe`").cluster
+    subscriptions.FEEDS.setdefault(subscriptions.NODES, subscriptions.Feed(cluster.nodes()))
+    subscriptions.subscribe(subscriptions.NODES, joined, left)
+
+
+def spawn(
+    me: Process,
+    where: str,
+    linked: bool,
+    function: tuple[str, int, str],
+    entry: Callable[..., Any],
+    args: tuple[Any, ...],
+) -> Generator[Any, Any, Pid]:
+    """Spawn `function` (name, arity, signature) on the node `where`, and return its pid.
+
+    If `where` is this node, `entry` is spawned directly. Returns the null pid on failure. If
+    `linked` is true, `me` then receives an exit signal, as if the new process had crashed.
+    """
+    node = _hosting_node("spawn a process on a node")
+    if where == self_name() and where:
+        local = local_arguments(entry, function[1], args)
+        assert not isinstance(local, str)
+        process = spawning.spawn_entry(entry, *local)
+        if linked:
+            me.link(process)
+        return process
+    supervisor = supervisor_state(me)
+    will_retry = supervisor is not None and supervisor.will_retry_later
+    yield from _reach(me, node, where, _RESTART_DIAL_WAIT if will_retry else None)
+    session = node.cluster.sessions.find(where)
+    if session is not None or _is_name(where):
+        # A failed start is repeated. Only a link stops the first process if its reply was lost.
+        outcome = yield from node.spawn(me, where, linked or me in spawning.STARTED, function, args)
+    else:
+        node.report(f"spawn on `{where}` failed: not a node name such as `name@host:port`")
+        outcome = NOCONNECTION
+    if isinstance(outcome, PidTriple):
+        pid = node.pid(outcome)
+        if me in spawning.STARTED:
+            spawning.STARTED[me].append(pid)
+        return pid
+    if supervisor is not None:
+        is_connected = session is not None and session is node.cluster.sessions.find(where)
+        cause = TIMEOUT if is_connected and outcome == NOCONNECTION else outcome.text[:1000]
+        supervisor.spawn_failure = f"spawn on {where} failed: {cause}"
+    if linked:
+        me.add_link(NULL_PID)
+        me.exit(NULL_PID, reason_from_wire(outcome, node), linked=True)
+        me.raise_pending()
+    return NULL_PID
+
+
+def call(
+    me: Process,
+    where: str,
+    timeout: float | None,
+    function: tuple[str, int, str, str],
+    args: tuple[Any, ...],
+) -> Generator[Any, Any, Any]:
+    """Call `function` (name, arity, signature, result type) on the node `where`.
+
+    Returns `Ok(value)`, or `Err` with one of the reasons listed in `state.calls`. `timeout` is in
+    seconds, and None selects the node's default.
+    """
+    node = _hosting_node("use `Node.call`")
+    cluster = node.cluster
+    seconds = cluster.settings.call_time if timeout is None else timeout
+    session = cluster.sessions.find(where)
+    if (session is None or not session.ready) and where != (self_name() or None):
+        end = _now() + seconds
+        # An unresponsive third node must not use up the time of a call to a healthy one.
+        if not (yield from _reach(me, node, where, seconds / 2)):
+            is_connected = cluster.sessions.find(where) is not None
+            if not is_connected and not (yield from _reach(me, node, where, seconds / 2)):
+                return Err(TIMEOUT)
+        session = cluster.sessions.find(where)
+        if session is None:
+            return Err(NOCONNECTION.text)
+        seconds = max(0.0, end - _now())
+    reply: CallReply = yield from node.call_function(me, session, function, args, seconds)
+    if reply.ok:
+        return Ok(reply.value)
+    if session is not None and isinstance(reply.value, str):
+        report_failed_call(function[0].removeprefix("Main."), reply.value[:1000])
+    return Err(reply.text)
+
+
+def _reach(
+    me: Process, node: Node, where: str, timeout: float | None = None
+) -> Generator[Any, Any, bool]:
+    """Connect to the node `where` if necessary. Return False only after `timeout` seconds."""
+    cluster = node.cluster
+    session = cluster.sessions.find(where)
+    if not cluster.is_started or where == cluster.name or (session is not None and session.ready):
+        return True
+    if not _is_name(where):
+        return True
+    code = yield from node.call(me, lambda key: cluster.connect(where, key, _now()), timeout)
+    return code is not None
+
+
+# ----------------------------------------------------------------------------- Global
+
+
+def register(me: Process, name: str, pid: Pid) -> IntLater:
+    """Register a global name, and return 0 once all connected nodes have it.
+
+    Returns 1 if the name is taken, empty or too long, or if the process has exited. Returns 2 if
+    the registration is undecided after the timeout.
+    """
+    node = _hosting_node("register a global name")
+    triple = pid_to_triple(pid, node.cluster)
+    if triple is None or not is_global_name(name):
+        return 1
+    code: int = yield from node.call(
+        me, lambda key: node.cluster.register(name, triple, key, _now())
+    )
+    if code == 0:
+        for instrument in INSTRUMENTS:
+            instrument.name_registered(name, pid)
+    return code
+
+
+def unregister(me: Process, name: str) -> IntLater:
+    """Unregister a global name, and return 0 once all connected nodes have removed it.
+
+    Returns 1 if the name is not registered, and 2 if its home node does not reply in time.
+    """
+    node = _hosting_node("unregister a global name")
+    code: int = yield from node.call(me, lambda key: node.cluster.unregister(name, key, _now()))
+    return code
+
+
+def whereis(name: str) -> Pid:
+    """Return the process with this global name, or the null pid if it is not registered."""
+    node = program_node()
+    if not node.cluster.is_started and (client := current_client()) is not None:
+        return _whereis_as_client(client, name)
+    return service_requests.whereis(name)
+
+
+def _whereis_as_client(client: Client, name: str) -> Pid:
+    from meshrt.cluster.clients.client import pids
+
+    pid: Pid = Suspending(pids.whereis)(client, name)
+    return pid
+
+
+def _hosting_node(action: str) -> Node:
+    """Return the program's node. Panics in a client, which cannot perform `action`."""
+    node = program_node()
+    if not node.cluster.is_started and is_client():
+        raise Panic(f"a client cannot {action}. Call a service on a node that does it")
+    return node
+
+
+def _now() -> float:
+    return trio.current_time()
+
+
+def _is_name(name: str) -> bool:
+    try:
+        names.parse(name)
+    except names.InvalidName:
+        return False
+    return True

@@ -1,0 +1,288 @@
+"""Blocking requests of local processes: connect, register, spawn, function call and service call.
+
+Each request has a key, which the cluster resolves with the outcome. Requests that carry user values
+are subject to backpressure, like messages. The time spent waiting for buffer space counts towards
+the timeout.
+
+Calls are frequent, so they are sent directly, like messages. They execute no effects, and move the
+node's alarm only if they are due before it.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Generator
+from itertools import count
+from math import inf
+from typing import TYPE_CHECKING, Any, Protocol
+from weakref import WeakKeyDictionary
+
+import trio
+
+from meshrt.cluster.remote import responsiveness
+from meshrt.cluster.remote.instrument import INSTRUMENTS
+from meshrt.cluster.remote.sending import unsendable_message
+from meshrt.cluster.state.calls import TIMEOUT
+from meshrt.cluster.state.effects import NOCONNECTION, NOPROC
+from meshrt.cluster.terms.primitives import PidTriple
+from meshrt.cluster.wire.messages import Call, CallReply, Request, WireReason
+from meshrt.process.behaviours.call_failure import with_crash_site
+from meshrt.process.behaviours.service import record_timeout
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
+from meshrt.values import Panic
+
+if TYPE_CHECKING:
+    from meshrt.cluster.remote.remote_pid import RemotePid
+    from meshrt.cluster.state.cluster import Cluster
+    from meshrt.cluster.state.session import Session
+    from meshrt.cluster.wire.connection import Connection
+
+
+class Host(Protocol):
+    """The part of the node that requests use. `alarm_at` is the time of the cluster's next tick."""
+
+    cluster: Cluster
+    alarm_at: float
+
+    def start_call(self, connection: None, call: Call, /) -> None:
+        """Run a function for a local caller."""
+
+    def watch_exit(self, number: int) -> bool:
+        """Arrange to notify the cluster when a local process exits. Return False if it already
+        has.
+        """
+
+    def flush(self) -> None:
+        """Execute the cluster's pending effects."""
+
+    def report(self, text: str, /) -> None:
+        """Write a line to the node's log."""
+
+    def wait_for_room(self, connection: Connection, timeout: float = inf) -> bool:
+        """Park the running process while the connection is full.
+
+        Returns False if it is still full after `timeout` seconds.
+        """
+
+
+class _Replies(dict[object, Any]):
+    """The replies to `expected_count` requests, by key. The last one wakes `process`."""
+
+    def __init__(self, process: Process, expected_count: int) -> None:
+        self._process, self._expected_count = process, expected_count
+
+    def resume(self, key: object, reply: object) -> None:
+        """Record a reply."""
+        self[key] = reply
+        if len(self) == self._expected_count and self._process.awaiting is not None:
+            self._process.resume(self._process.awaiting, None)
+
+
+class Requests:
+    """The pending requests of local processes."""
+
+    def __init__(self, host: Host) -> None:
+        self._host = host
+        # The time at which each peer last started a process for this node.
+        self._spawned_at: WeakKeyDictionary[Connection, float] = WeakKeyDictionary()
+        self._waiting: dict[int, tuple[Process | _Replies, object]] = {}
+        self._keys = count(1)
+        self._now = trio.lowlevel.current_clock().current_time
+
+    def call(
+        self, me: Process, begin: Callable[[int], object], timeout: float | None = None
+    ) -> Generator[Any, Any, Any]:
+        """Call `begin(key)` with a new key, and suspend `me` until the key is resolved.
+
+        Returns the resolved value, or None after `timeout` seconds.
+        """
+        key = next(self._keys)
+        token = me.awaiting = object()
+        self._waiting[key] = (me, token)
+        scheduler.operations += 1
+        timer = None
+        if timeout is not None:
+            due = time.monotonic() + timeout
+            timer = scheduler.timers.start(due, lambda _timer: me.resume(token, None))
+        try:
+            begin(key)
+            self._host.flush()
+            return (yield)
+        finally:
+            scheduler.operations -= 1
+            if timer is not None:
+                scheduler.timers.cancel(timer)
+            self._waiting.pop(key, None)
+            if me.awaiting is token:
+                me.awaiting = None
+
+    def _send_request(self, request: int | None, withdraw: Callable[[int], None]) -> None:
+        """Send a request, and withdraw it if its values cannot be serialized."""
+        try:
+            self._host.flush()
+        except Panic:
+            if request is not None:
+                withdraw(request)
+            raise
+
+    def spawn(
+        self,
+        me: Process,
+        node: str,
+        linked: bool,
+        function: tuple[str, int, str],
+        args: tuple[Any, ...],
+    ) -> Generator[Any, Any, PidTriple | WireReason]:
+        """Spawn a process on another node. Return its triple, or the reason for the failure.
+
+        The timeout restarts whenever that node starts a process. See `state.timeouts`.
+        """
+        cluster = self._host.cluster
+        self._host.watch_exit(me.number)
+        session = cluster.sessions.find(node)
+        seconds, since = cluster.settings.spawn_time, trio.current_time()
+        while session is not None:
+            left = since + seconds - trio.current_time()
+            has_room = self._host.wait_for_room(session.connection, left)
+            before, since = since, max(since, self._spawned_at.get(session.connection, since))
+            if has_room:
+                break
+            if since == before:
+                self._host.report(f"spawn on {node} failed: timed out after {seconds:g} s")
+                return NOCONNECTION
+
+        def begin(key: int) -> None:
+            request = cluster.spawn(key, node, me.number, linked, function, args, since)
+            self._send_request(request, cluster.withdraw_spawn)
+
+        child: PidTriple | WireReason = yield from self.call(me, begin)
+        if session is not None and isinstance(child, PidTriple):
+            self._spawned_at[session.connection] = trio.current_time()
+        return child
+
+    def call_function(
+        self,
+        me: Process,
+        session: Session | None,
+        function: tuple[str, int, str, str],
+        args: tuple[Any, ...],
+        timeout: float,
+    ) -> Generator[Any, Any, CallReply]:
+        """Call a function on a peer, or on this node if `session` is None."""
+        name, arity, signature, result = function
+        call = Call(next(self._keys), me.number, name, arity, signature, result, args)
+        steps = self._exchange(me, session, call, timeout)
+        for instrument in INSTRUMENTS:
+            steps = instrument.function_called(session, call, steps)
+        return steps
+
+    def request(
+        self,
+        me: Process,
+        pid: RemotePid,
+        handler: tuple[str, str, str],
+        args: tuple[Any, ...],
+        ms: int | None,
+    ) -> Generator[Any, Any, tuple[Any, str | None]]:
+        """Call a remote service. Return `(reply, None)` or `(None, reason)`."""
+        cluster = self._host.cluster
+        timeout = inf if ms is None else ms / 1000 if ms > 0 else 0.0
+        triple = pid.triple
+        session = cluster.session_with(triple)
+        if session is None:
+            text = (NOPROC if triple.node == cluster.name else NOCONNECTION).text
+            for instrument in INSTRUMENTS:
+                instrument.call_failed(pid, handler, args, text)
+            return None, text
+        service, name, types = handler
+        request = Request(
+            next(self._keys), me.number, triple.number, triple.creation, service, name, types, args
+        )
+        reply = yield from self._exchange(me, session, request, timeout)
+        if reply.ok:
+            return reply.value, None
+        # A local timeout has request number 0. An error from the peer has the real number.
+        timed_out = reply.request == 0 and reply.text == TIMEOUT
+        text = record_timeout(handler, ms or 0) if timed_out else reply.text
+        text = with_crash_site(text, reply.value)
+        for instrument in INSTRUMENTS:
+            instrument.call_failed(pid, handler, args, text)
+        return None, text
+
+    def request_all(
+        self,
+        me: Process,
+        sessions: list[Session],
+        request: Callable[[Session, int], Request],
+        end: float,
+        is_awaited: Callable[[Session], bool] = lambda _session: True,
+    ) -> Generator[Any, Any, dict[Session, CallReply | None]]:
+        """Send `request(session, key)` on each session, and return the reply on each one.
+
+        It is None if it has not arrived by the time `end`, or when `is_awaited` returned False.
+        """
+        calls = self._host.cluster.calls
+        sessions_by_key = {next(self._keys): session for session in sessions}
+        replies = _Replies(me, len(sessions_by_key))
+        try:
+            for key, session in sessions_by_key.items():
+                try:
+                    session.connection.send(request(session, key))
+                except Exception as error:
+                    raise Panic(unsendable_message(error)) from None
+                calls.expect(key, session, inf)
+                self._waiting[key] = (replies, key)
+            while self._now() < end and any(
+                key not in replies and is_awaited(session)
+                for key, session in sessions_by_key.items()
+            ):
+                yield from me.sleep(round(responsiveness.CHECK_INTERVAL * 1000))
+        finally:
+            for key, session in sessions_by_key.items():
+                calls.finish(session, key)
+                self._waiting.pop(key, None)
+        return {session: replies.get(key) for key, session in sessions_by_key.items()}
+
+    def _exchange(
+        self, me: Process, session: Session | None, message: Call | Request, timeout: float
+    ) -> Generator[Any, Any, CallReply]:
+        """Send a call, and suspend `me` until it is answered, fails or `timeout` seconds pass.
+
+        `session` is None for a function call to this node. Panics if the call cannot be serialized.
+        """
+        host, key = self._host, message.request
+        end = self._now() + timeout
+        if session is not None:
+            connection = session.connection
+            if connection.full:
+                if not host.wait_for_room(connection, timeout):
+                    return CallReply(0, False, None, TIMEOUT)
+                if host.cluster.sessions.of(connection) is None:
+                    return CallReply(0, False, None, NOCONNECTION.text)
+            try:
+                connection.send(message)
+            except Exception as error:
+                raise Panic(unsendable_message(error)) from None
+        host.cluster.calls.expect(key, session, end)
+        me.awaiting = key
+        self._waiting[key] = (me, key)
+        scheduler.operations += 1
+        try:
+            if session is None:
+                assert isinstance(message, Call)
+                host.start_call(None, message)
+            if end < host.alarm_at:
+                host.flush()
+            reply: CallReply = yield
+            return reply
+        finally:
+            scheduler.operations -= 1
+            self._waiting.pop(key, None)
+
+    def resolve(self, key: int, value: object) -> None:
+        """Resume the process that waits for `key` with `value`, if it is still waiting."""
+        waiting = self._waiting.get(key)
+        if waiting is not None:
+            process, token = waiting
+            process.resume(token, value)

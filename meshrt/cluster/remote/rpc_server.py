@@ -1,0 +1,208 @@
+"""The RPC server: spawns, function calls and service calls on behalf of other nodes.
+
+Each called function runs in its own process. The reply is sent when the function returns, or when
+the process exits without returning. Like any other message, a result is subject to backpressure.
+
+The reply of a service is not, because the service has other callers. Each reply answers a request
+from the peer, so the replies to a hung peer cannot accumulate indefinitely.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from types import GeneratorType
+from typing import TYPE_CHECKING, Any, Protocol
+
+from meshrt.cluster.remote.remote_pid import text_to_wire
+from meshrt.cluster.state.effects import StartProcess
+from meshrt.cluster.state.spawns import find_function
+from meshrt.cluster.terms.primitives import PidTriple
+from meshrt.cluster.wire.messages import Call, CallReply, Request, TracedCall, TracedRequest
+from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
+from meshrt.process.behaviours.call_worker import CallWorker
+from meshrt.process.behaviours.service import accept
+from meshrt.process.core.named_dictionaries import local_arguments
+from meshrt.process.core.process import Process, local
+from meshrt.process.core.reason import NOPROC
+from meshrt.process.core.spawning import FUNCTIONS, spawn, spawn_entry
+from meshrt.system.tracing_switch import is_tracing
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+if TYPE_CHECKING:
+    from meshrt.cluster.state.cluster import Cluster
+    from meshrt.cluster.wire.connection import Connection
+    from meshrt.process.core.pid import Pid
+
+_IS_TRACING = is_tracing()
+if _IS_TRACING:
+    from meshrt.cluster.remote.spans import traced_function
+
+
+class Host(Protocol):
+    """The part of the node that the RPC server uses."""
+
+    cluster: Cluster
+
+    def pid(self, triple: PidTriple) -> Pid:
+        """Convert a triple to a pid."""
+
+    def find(self, number: int, /) -> Process | None:
+        """Return the live local process with this number, or None."""
+
+    def handle_call(
+        self, connection: Connection | None, reply: CallReply, number: int
+    ) -> str | None:
+        """Send a reply to a remote or local caller. Return why it cannot be sent, or None."""
+
+    def wait_for_room(self, connection: Connection, /) -> bool:
+        """Park the running process while the connection is full."""
+
+    def report(self, text: str, /) -> None:
+        """Write a line to the node's log."""
+
+
+def start_process(host: Host, effect: StartProcess) -> None:
+    """Spawn a process for a peer. If requested, it is linked before it runs."""
+    request = effect.spawn
+    cluster = host.cluster
+    entry_point = find_function(FUNCTIONS, request.name, request.arity, request.signature)
+    arguments = (
+        entry_point
+        if isinstance(entry_point, str)
+        else local_arguments(entry_point, request.arity, request.args)
+    )
+    if isinstance(entry_point, str) or isinstance(arguments, str):
+        cluster.process_started(effect.connection, request, None, str(arguments))
+        return
+    process = spawn_entry(entry_point, *arguments)
+    if request.linked:
+        process.add_link(host.pid(request.requester))
+        cluster.link_before_start(effect.connection, request, process.number)
+    cluster.process_started(effect.connection, request, process.number, "")
+
+
+def start_call(host: Host, connection: Connection | None, call: Call) -> None:
+    """Run a function for a peer, or for a local caller if `connection` is None."""
+    entry_point = find_function(FUNCTIONS, call.name, call.arity, call.signature, call.result)
+    arguments = (
+        entry_point
+        if isinstance(entry_point, str)
+        else local_arguments(entry_point, call.arity, call.args)
+    )
+    if isinstance(entry_point, str) or isinstance(arguments, str):
+        reject_call(host, connection, call, str(arguments))
+        return
+    if _IS_TRACING and isinstance(call, TracedCall):
+        entry_point = traced_function(call, entry_point)
+    task = _CallTask(host, connection, call.request, 0)
+    task.requester = call.requester
+    process = spawn(_perform, task, entry_point, arguments)
+    task.number = process.number
+    process.role = task
+    process.at_exit(task.on_exit)
+
+
+def reject_call(host: Host, connection: Connection | None, call: Call, text: str) -> None:
+    """Reject a call with the reason `text`."""
+    if connection is not None:
+        host.report(f"call from {connection.peer.name} refused: {text}")
+    host.handle_call(connection, CallReply(call.request, False, None, f"refused: {text}"), 0)
+
+
+def serve(host: Host, connection: Connection, request: Request) -> None:
+    """Deliver a peer's call or cast to the target service."""
+    process = host.find(request.number) if request.creation == host.cluster.creation else None
+    client = None
+    if request.request:
+        client = _Caller(host, connection, request.request, request.number)
+    if process is None:
+        reason: str | None = NOPROC.text
+    else:
+        name = (request.service, request.handler, request.types)
+        context = request.context if request.__class__ is TracedRequest else ""
+        reason = accept(process, name, request.args, client, context)
+    if reason is None:
+        return
+    if client is not None:
+        client.fail(reason)
+    elif process is not None:
+        # A cast has no reply, so log the error.
+        host.report(f"cast from {connection.peer.name} dropped: {CallFailed(reason).text}")
+
+
+class _Caller:
+    """A caller that waits for a reply from the local process `number`.
+
+    The caller is at the other end of `connection`, or on this node if that is None.
+    """
+
+    __slots__ = ("_connection", "_host", "_request", "number")
+
+    def __init__(
+        self, host: Host, connection: Connection | None, request: int, number: int
+    ) -> None:
+        self._host = host
+        self._connection = connection
+        self._request = request
+        self.number = number
+
+    def wait_for_room(self) -> None:
+        """Park the running process while the connection to the caller is full."""
+        if self._connection is not None and self._connection.full:
+            self._host.wait_for_room(self._connection)
+
+    def reply(self, value: Any) -> None:
+        """Reply with `value`, or with an error if it cannot be sent. Runs in the replying
+        process.
+        """
+        reply = CallReply(self._request, True, value, "")
+        reason = self._host.handle_call(self._connection, reply, self.number)
+        if reason is not None:
+            self.fail(f"refused: {reason}")
+
+    def fail(self, text: str) -> None:
+        """Reply with the error `text`, and with its crash site if it has one."""
+        site = text_to_wire(getattr(text, "crash_site", "")) or None
+        reply = CallReply(self._request, False, site, text_to_wire(str(text)))
+        self._host.handle_call(self._connection, reply, self.number)
+
+
+class _CallTask(_Caller, CallWorker):
+    """The role of a process that runs a function for the caller with the number `requester`.
+
+    The role is released at the end, because a stored pid would otherwise retain the connection.
+    """
+
+    __slots__ = ("requester",)
+
+    requester: int
+
+    @property
+    def caller(self) -> Pid:
+        if self._connection is None:
+            return local(self.requester)
+        peer = self._connection.peer
+        return self._host.pid(PidTriple(peer.name, peer.creation, self.requester))
+
+    def on_exit(self, process: Process) -> None:
+        """Reply with an error, because the process exited before the function returned."""
+        reason = process.exit_reason
+        assert reason is not None
+        process.role = None
+        word = "panic" if reason.kind == "error" else "exit"
+        self.fail(with_crash_site(f"{word}: {reason.text}", reason.crash_site))
+
+
+@preemptible_in_callback
+def _perform(
+    me: Process, task: _CallTask, entry: Callable[..., Any], args: tuple[Any, ...]
+) -> Generator[Any, Any, None]:
+    value = entry(me, *args)
+    del args
+    if value.__class__ is GeneratorType:
+        # The function may suspend.
+        value = yield from value
+    task.wait_for_room()
+    task.reply(value)
+    me.cancel_at_exit(task.on_exit)
+    me.role = None

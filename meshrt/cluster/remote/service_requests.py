@@ -1,0 +1,287 @@
+"""Calls, casts and messages for a target that may be a global name, with confirmed delivery.
+
+A gateway makes these requests for its clients, and a Python host for `Stock.named(…)`. Unlike an
+ordinary cast, a delivery returns only when the message is in the receiver's mailbox. The sender's
+next request thus cannot overtake it, even through another gateway, and a flood meets backpressure.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from math import ceil, inf
+from time import monotonic
+from typing import TYPE_CHECKING, Any, Final
+
+from meshrt.cluster.remote.remote_pid import RemotePid, text_to_wire
+from meshrt.cluster.wire.messages import CallReply, Request, TracedRequest
+from meshrt.cluster.wire.statuses import INCOMPATIBLE
+from meshrt.process.behaviours.call_failure import OVERLOADED, CallFailed
+from meshrt.process.behaviours.service import (
+    CALL_TIMEOUT,
+    STOP,
+    accept,
+    record_timeout,
+    timeout_reason,
+)
+from meshrt.process.core.current_node import CURRENT_NODE
+from meshrt.process.core.message_types import portable, with_type
+from meshrt.process.core.pid import Pid
+from meshrt.process.core.process import NULL_PID, Process
+from meshrt.process.core.reason import NOPROC
+from meshrt.process.core.run_state import per_run
+from meshrt.process.core.scheduler import scheduler
+from meshrt.system.tracing_switch import is_tracing
+from meshrt.values.structs.typed_names import global_name
+
+if TYPE_CHECKING:
+    from meshrt.cluster.wire.connection import Connection
+
+_IS_TRACING = is_tracing()
+if _IS_TRACING:
+    from meshrt.process.observe.tracing.spans import CURRENT
+
+HandlerName = tuple[str, str, str]
+"""A `Handler.full_name`."""
+
+_Attempt = Generator[Any, Any, tuple[Any, str | None]]
+
+DELIVERY: Final = ("Process", "deliver", "")
+"""The handler in a request that asks the receiver's node to confirm a delivery."""
+
+MAX_BACKLOG: Final = 10_000
+"""The number of unread messages from which a delivery waits."""
+
+NAME_GRACE: Final = 2.0
+"""The seconds for which a request waits for a missing name, whose service may be restarting."""
+
+# The first and the longest pause between two attempts, in milliseconds.
+_FIRST_PAUSE: Final = 2
+_MAX_PAUSE: Final = 100
+
+# The remote services whose last call was given up, oldest first, and the limit of their number.
+_unanswered: Final[dict[Pid, None]] = per_run({})
+_MAX_UNANSWERED: Final = 1000
+
+
+def call(
+    me: Process, target: Pid | str, handler: HandlerName, arguments: tuple[Any, ...], timeout: float
+) -> Generator[Any, Any, Any]:
+    """Call a service and return its reply. Raises `CallFailed`, at the latest after `timeout` s."""
+    end = monotonic() + timeout
+
+    def attempt(pid: Pid) -> _Attempt:
+        if isinstance(pid, Process):
+            return _call_local(me, pid, handler, arguments, end)
+        return _call_remote(me, pid, handler, arguments, end)
+
+    try:
+        return (yield from _repeat(me, target, handler[0], attempt, end, waits_for_room=False))
+    except CallFailed as failure:
+        if failure.kind != "timeout":
+            raise
+    # The attempt knows only the time that was left for it.
+    raise CallFailed(timeout_reason(handler, round(timeout * 1000)))
+
+
+def deliver(
+    me: Process,
+    target: Pid | str,
+    handler: HandlerName | None,
+    arguments: tuple[Any, ...],
+    timeout: float,
+) -> Generator[Any, Any, None]:
+    """Put a cast into a mailbox, or the message `arguments[0]` if `handler` is None.
+
+    The descriptor of a message's type may follow it in `arguments`. Waits up to `timeout` seconds
+    while the mailbox is full. Raises `CallFailed`.
+    """
+    end = monotonic() + timeout
+
+    def attempt(pid: Pid) -> _Attempt:
+        if isinstance(pid, Process):
+            return None, _enqueue(pid, handler, arguments, _context_of(me))
+        omits_type = handler is None and not isinstance(pid, RemotePid)
+        fields = handler, arguments[:1] if omits_type else arguments
+        return (yield from pid.call(me, DELIVERY, fields, _ms_until(end)))
+
+    yield from _repeat(me, target, handler[0] if handler else "", attempt, end, waits_for_room=True)
+
+
+def serve_delivery(process: Process | None, connection: Connection, request: Request) -> None:
+    """Perform a peer's request for `DELIVERY`, and reply. An empty one only checks for room."""
+    context = request.context if request.__class__ is TracedRequest else ""
+    match request.args:
+        case ((str(), str(), str()) as handler, tuple(arguments)):
+            reason = _enqueue(process or NULL_PID, handler, arguments, context)
+        case (None, (_,) | (_, _) as arguments):
+            reason = _enqueue(process or NULL_PID, None, tuple(arguments), context)
+        case () if process is None:
+            reason = NOPROC.text
+        case ():
+            reason = OVERLOADED if process and process.unread >= MAX_BACKLOG else None
+        case _:
+            reason = "refused: malformed delivery"
+    connection.send(CallReply(request.request, reason is None, None, text_to_wire(reason or "")), 0)
+
+
+def is_alive(me: Process, pid: Pid) -> Generator[Any, Any, bool]:
+    """Ask the node of a process whether it is alive. In a client, this can raise `CallFailed`."""
+    try:
+        _, reason = yield from pid.call(me, DELIVERY, (), CALL_TIMEOUT)
+    except CallFailed as failure:
+        if failure.kind not in (NOPROC.text, OVERLOADED):
+            raise
+        reason = failure.kind
+    return reason is None or not reason.startswith((NOPROC.text, "noconnection"))
+
+
+def whereis(name: str) -> Pid:
+    """Return the process with a global name, or the null pid."""
+    node = CURRENT_NODE.value
+    if node is None or (triple := node.cluster.whereis(name)) is None:
+        return NULL_PID
+    pid: Pid = node.pid(triple)
+    return pid
+
+
+def _repeat(
+    me: Process,
+    target: Pid | str,
+    service: str,
+    attempt: Callable[[Pid], _Attempt],
+    end: float,
+    *,
+    waits_for_room: bool,
+) -> Generator[Any, Any, Any]:
+    """Resolve `target` and make an attempt. Repeat only attempts that cannot have had an effect."""
+    name_end = min(end, monotonic() + NAME_GRACE) if isinstance(target, str) else -inf
+    pause = _FIRST_PAUSE
+    while True:
+        reply, reason = yield from attempt(_resolve(target, service))
+        if reason is None:
+            return reply
+        is_missing = reason == NOPROC.text
+        limit = name_end if is_missing else end if waits_for_room and reason == OVERLOADED else -inf
+        # The last attempt needs time for its reply, or its failure would look like a timeout.
+        if monotonic() + 2 * pause / 1000 >= limit:
+            raise _failure(_missing(target) if is_missing and isinstance(target, str) else reason)
+        yield from me.sleep(pause)
+        pause = min(2 * pause, _MAX_PAUSE)
+
+
+def _resolve(target: Pid | str, service: str) -> Pid:
+    if not isinstance(target, str):
+        return target
+    pid = whereis(global_name(target, service))
+    return whereis(target) if pid is NULL_PID else pid
+
+
+def _missing(name: str) -> str:
+    node = CURRENT_NODE.value
+    reason = f"noproc: no process has the global name `{name}`"
+    if node is not None and node.cluster.is_started:
+        return (
+            f"{reason}. A name disappears with its process or node. To register it again, see "
+            '"Keeping a named service available" in docs/how-to/clients.md'
+        )
+    return f"{reason} in this program, which is not connected to a cluster"
+
+
+def _failure(reason: str) -> CallFailed:
+    # The handler has run if only its result is the problem.
+    is_refused = reason.startswith("refused: ") and not reason.startswith("refused: cannot send")
+    if not is_refused or reason.endswith(" in the result"):
+        return CallFailed(reason)
+    return incompatible(reason.removeprefix("refused: "))
+
+
+def incompatible(text: str) -> CallFailed:
+    """Return the failure of a request that was refused because of the difference `text`."""
+    failure = CallFailed(f"exit: {text}. Build the caller and the service from the same source")
+    failure.status = INCOMPATIBLE
+    return failure
+
+
+def _enqueue(
+    process: Process, handler: HandlerName | None, arguments: tuple[Any, ...], context: str
+) -> str | None:
+    """Deliver a cast or a message. Return None, or the reason why it was not delivered."""
+    if not process.alive:
+        return NOPROC.text
+    if process.unread >= min(MAX_BACKLOG, getattr(process.mailbox, "limit", inf)):
+        return OVERLOADED
+    if handler is not None:
+        return accept(process, handler, arguments, None, context)
+    message, *type_ = arguments
+    process.send(with_type(process, message, portable(type_[0])) if type_ else message)
+    return None
+
+
+class _Caller:
+    """A local process that waits for the reply to a request that `accept` has taken."""
+
+    def __init__(self, process: Process) -> None:
+        self._process = process
+
+    def reply(self, value: Any, /) -> None:
+        self._process.resume(self, (value, None))
+
+    def fail(self, text: str, /) -> None:
+        self._process.resume(self, (None, text))
+
+
+def _call_local(
+    me: Process, process: Process, handler: HandlerName, arguments: tuple[Any, ...], end: float
+) -> _Attempt:
+    if not process.alive:
+        return None, NOPROC.text
+    if handler == DELIVERY and not arguments:
+        return None, None
+    # Calls that have timed out stay in the mailbox of a service that hangs.
+    if process.unread >= MAX_BACKLOG and handler != STOP:
+        return None, OVERLOADED
+    caller = _Caller(me)
+    if (reason := accept(process, handler, arguments, caller, _context_of(me))) is not None:
+        return None, reason
+    timer = None
+    if end < inf:
+        timer = scheduler.timers.start(
+            end, lambda _timer: caller.fail(record_timeout(handler, 0)), awaited=True
+        )
+    me.awaiting = caller
+    try:
+        outcome: tuple[Any, str | None] = yield
+        return outcome
+    finally:
+        if timer is not None:
+            scheduler.timers.cancel(timer)
+
+
+def _call_remote(
+    me: Process, pid: Pid, handler: HandlerName, arguments: tuple[Any, ...], end: float
+) -> _Attempt:
+    # The other node does not limit calls. Only a service that may hang costs a further round trip.
+    if pid in _unanswered and handler != STOP:
+        _, reason = yield from pid.call(me, DELIVERY, (), _ms_until(end))
+        if reason is not None:
+            return None, reason
+    is_answered = False
+    try:
+        reply, reason = yield from pid.call(me, handler, arguments, _ms_until(end))
+        is_answered = reason is None or not reason.startswith("timeout")
+        return reply, reason
+    finally:
+        _unanswered.pop(pid, None)
+        if not is_answered:
+            _unanswered[pid] = None
+            if len(_unanswered) > _MAX_UNANSWERED:
+                del _unanswered[next(iter(_unanswered))]
+
+
+def _context_of(me: Process) -> str:
+    span = CURRENT.get(me) if _IS_TRACING else None
+    return "" if span is None else span.context
+
+
+def _ms_until(end: float) -> int | None:
+    return None if end == inf else ceil((end - monotonic()) * 1000)

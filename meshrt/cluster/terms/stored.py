@@ -1,0 +1,161 @@
+"""Serialization of the states, arguments and replies that entities and workflows store.
+
+The format is the term encoding of the cluster protocol (`meshrt.cluster.terms.codec`), without pids.
+"""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+import msgpack
+
+from meshrt.cluster.terms.codec import (
+    PID,
+    STRUCT,
+    CodecPool,
+    TermCodec,
+    UnknownType,
+    Unsendable,
+    unknown_fields_in,
+)
+from meshrt.cluster.terms.primitives import PidTriple, ProtocolError
+from meshrt.values import TYPES, Struct
+from meshrt.values.panic import Panic
+from meshrt.values.preemption_marks import preemptible_passthrough
+from meshrt.values.unknown_fields import EXTENDED_CLASSES
+
+_MAX_REASON_LENGTH = 400
+_PID_TAG = msgpack.packb(PID)
+
+
+class UnreadableState(Exception):
+    """Stored data is corrupt, or this build cannot represent it. The message states the reason."""
+
+
+class _StoredTermCodec(TermCodec):
+    """A codec that raises an exception at the first unknown type.
+
+    Decoding can run a program's `impl Hash`, where the process can be preempted. The shared codec
+    must therefore not record failures in an attribute.
+    """
+
+    def on_unknown_type(self, name: str) -> None:
+        raise UnknownType(name)
+
+    def unknown_entries(self, data: bytes) -> dict[str, Any]:
+        """Leave out the fields with pids, which a value can have if it came in a message."""
+        entries = super().unknown_entries(data)
+        if _PID_TAG not in data:
+            return entries
+        return {key: term for key, term in entries.items() if not _contains_pid(term)}
+
+
+def _contains_pid(term: object) -> bool:
+    """Return whether an undecoded term contains a pid."""
+    pending = [term]
+    for part in pending:
+        if isinstance(part, dict):
+            if PID in part:
+                return True
+            pending += part.values()
+        elif isinstance(part, list):
+            pending += part
+    return False
+
+
+def _reject_pid(triple: PidTriple) -> object:
+    raise ProtocolError("a pid cannot be stored")
+
+
+_CODECS = CodecPool(lambda: _StoredTermCodec(lambda value: None, _reject_pid))
+
+encode_term: Final = _CODECS.pack
+"""Serialize arguments or a reply. Raises `Unsendable`, also for a pid."""
+
+
+def encode_state(state: object) -> bytes:
+    """Serialize a state. Raises `Unsendable`."""
+    # The extra level makes a state that is nested too deeply for `decode` fail here.
+    return encode_term([state])[1:]
+
+
+@preemptible_passthrough
+def decode_state(data: bytes) -> Any:
+    """Deserialize a state. Raises `UnreadableState`, which names the field of a struct."""
+    try:
+        return decode_term(data)
+    except UnreadableState:
+        outermost = _split_struct(data)
+        if outermost is None:
+            raise
+        cls, entries = outermost
+        for field, key in zip(cls.mesh_fields, cls.mesh_keys, strict=True):
+            try:
+                if key in entries:
+                    # An entry is a key and a value, which this header turns into a pair.
+                    decode_term(b"\x92" + entries[key])
+            except UnreadableState as error:
+                raise UnreadableState(f"{error}, in field `{field}` of {cls.mesh_type}") from None
+        raise
+
+
+@preemptible_passthrough
+def decode_term(data: bytes) -> Any:
+    """Deserialize the result of `encode_term`. Raises `UnreadableState`."""
+    try:
+        return _CODECS.decode(data)
+    except UnknownType as error:
+        raise UnreadableState(_printable(f"this build does not know {error.name}")) from None
+    except ProtocolError as error:
+        raise UnreadableState(_printable(f"the stored data is corrupt ({error})")) from None
+
+
+def serialize(value: object, description: str, limit: int) -> bytes:
+    """Serialize a value of at most `limit` bytes. `description` names it in a `Panic`."""
+    try:
+        # The decoder allows one level less than the encoder, and a journal may add `Some` or `Ok`.
+        data = encode_term([[value]])[2:]
+    except Unsendable as error:
+        raise Panic(f"{description} cannot be serialized: found {error.kind}") from None
+    if len(data) > limit:
+        raise Panic(f"{description} would take {len(data)} bytes, but the limit is {limit}")
+    return data
+
+
+def unknown_fields_of(value: object) -> set[tuple[str, str]]:
+    """Return the struct and the key of each unknown field that `value` would be stored with."""
+    try:
+        return unknown_fields_in(encode_state(value)) if EXTENDED_CLASSES else set()
+    except Unsendable:
+        return set()
+
+
+def _split_struct(data: bytes) -> tuple[type[Struct], dict[Any, bytes]] | None:
+    """Return the class of an encoded struct, and its encoded entries by key.
+
+    Return None if `data` is not exactly one struct of a known shape with distinct keys.
+    """
+    # The limits prevent allocations for keys that claim to be long collections.
+    unpacker = msgpack.Unpacker(max_buffer_size=len(data), max_array_len=0, max_map_len=0)
+    try:
+        unpacker.feed(data)
+        count = unpacker.read_map_header()
+        start = unpacker.tell()
+        cls = TYPES.get(unpacker.unpack()) if count and unpacker.unpack() == STRUCT else None
+        if not isinstance(cls, type):
+            return None
+        entries: dict[Any, bytes] = {STRUCT: data[start : unpacker.tell()]}
+        for _ in range(count - 1):
+            start, key = unpacker.tell(), unpacker.unpack()
+            unpacker.skip()
+            entries[key] = data[start : unpacker.tell()]
+    except (ValueError, TypeError, msgpack.UnpackException):
+        return None
+    return (cls, entries) if len(entries) == count and unpacker.tell() == len(data) else None
+
+
+def _printable(text: str) -> str:
+    """Shorten and escape a message that contains untrusted names from the store."""
+    if len(text) > _MAX_REASON_LENGTH:
+        text = text[:_MAX_REASON_LENGTH] + "…"
+    return text if text.isprintable() else repr(text)[1:-1]

@@ -1,0 +1,190 @@
+"""Clustered routes: HTTP handlers that may run on any node that serves them.
+
+A node offers a handler by registering a global name, and other nodes run it with `Node.call`. No
+store is involved. Middleware runs on the node that received the request. So does the handler if no
+other node offers it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from itertools import count as numbers
+from time import monotonic
+from typing import TYPE_CHECKING, Any, Final
+
+import trio
+
+from meshrt.cluster.admin.admin_server import QUERY_HANDLERS
+from meshrt.cluster.node import api
+from meshrt.cluster.placement import rank_nodes
+from meshrt.cluster.state.effects import NOCONNECTION
+from meshrt.durable.continuity import http_codec
+from meshrt.durable.continuity.event_log import events_as_json, log_event
+from meshrt.process.cluster_functions import DECLARED
+from meshrt.process.core.reason import PROGRAM_END, SHUTDOWN
+from meshrt.process.core.run_state import per_run
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import FUNCTIONS, spawn
+from meshrt.process.core.suspending import Suspending, call
+from meshrt.process.core.trio_call import exit_of
+from meshrt.values import Ok
+from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.web.http.response import Response
+
+if TYPE_CHECKING:
+    from meshrt.process.core.process import Process
+    from meshrt.web.http.request_parser import Request
+
+# The name, arity, signature and result type under which peers call `_handle`.
+_FUNCTION: Final = ("HTTP.clustered", 3, "(String, Bool, Request)", "Response")
+
+# The errors of `Node.call` after which another node is tried.
+_LOST: Final = (NOCONNECTION.text, f"exit: {PROGRAM_END.text}")
+
+# The delay in milliseconds before a name registration is retried.
+_PAUSE: Final = 100
+
+# The seconds for which a route waits for the response of a node.
+_RESPONSE_TIMEOUT: Final = 5.0
+
+# The seconds for which a shutdown waits until the peers have confirmed the withdrawals.
+_WITHDRAWAL_TIMEOUT: Final = 2.0
+
+_numbers: Final = numbers(1)
+
+# For each offered handler, the process that holds its global name.
+_offers: Final[dict[str, Process]] = per_run({})
+
+# The processes that are removing the global name of an offer.
+_withdrawals: Final[dict[Process, None]] = per_run({})
+
+# The processes that are handling requests.
+_handling: Final[dict[Process, None]] = per_run({})
+
+
+def make_clustered_route(name: str, count: int, handler: Callable[..., Any]) -> Callable[..., Any]:
+    """Wrap `handler` as a clustered route that tries at most `count` nodes.
+
+    Other nodes identify the handler by `name`.
+    """
+
+    @preemptible_in_callback
+    def handle_request(me: Process, request: Request) -> Generator[Any, Any, Any]:
+        if _peers(name):
+            return (yield from _forward(me, name, count, request))
+        return (yield from call(me, handler, request))
+
+    handle_request.clustered_name = name  # type: ignore[attr-defined]
+    return Suspending(handle_request)
+
+
+def _global_name(handler: str, node: str) -> str:
+    return f"HTTP.clustered {handler} {node}"
+
+
+def _peers(handler: str) -> list[str]:
+    """Return the other nodes that offer `handler`."""
+    return [node for node in api.nodes() if _is_offered(handler, node)]
+
+
+def _is_offered(handler: str, node: str) -> bool:
+    return api.whereis(_global_name(handler, node)).maybe_alive
+
+
+def _forward(
+    me: Process, handler: str, count: int, request: Request
+) -> Generator[Any, Any, Response]:
+    """Run the handler on the nodes in their order for the request. Respond with 503 on failure."""
+    key = f"http-route::{handler}::{next(_numbers)}"
+    local_node, values = api.self_name(), http_codec.request_to_wire(request)
+    deadline = monotonic() + _RESPONSE_TIMEOUT
+    for node in rank_nodes(key, [local_node, *_peers(handler)]):
+        if node != local_node and not _is_offered(handler, node):
+            # The node has begun to stop while an earlier one was being tried.
+            continue
+        arguments = (handler, node == local_node, values)
+        reply = yield from api.call(me, node, max(deadline - monotonic(), 0), _FUNCTION, arguments)
+        if reply.__class__ is Ok:
+            if reply._0:
+                return http_codec.response_of(reply._0, key)
+            # The node has withdrawn its offer. The handler has not run, so this does not count.
+            continue
+        error = NOCONNECTION.text if reply._0 in _LOST else reply._0
+        count -= 1
+        if error != NOCONNECTION.text or not count or node == local_node:
+            break
+        log_event("lost", key, node=node)
+    log_event("rejected", key, node=node, error=error)
+    # The panic message is for operators and must not reach the client.
+    return Response(
+        503, f'{{"error":"{error.partition(":")[0]}"}}', (http_codec.request_key_header(key),)
+    )
+
+
+@preemptible_in_callback
+def _handle(me: Process, handler: str, is_local: bool, values: Any) -> Generator[Any, Any, Any]:
+    """Return the serialized response to a request, or `()` if the handler is not offered."""
+    if not is_local and handler not in DECLARED.served:
+        return ()
+    _handling[me] = None
+    me.at_exit(_handling.pop)
+    response = yield from http_codec.handle_request(me, FUNCTIONS[handler, 1][0], values)
+    return http_codec.response_to_wire(response)
+
+
+def start() -> None:
+    """Offer the handlers of this node's servers from now on. Call this when the node starts."""
+    FUNCTIONS[_FUNCTION[:2]] = (_handle, *_FUNCTION[2:])
+    QUERY_HANDLERS["diagnostics"] = events_as_json
+    if _finish_requests not in scheduler.last_hooks:
+        scheduler.before_shutdown(_finish_requests)
+    # The names from an earlier start contain the node's earlier name.
+    while _offers:
+        _offers.popitem()[1].interrupt(SHUTDOWN)
+    DECLARED.served_changed = _update_offers
+    _update_offers()
+
+
+def _update_offers() -> None:
+    for handler in [
+        offered_handler for offered_handler in _offers if offered_handler not in DECLARED.served
+    ]:
+        name = _global_name(handler, api.self_name())
+        withdrawal = spawn(_withdraw, name, _offers.pop(handler))
+        _withdrawals[withdrawal] = None
+        withdrawal.at_exit(_withdrawals.pop)
+    for handler in DECLARED.served:
+        if handler not in _offers:
+            _offers[handler] = spawn(_offer, _global_name(handler, api.self_name()))
+
+
+def _offer(me: Process, name: str) -> Generator[Any, Any, None]:
+    """Hold the global name `name` until this process is stopped."""
+    while (yield from api.register(me, name, me)) and api.whereis(name) is not me:
+        # The registration timed out, or the node's previous incarnation still holds the name.
+        yield from me.sleep(_PAUSE)
+    while True:
+        yield from me.receive()
+
+
+def _withdraw(me: Process, name: str, offer: Process) -> Generator[Any, Any, None]:
+    """Stop `offer`, and return once no peer can send a further request for its name."""
+    try:
+        if api.whereis(name) is offer:
+            # A peer's confirmation arrives after all the requests that it has sent before.
+            yield from api.unregister(me, name)
+    finally:
+        offer.interrupt(SHUTDOWN)
+
+
+async def _finish_requests() -> None:
+    """Wait for in-flight requests during graceful shutdown, as the HTTP server does.
+
+    This includes the requests that peers send before they see the withdrawal of an offer.
+    """
+    with trio.move_on_after(_WITHDRAWAL_TIMEOUT):
+        # The hooks of the servers withdraw the offers, and may run after this one.
+        while processes := [*_offers.values(), *_withdrawals]:
+            await exit_of(processes[0])
+    for process in list(_handling):
+        await exit_of(process)

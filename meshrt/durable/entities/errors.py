@@ -1,0 +1,60 @@
+"""Failed entity calls, and their conversion to `EntityError`."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from meshrt.cluster.wire.statuses import FORBIDDEN, INCOMPATIBLE, UNAUTHENTICATED
+from meshrt.durable.entities.rules import protocol
+from meshrt.values import entity_error
+from meshrt.values.panic import CallPanic
+
+_WITH_TEXT: Final = {
+    protocol.PANICKED: entity_error.Panicked,
+    protocol.REFUSED: entity_error.Refused,
+    INCOMPATIBLE: entity_error.Refused,
+    UNAUTHENTICATED: entity_error.Refused,
+    FORBIDDEN: entity_error.Refused,
+}
+_WITHOUT_TEXT: Final = {
+    protocol.OVERLOADED: entity_error.Overloaded,
+    protocol.UNAVAILABLE: entity_error.Unavailable,
+    protocol.UNKNOWN: entity_error.Unknown,
+}
+_SUMMARIES: Final = {
+    protocol.PANICKED: "panicked",
+    protocol.REFUSED: "was refused",
+    INCOMPATIBLE: "was refused",
+    UNAUTHENTICATED: "was refused",
+    FORBIDDEN: "was refused",
+    protocol.OVERLOADED: "is overloaded",
+    protocol.UNAVAILABLE: "is unavailable",
+    protocol.UNKNOWN: "may or may not have taken effect",
+}
+
+
+class EntityCallFailed(CallPanic):
+    """The panic of a process whose call of `target`, such as `Account.balance`, failed.
+
+    Attributes:
+        status, text: The `protocol` status and the reason.
+        error: The `EntityError` for them.
+    """
+
+    status: int
+
+    def __init__(self, target: str, status: int, text: str) -> None:
+        # A later version of Mesh may have further statuses.
+        status = status if status in _SUMMARIES else protocol.UNKNOWN
+        self.status = status
+        self.text = str(text)
+        variant = _WITH_TEXT.get(status)
+        self.error = _WITHOUT_TEXT[status] if variant is None else variant(str(text))
+        self.crash_site = getattr(text, "crash_site", "")
+        target = target.removeprefix("Main.")
+        super().__init__(f"entity call failed: {target} {_SUMMARIES[status]}: {text}")
+
+    @property
+    def is_permanent(self) -> bool:
+        """Whether the call has panicked or was refused, so that waiting does not help."""
+        return self.status in _WITH_TEXT

@@ -1,0 +1,260 @@
+"""The messages between members, and the limits on their contents.
+
+A member sends a *batch* to a node: its store's identifier, its node name and a tuple of items. An
+item is a hint or one of the tuples in `Item`. Arguments and replies are serialized separately, so a
+value that the receiver cannot decode fails only its own call.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import product
+from types import NoneType
+from typing import Any, Final, NamedTuple
+
+from meshrt.cluster.wire import statuses
+
+MAX_NAME: Final = 512
+"""The maximum size of a key, an `id:` or a timer name, in bytes."""
+MAX_STATE: Final = 1 << 20
+MAX_ARGUMENTS: Final = 1 << 20
+MAX_REPLY: Final = 4 << 20
+
+RETRY_WINDOW: Final = 300.0
+"""The seconds after an unanswered attempt during which the call may be sent again."""
+
+REPLY_LIFETIME: Final = 2 * RETRY_WINDOW
+"""The seconds for which the kept replies of a client, and those of a deleted entity, last."""
+
+NODE_IS_FULL: Final = "MiB of uncommitted data"
+"""The end of the text of `OVERLOADED` if the limit is that of the whole member."""
+
+# The statuses of a reply. After `REDIRECTED`, the caller looks up the owner again and retries.
+OK: Final = statuses.OK
+REDIRECTED: Final = statuses.REDIRECTED
+PANICKED: Final = statuses.PANICKED
+REFUSED: Final = statuses.REFUSED
+OVERLOADED: Final = statuses.OVERLOADED
+# A refusal because of the owner's build. Only a request of a client gets it.
+INCOMPATIBLE: Final = statuses.INCOMPATIBLE
+# The failures that only the caller's own member reports.
+UNAVAILABLE: Final = statuses.UNAVAILABLE
+UNKNOWN: Final = statuses.UNKNOWN
+# The outcome of a long poll whose guard is false. It never leaves the owner.
+PARKED: Final = -1
+
+# Hints only save the receiver from waiting for its next poll of the store.
+CLAIMS_CHANGED: Final = "claims"
+MESSAGES_STORED: Final = "messages"
+
+# The sender is about to stop for a full garbage collection, and asks not to be evicted for it.
+PAUSING: Final = "pausing"
+
+# The sender has stopped, but could not delete its row. It takes over no work.
+STOPPED: Final = "stopped"
+
+# The sender cannot use the store, so its disappearance would not indicate a crash.
+OUTAGE: Final = "outage"
+
+_BATCH_ITEMS: Final = 512
+_BATCH_BYTES: Final = 1 << 20
+
+
+class CallFields(NamedTuple):
+    """The receiver and the contents of a call, which are the same in all of its attempts.
+
+    Attributes:
+        type: The stored name of the entity type.
+        key: The result of `encode_key`.
+        handler, signature: The stored name of the handler, and its types.
+        data: The serialized arguments.
+        id: The caller's `id:`, or None.
+        delay: For a cast with `after:`, its delay in milliseconds. Otherwise None.
+    """
+
+    type: str
+    key: bytes
+    handler: str
+    signature: str
+    data: bytes
+    id: bytes | None = None
+    delay: int | None = None
+
+
+class Request(NamedTuple):
+    """One attempt of a call. It starts with the `CallFields`.
+
+    Attributes:
+        member: The id of the calling member.
+        number: The call's number, which is unique for the member.
+        floor: The lowest number for which the member still awaits a reply from this entity. For a
+            client's call, it is the client's floor.
+        epoch: The epoch in which the caller believes that the receiver owns the shard.
+        timeout: The remaining time, in seconds.
+        is_read_only: Whether the turn fails if it changes anything. The caller is a handler or the
+            Python code of a step, which may run again, and has given no `id:`.
+        is_retained: Whether the row of its `id:` is kept until a turn releases it. This also
+            applies to a row that an earlier request has left.
+        client, client_number: The id of the client for which the member calls, or 0, and the
+            client's number of the call.
+        is_resent: Whether the client has sent the call to another node before.
+        holder: As in `RequestRow`.
+    """
+
+    type: str
+    key: bytes
+    handler: str
+    signature: str
+    data: bytes
+    id: bytes | None = None
+    delay: int | None = None
+    member: int = 0
+    number: int = 0
+    attempt: int = 0
+    floor: int = 0
+    epoch: int = 0
+    timeout: float = float("inf")
+    is_read_only: bool = False
+    is_retained: bool = False
+    client: int = 0
+    client_number: int = 0
+    is_resent: bool = False
+    holder: str = ""
+
+    @property
+    def address(self) -> tuple[str, bytes]:
+        """The entity that receives the request."""
+        return self.type, self.key
+
+
+SITE_SEPARATOR: Final = b"\xff"
+"""The byte between the text of a panic and its position and node. It never occurs in UTF-8."""
+
+
+class Reply(NamedTuple):
+    """The answer to an attempt. `data` is the serialized reply, or the UTF-8 text of a failure."""
+
+    member: int
+    number: int
+    attempt: int
+    status: int
+    data: bytes
+
+
+class Notice(NamedTuple):
+    """The hint that the store has a new cast, or a new timer that is due, for an entity."""
+
+    type: str
+    key: bytes
+    is_cast: bool
+
+
+class Acknowledgement(NamedTuple):
+    """The hint that a client will not repeat its calls with numbers below `floor`."""
+
+    client: int
+    floor: int
+
+
+class Inquiry(NamedTuple):
+    """The question whether the receiver still sees the sender's row. See `standing`."""
+
+    member: int
+    asked_at: float
+
+
+class Answer(NamedTuple):
+    """The answer to an `Inquiry`, whose fields it repeats."""
+
+    member: int
+    asked_at: float
+    is_member: bool
+
+
+class Hint(NamedTuple):
+    """A serialized hint of a higher layer."""
+
+    data: bytes
+
+
+Item = Request | Reply | Notice | Acknowledgement | Inquiry | Answer | Hint | str
+
+_SHAPES: Final[dict[tuple[object, ...], Any]] = {
+    (int, int, int, int, bytes): Reply,
+    (str, bytes, bool): Notice,
+    (int, int): Acknowledgement,
+    (int, float): Inquiry,
+    (int, float, bool): Answer,
+    (bytes,): Hint,
+    **{
+        (
+            str,
+            bytes,
+            str,
+            str,
+            bytes,
+            id_,
+            delay,
+            *[int] * 5,
+            float,
+            bool,
+            bool,
+            int,
+            int,
+            bool,
+            str,
+        ): Request
+        for id_, delay in product((bytes, NoneType), (int, NoneType))
+    },
+}
+
+
+def is_too_large(request: CallFields | Request) -> bool:
+    """Return whether a request exceeds a limit that its sender should have enforced."""
+    # An encoded key starts with a byte for its type.
+    names = max(len(request.key) - 1, len(request.id or b""))
+    return names > MAX_NAME or len(request.data) > MAX_ARGUMENTS
+
+
+def batches(
+    store: str, node: str, items: Sequence[Item]
+) -> Iterator[tuple[str, str, tuple[object, ...]]]:
+    """Split `items` into batches that fit into a message. There is always at least one batch."""
+    batch: list[object] = []
+    size = 0
+    for item in items:
+        if len(batch) == _BATCH_ITEMS or size > _BATCH_BYTES:
+            yield store, node, tuple(batch)
+            batch = []
+            size = 0
+        if isinstance(item, str):
+            batch.append(item)
+        else:
+            batch.append(tuple(item))
+            if isinstance(item, (Request, Reply, Notice, Hint)):
+                size += len(item.key if isinstance(item, Notice) else item.data)
+    yield store, node, tuple(batch)
+
+
+def parse_batch(batch: object) -> tuple[str, str, list[Item]] | None:
+    """Return the store, the node and the items of a received batch, or None if it is malformed.
+
+    Items of an unknown shape are skipped, so that a later version can add some. It can also append
+    fields to a `Request`, a `Reply` or a `Notice`, which this one ignores.
+    """
+    if not isinstance(batch, tuple) or tuple(map(type, batch)) != (str, str, tuple):
+        return None
+    store, node, terms = batch
+    items: list[Item] = []
+    for item in terms:
+        if item.__class__ is str:
+            items.append(item)
+        elif item.__class__ is tuple and (shape := _SHAPES.get(tuple(map(type, item)))):
+            items.append(tuple.__new__(shape, item))
+        elif item.__class__ is tuple:
+            # The shape of an `Acknowledgement` is also the start of that of a `Reply`.
+            for cls in (Request, Reply, Notice):
+                known = item[: len(cls._fields)]
+                if _SHAPES.get(tuple(map(type, known))) is cls:
+                    items.append(cls._make(known))
+    return store, node, items

@@ -1,0 +1,118 @@
+"""`Entity.advance` and `Entity.restart`, which control the entities of a test."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Generator
+from typing import Any, Final
+
+import trio
+
+from meshrt.durable.entities import runtime
+from meshrt.durable.entities.driver import Driver
+from meshrt.durable.entities.rules.turn import RUNNING
+from meshrt.durable.schema.source_names import handler_title
+from meshrt.durable.store.opening import MemoryStore
+from meshrt.process.core.process import Process
+from meshrt.process.core.test_mode import TEST_MODE
+from meshrt.system.wall_clock import wall_clock
+from meshrt.values.calendar.civil import LAST
+from meshrt.values.panic import Panic
+
+MAX_ROUNDS: Final = 20_000
+"""The limit on the stops of one `Entity.advance`, and on its commits with stored messages."""
+
+# A test may return while a step still waits, or while its casts repeat forever.
+_DRAIN_SECONDS: Final = 1.0
+
+
+def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
+    """Move the test's clock from one due timer to the next, until `ms` milliseconds have passed.
+
+    Panics if a stored message has failed since the last call, because it has no caller that could
+    notice. Also panics after `MAX_ROUNDS`.
+    """
+    if TEST_MODE.cluster is not None and (yield from TEST_MODE.cluster.advance(me, ms)):
+        return
+    _require_test(me, "Entity.advance")
+    store = runtime.sandbox().store
+    target = wall_clock.now() + ms
+    if ms < 0 or target > LAST:
+        raise Panic(f"`Entity.advance` cannot move the clock by {ms} ms")
+    is_complete = True
+    stops: Counter[str] = Counter()
+    if runtime.TYPES:
+        is_complete = yield from me.trio(_run_until, runtime.current_driver(), store, target, stops)
+    else:
+        wall_clock.advance_to(target)
+    _raise_errors(store)
+    if not is_complete:
+        cause = "".join(f"The {title} was due {n} times. " for title, n in stops.most_common(1))
+        if store.last_message:
+            cause += f"The last message stored was {handler_title(*store.last_message)}. "
+        raise Panic(
+            f"`Entity.advance` gave up after {MAX_ROUNDS} rounds of casts and timers, with "
+            f"{target - wall_clock.now()} of {ms} ms left. {cause}Advance the clock by less, or "
+            "make the repeated work less frequent"
+        )
+
+
+def finish_test(me: Process) -> Generator[Any, Any, None]:
+    """Handle the messages that are due at the end of a test. Panics if a stored one has failed."""
+    if TEST_MODE.is_active and (driver := runtime.running_driver()):
+        store = runtime.sandbox().store
+        yield from me.trio(_drain, driver, store)
+        _raise_errors(store)
+
+
+async def _drain(driver: Driver, store: MemoryStore) -> None:
+    with trio.move_on_after(_DRAIN_SECONDS):
+        await _run_until(driver, store, wall_clock.now(), Counter())
+
+
+def _raise_errors(store: MemoryStore) -> None:
+    errors = store.errors
+    store.errors = []
+    if errors:
+        raise Panic(f"a stored cast or timer failed: {'; '.join(dict.fromkeys(errors))}")
+
+
+async def _run_until(driver: Driver, store: MemoryStore, target: int, stops: Counter[str]) -> bool:
+    """Handle the messages that are due up to `target`. Return False after `MAX_ROUNDS`.
+
+    `stops` counts the stops at each of the `Driver.due_times`, by its title.
+    """
+    last_round = store.rounds + MAX_ROUNDS
+
+    def is_idle() -> bool:
+        return driver.host.inbox.is_idle and all(check() for check in driver.idle_checks)
+
+    for _ in range(MAX_ROUNDS):
+        driver.host.inbox.scanner.restart()
+        await driver.until(lambda: is_idle() or store.rounds > last_round)
+        if store.rounds > last_round:
+            return False
+        now = wall_clock.now()
+        if now >= target or driver.is_stopped:
+            return True
+        times = [(title, due_time()) for title, due_time in driver.due_times]
+        limit = int(min([target, *[due for _, due in times]]))
+        wall_clock.advance_to(await store.next_due(runtime.TYPES, now, limit))
+        stops.update(title for title, due in times if due <= wall_clock.now())
+    return False
+
+
+def restart(me: Process) -> Generator[Any, Any, None]:
+    """Stop the test's runtime. The next call starts a new one on the same store."""
+    if TEST_MODE.cluster is not None:
+        TEST_MODE.cluster.check_restart()
+    _require_test(me, "Entity.restart")
+    if driver := runtime.running_driver():
+        yield from me.trio(driver.leave)
+
+
+def _require_test(me: Process, function: str) -> None:
+    if not TEST_MODE.is_active:
+        raise Panic(f"`{function}` can be used only in a test")
+    if me in RUNNING:
+        raise Panic(f"`{function}` cannot be used in the handler of an entity")

@@ -1,0 +1,182 @@
+"""The treatment of queries that need a view which is not complete yet.
+
+The catalogue is read through connections of its own, so that no waiting query delays a commit.
+"""
+
+from __future__ import annotations
+
+import re
+from math import inf
+from time import monotonic
+from typing import TYPE_CHECKING, Any, Final
+
+import trio
+
+from meshrt.durable.entities import runtime
+from meshrt.durable.entities.admin.views import NOT_HOSTED, ViewStatus, view_status
+from meshrt.durable.entities.rules.turn import Behaviour, enclosing_turn
+from meshrt.durable.schema.source_names import type_title
+from meshrt.durable.store.interface import StoreError
+from meshrt.durable.store.pools import ViewVersion, may_lack_view, read_views
+from meshrt.durable.store.queries.view_catalogue import version_of
+from meshrt.values import Err
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
+    from contextlib import AbstractAsyncContextManager
+
+    from meshrt.durable.store.tables import SqlStore
+    from meshrt.process.api import Process
+    from meshrt.sql.pool import Pool
+    from meshrt.sql.read_only.session import FailedQuery
+
+
+# The first and the longest interval between two reads of the catalogue, in seconds.
+_FIRST_INTERVAL: Final = 0.01
+_MAX_INTERVAL: Final = 0.25
+
+# Counting the progress reads every key. These are its timeout and the lifetime of its result.
+_STATUS_TIMEOUT: Final = 2.0
+_STATUS_LIFETIME: Final = 5.0
+
+
+class ViewWaits:
+    """The waits of the queries on one store.
+
+    Args:
+        catalogue: A pool on the store's database whose queries do not wait for views.
+        opened_store: Returns a context manager for the store, which no other code is using.
+        timeout: The longest wait, in seconds.
+    """
+
+    def __init__(
+        self,
+        catalogue: Pool,
+        opened_store: Callable[[], AbstractAsyncContextManager[SqlStore]],
+        timeout: float,
+    ) -> None:
+        self._catalogue = catalogue
+        self._opened_store = opened_store
+        self._timeout = timeout
+        # The entity types for which `prepare` has succeeded. Reloaded code can replace one.
+        self.prepared_types: dict[str, Behaviour] = {}
+        self._statuses: list[ViewStatus] = []
+        self._counted_at = -inf
+        self._counting = trio.Lock()
+
+    def prepare(self, me: Process) -> Generator[Any, Any, Err | None]:
+        """Wait until the store exists, and shows exactly this build's views of its entity types.
+
+        This starts the entity runtime only if necessary, so a short program that imports an entity
+        type can read the store of a running one.
+        """
+        types = dict(runtime.TYPES)
+        if (running := runtime.running_driver()) and running.admission.is_complete():
+            # In an outage, reading the catalogue would double the timeout of the query.
+            self.prepared_types = types
+            return None
+        hosted = _hosted_versions()
+        due = monotonic() + self._timeout
+        versions = yield from read_views(me, self._catalogue)
+        complete = {
+            version
+            for version, is_complete in (versions or {}).items()
+            if is_complete and version.type in runtime.TYPES
+        }
+        # The complete versions of one type have the same rows.
+        has_removed_view = {v.type for v in complete} != {v.type for v in hosted}
+        if versions is None or has_removed_view or not complete.issuperset(hosted):
+            driver = runtime.current_driver()
+            admission = driver.admission
+            writer = driver.writer
+
+            def is_decided() -> bool:
+                return admission.is_complete() or driver.host.caller.is_paused
+
+            # A turn can only run after an admission, and a later one must not wait for it.
+            if enclosing_turn(me) is None:
+                yield from me.trio(driver.until, is_decided, max(due - monotonic(), 0))
+                if not admission.is_complete():
+                    reason = writer.refusal or writer.error or "it was not admitted in time"
+                    return Err(f"this program cannot query the store: {reason}")
+        self.prepared_types = types
+        return None
+
+    def recover(self, me: Process, query: FailedQuery) -> Generator[Any, Any, Err | None]:
+        """Wait for the views that a query lacks, as `Policy.recover` describes."""
+        text = query.error._0
+        if not may_lack_view(text):
+            return query.error
+        if (versions := (yield from read_views(me, self._catalogue))) is None:
+            return query.error
+        words = set(re.findall(r"\w+", f"{query.sql} {text}".lower()))
+        hosted = [version for version in _hosted_versions() if version.name in words]
+        missing = [version for version in hosted if not versions.get(version)]
+        if not missing:
+            names = {v.name for v in versions if v.name in words}
+            if incomplete := names - {v.name for v in versions if versions[v]}:
+                name = min(incomplete)
+                types = {v.type for v in versions if v.name == name}
+                if not types <= runtime.TYPES.keys():
+                    return (yield from self._explain(me, name))
+                is_cause = name in re.findall(r"\w+", text.lower())
+                return Err(_removal(name, min(types))) if is_cause else query.error
+            # The view may have been published since the query failed.
+            return None if names and query.is_first and monotonic() < query.due else query.error
+        # The fill needs a turn of every entity, so it may be waiting for the calling handler.
+        if enclosing_turn(me) is None:
+            runtime.current_driver()
+            interval = _FIRST_INTERVAL
+            while (left := query.due - monotonic()) > 0:
+                yield from me.trio(trio.sleep, min(interval, left))
+                interval = min(2 * interval, _MAX_INTERVAL)
+                versions = (yield from read_views(me, self._catalogue)) or {}
+                if not (missing := [version for version in hosted if not versions.get(version)]):
+                    return None
+        return (yield from self._explain(me, missing[0].name))
+
+    def _explain(self, me: Process, name: str) -> Generator[Any, Any, Err]:
+        yield from me.trio(self._count)
+        details = [_progress(s) for s in self._statuses if s.name == name and not s.is_complete]
+        text = ": ".join([f"the view {name} is incomplete", *details[-1:]])
+        return Err(f"{text}. `meshc entities views` shows its progress")
+
+    async def _count(self) -> None:
+        with trio.move_on_after(_STATUS_TIMEOUT):
+            async with self._counting:
+                if monotonic() - self._counted_at >= _STATUS_LIFETIME:
+                    self._counted_at = monotonic()
+                    self._statuses = []
+                    try:
+                        async with self._opened_store() as store:
+                            self._statuses = await view_status(store, limit=1)
+                    except StoreError:
+                        # The error then has no details.
+                        return
+
+
+def _hosted_versions() -> list[ViewVersion]:
+    return [
+        ViewVersion(name, view.definition.name, version_of(view.definition))
+        for name, behaviour in runtime.TYPES.items()
+        if (view := behaviour.view) is not None
+    ]
+
+
+def _removal(name: str, type: str) -> str:
+    view = runtime.TYPES[type].view
+    detail = "no view" if view is None else f"the view {view.definition.name}"
+    return f"this build has no view {name}. Its entity type {type_title(type)} has {detail}"
+
+
+def _progress(status: ViewStatus) -> str:
+    parts = [f"{status.filled} of {status.total} entities are filled"]
+    if not status.is_hosted:
+        parts.append(NOT_HOSTED.capitalize())
+    elif status.waiting_for:
+        nodes = ", ".join(node or "a program that is not a node" for node in status.waiting_for)
+        parts.append(f"It waits for another build to stop on {nodes}")
+    parts += [f"An entity has failed: {failure.error}" for failure in status.failing]
+    if status.problem:
+        parts.append(f"It cannot be published: {status.problem}")
+    return ". ".join(parts)

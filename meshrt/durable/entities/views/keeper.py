@@ -1,0 +1,467 @@
+"""The keeper of a member's views: their creation, withdrawal, publication and removal.
+
+Every member that has a view does all of this, and the catalogue decides their races. Each call runs
+a few short statements between the writer's other operations.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from math import inf
+from typing import Final
+
+from meshrt.durable.entities.admission import BuildRefused, Candidate
+from meshrt.durable.entities.rules.failure_log import FailureLog
+from meshrt.durable.entities.rules.host import Host
+from meshrt.durable.entities.rules.rewrites import Rewrites
+from meshrt.durable.entities.rules.turn import Behaviour
+from meshrt.durable.entities.views.fill import Fill
+from meshrt.durable.entities.views.indexes import IndexChange
+from meshrt.durable.entities.writer import Clock, Writer
+from meshrt.durable.store.interface import StoreError, StoreFailure, ViewChanges, ViewDefinition
+from meshrt.durable.store.queries import view_catalogue as catalogue
+from meshrt.durable.store.queries import view_hosts
+from meshrt.durable.store.queries.view_catalogue import FOREIGN, Entry, Failure, Writing
+from meshrt.durable.store.tables import SqlStore
+from meshrt.process.observe import runtime_metrics as metrics
+
+RETENTION: Final = 3600 * 1000
+"""The milliseconds for which an unused view is kept for a rollback, unless another is complete."""
+
+# The milliseconds between two records that a former name of a view is still in use.
+_USE_INTERVAL: Final = 60 * 1000
+
+# The seconds for which an admission waits for the locks with which the view stays complete. By
+# default, a query of `Entity.database()` takes at most 15.
+_PATIENCE: Final = 20.0
+
+# The seconds after an admission for which a fill keeps a program from exiting.
+_EXIT_DELAY: Final = 2.0
+
+# The longest delay of a change that has failed, in seconds.
+_MAX_BACKOFF: Final = 30.0
+
+# The seconds between two pages of a table that is dropped, in which other nodes can commit.
+_DROP_INTERVAL: Final = 0.02
+
+_TAKEN: Final = f"{catalogue.NAME_TAKEN}. {catalogue.NAME_TAKEN_ADVICE.capitalize()}"
+_LOCKED: Final = "it waits for a query or an open transaction that has read the previous version"
+
+
+class Keeper:
+    """The views of `host`, and those that its build opposes. It adds operations to `writer`."""
+
+    def __init__(self, host: Host, writer: Writer, store: SqlStore, clock: Clock) -> None:
+        self._host = host
+        self._admission = writer.admission
+        self._store = store
+        self._clock = clock
+        self._rewrites = Rewrites(host)
+        self._failure_log = FailureLog(host.log, command="meshc entities views")
+        self._writings: list[Writing] = []
+        # By id: the fills, the views that are complete, and those that the log calls incomplete.
+        self._fills: dict[int, Fill] = {}
+        self._complete: set[int] = set()
+        self._reported: set[int] = set()
+        # By the id of the view, the indexes that this member looks after.
+        self._indexes: dict[int, IndexChange] = {}
+        self._patient_until = inf
+        # For each view whose last change has failed, the time of the next attempt and its delay.
+        self._backoffs: dict[int, tuple[float, float]] = {}
+        self._admitted_at = self._poll_at = self._rests_until = 0.0
+        host.on_fenced.append(self._forget_fills)
+        # On a slow store a poll is always due, so the other work must take turns with it.
+        writer.add_operation("fill", self._poll_due, self._poll_again)
+        writer.add_operation("fill", self._due, self._work)
+
+    def _forget_fills(self) -> None:
+        self._fills = {}
+        self._indexes = {}
+        self._rewrites = Rewrites(self._host)
+
+    # Admission.
+
+    async def admit(self, candidate: Candidate) -> float | None:
+        """Run a `Round` of the admission, which creates the views and withdraws opposed ones."""
+        now = self._clock.now()
+        try:
+            delay = await self._admit(candidate, now < self._patient_until)
+        except StoreError as error:
+            if not _is_lock_timeout(error) or now >= self._patient_until:
+                raise
+            self._patient_until = min(self._patient_until, now + _PATIENCE)
+            if now >= self._patient_until - _PATIENCE + self._host.settings.settling_time:
+                self._host.log(f"this build changes a view, and {_LOCKED}")
+            self._host.caller.restart_default_timeouts(now)
+            return self._host.settings.heartbeat
+        if delay is None:
+            self._patient_until = inf
+        return delay
+
+    async def _admit(self, candidate: Candidate, is_patient: bool) -> float | None:
+        host = self._host
+        store = self._store
+        if self._has_outdated_turns(candidate):
+            # Their rows fit no table any more. The member discards them when it joins again.
+            await store.evict(candidate.member, host.membership.me.seq)
+            return host.settings.heartbeat
+        views = await self._create(candidate, is_patient)
+        if views is None:
+            return 0.0
+        types = [
+            (name, views[name].id, views[name].layout.definition.name)
+            if name in views
+            else (name, 0, "")
+            for name in candidate.types
+        ]
+        if not await view_hosts.register(store, candidate.member, types):
+            return host.settings.heartbeat
+        # Any publication that this read does not show has yet to find the member's records.
+        entries = await catalogue.read(store)
+        self._writings = [Writing(candidate.member, candidate.node, *row) for row in types]
+        for view in views.values():
+            if not await self._take_over(view.id, entries, is_patient):
+                return 0.0
+        for entry in filter(self._opposes, entries):
+            if not await catalogue.withdraw(store, entry):
+                return 0.0
+        if any(map(self._opposes, entries)):
+            # The status shows the most recently used version once all programs have stopped.
+            for view in views.values():
+                await catalogue.record_use(store, view.id)
+        host.views = views
+        self._forget_fills()
+        self._admitted_at = self._clock.now()
+        # Two pages prove that a small or empty type is filled, before the first call.
+        if not await self._poll(entries):
+            return 0.0
+        for fill in list(self._fills.values()):
+            for _ in range(2):
+                await fill.scan(self._rewrites)
+        if any(fill.is_done for fill in self._fills.values()):
+            await self._poll(await catalogue.read(store))
+            if store.is_changing_schema():
+                return 0.0
+        # The member had no shards, so the pages have queued too few entities.
+        self._fills = {id: fill for id, fill in self._fills.items() if fill.is_done}
+        self._rewrites.waiting.clear()
+        self._poll_at = 0.0
+        return None
+
+    async def _take_over(self, id: int, entries: Sequence[Entry], is_patient: bool) -> bool:
+        """Let a version answer with the rows of one that covers it, before that one is withdrawn.
+
+        Returns false if the catalogue must be read again.
+        """
+        by_id = {entry.id: entry for entry in entries}
+        entry = by_id.get(id)
+        if entry is None or entry.version is None:
+            return False
+        if not entry.is_complete:
+            return not await self._inherit(entry, entries)
+        shown = by_id.get(entry.relation or 0)
+        if not is_patient or shown is None or not self._opposes(shown):
+            return True
+        try:
+            await catalogue.publish(self._store, entry, is_patient)
+        except StoreFailure:
+            # `_publish` tries again, and reports the problem.
+            return True
+        return False
+
+    async def _inherit(self, entry: Entry, entries: Sequence[Entry]) -> bool:
+        """Try to complete a version without a fill. Return false if that is impossible."""
+        sources = [other for other in entries if other.is_complete and other.id in entry.marks]
+        if not sources or await self._is_opposed(entry):
+            return False
+        for source in sources:
+            await catalogue.record_use(self._store, source.id)
+        await catalogue.inherit(self._store, entry)
+        return True
+
+    async def _is_opposed(self, entry: Entry) -> bool:
+        # A failover could bring back an opposing member whose eviction is not durable.
+        hosts = await catalogue.read_hosts(self._store, self._host.membership.me.id)
+        return any(host.opposes(entry) for host in hosts)
+
+    def _has_outdated_turns(self, candidate: Candidate) -> bool:
+        """Return whether a turn uses a view that reloaded code has replaced."""
+        return any(
+            entity.pending and _definition(entity.behaviour) != _definition(behaviour)
+            for entity in self._host.owner.entities.values()
+            if (behaviour := candidate.types.get(entity.behaviour.name)) is not None
+        )
+
+    async def _create(self, candidate: Candidate, may_share: bool) -> dict[str, ViewChanges] | None:
+        """Return the views of the candidate's types, or create the first missing one."""
+        store = self._store
+        views = {}
+        entries = {(entry.type, entry.version): entry for entry in await catalogue.read(store)}
+        for name, behaviour in candidate.types.items():
+            if (definition := _definition(behaviour)) is None:
+                continue
+            entry = entries.get((name, catalogue.version_of(definition)))
+            # A program that is already running must not stop for a table that was created since.
+            known = self._host.views.get(name)
+            is_new = known is None or known.layout.definition != definition
+            if is_new and await catalogue.is_foreign(store, definition.name):
+                raise BuildRefused(f"cannot create the {_title(name, definition)}: {_TAKEN}")
+            if entry is None:
+                try:
+                    await catalogue.create(store, name, definition, may_share=may_share)
+                except StoreFailure as error:
+                    if error.is_external or not is_new:
+                        raise
+                    raise BuildRefused(
+                        f"cannot create the {_title(name, definition)}: {error}"
+                    ) from None
+                return None
+            if not entry.has_table:
+                await catalogue.withdraw(store, entry, retires=True)
+                return None
+            views[name] = ViewChanges(entry.id, name, entry.layout, ())
+        return views
+
+    def _opposes(self, entry: Entry) -> bool:
+        return any(writing.opposes(entry) for writing in self._writings)
+
+    # The operations of the writer.
+
+    def _is_active(self) -> bool:
+        return self._admission.is_complete() and not self._host.membership.me.leaving
+
+    def _poll_due(self) -> float:
+        return self._poll_at if self._is_active() else inf
+
+    async def _poll_again(self) -> None:
+        now = self._clock.now()
+        self._poll_at = now + self._host.settings.heartbeat
+        self._failure_log.flush(now)
+        if not await self._poll(await catalogue.read(self._store)):
+            self._admission.repeat()
+
+    def _due(self) -> float:
+        due = inf
+        for change in self._indexes.values():
+            due = min(due, change.due)
+        if self._fills and self._can_fill():
+            for fill in self._fills.values():
+                due = min(due, fill.count_at, max(fill.scan_at, self._rests_until))
+        return due if due == inf or self._is_active() else inf
+
+    def _can_fill(self) -> bool:
+        # The inbox waits for the top-level `let`s, which a view can read, and for the first shards.
+        return not self._rewrites.is_running and self._host.inbox.is_open
+
+    async def _work(self) -> None:
+        now = self._clock.now()
+        rewrites = self._rewrites
+        if change := next((c for c in self._indexes.values() if now >= c.due), None):
+            await change.step()
+            return
+        self._rests_until = max(self._rests_until, now + rewrites.finish_batch(now))
+        if rewrites.failures:
+            await self._record_failures(now)
+        elif fill := next((f for f in self._fills.values() if now >= f.count_at), None):
+            if (count := await fill.count_page()) is not None and count.stale:
+                progress = f"{count.total - count.stale} of {count.total} entities are filled"
+                self._report(fill.view, progress)
+        elif now < self._rests_until:
+            return
+        elif rewrites.waiting:
+            rewrites.start_batch(now)
+        elif fill := next((f for f in self._fills.values() if now >= f.scan_at), None):
+            await fill.scan(rewrites)
+            if fill.is_done:
+                fill.scan_at = inf
+                self._poll_at = 0.0
+
+    async def _record_failures(self, now: float) -> None:
+        failures = self._rewrites.failures
+        self._rewrites.failures = []
+        for view in [fill.view for fill in self._fills.values()]:
+            rows = [Failure(key, error) for (name, key), error in failures if name == view.type]
+            for key, error in rows:
+                self._fills[view.id].on_failed(key)
+                text = f"the view {view.name} is incomplete until it is repaired or deleted"
+                self._failure_log.write((view.type, key), f"{text}: {error}", now)
+            if rows:
+                self._reported.add(view.id)
+                await catalogue.record_failures(self._store, view, rows)
+
+    async def _poll(self, entries: Sequence[Entry]) -> bool:
+        """Act on the catalogue. Return false if a view of this member is gone."""
+        host = self._host
+        now = self._clock.now()
+        by_id = {entry.id: entry for entry in entries if entry.version and entry.has_table}
+        if not all(view.id in by_id for view in host.views.values()):
+            return False
+        hosted = [by_id[view.id] for view in host.views.values()]
+        # The other versions that this member's commits keep current.
+        covered = [e for e in entries if e not in hosted and any(v.id in e.marks for v in hosted)]
+        others = [*filter(self._opposes, entries), *covered]
+        self._complete = {entry.id for entry in hosted if entry.is_served}
+        is_settled = len(self._complete) == len(hosted)
+        interval = host.settings.settling_time if is_settled else host.settings.heartbeat
+        self._poll_at = now + interval if hosted or others else inf
+        hosts = await catalogue.read_hosts(self._store) if hosted or others else []
+        written = {writing.view_id for writing in hosts}
+        targets = []
+        for entry in hosted:
+            self._plan_indexes(entry, entries, hosts)
+            self._report_state(entry, hosts, now)
+            # The fill of a version with fewer columns needs the turns of this member's shards too.
+            versions = [entry, *(e for e in covered if e.table == entry.table and e.id in written)]
+            targets += [v for v in versions if v.version and not any(h.opposes(v) for h in hosts)][
+                :1
+            ]
+        self._fills = {v.id: self._fills[v.id] for v in targets if v.id in self._fills}
+        for entry in targets:
+            await self._advance(entry, entries, written, now)
+        for entry in others:
+            if _is_obsolete(entry, entries, hosts) and self._may_change(entry, now):
+                await self._drop(entry)
+            elif entry.is_complete and entry.id in written and entry.age >= _USE_INTERVAL:
+                await catalogue.record_use(self._store, entry.id)
+        return True
+
+    def _plan_indexes(
+        self, entry: Entry, entries: Sequence[Entry], hosts: Sequence[Writing]
+    ) -> None:
+        """Look after the indexes of a table, if this member is the first of those that write it."""
+        indexes = {other.id: other.indexes for other in entries if other.table == entry.table}
+        writers = [host for host in hosts if host.view_id in indexes]
+        change = self._indexes.pop(entry.id, None)
+        if writers and min(writers).member == self._host.membership.me.id:
+            wanted = {index for host in writers for index in indexes[host.view_id]}
+            if change is None or change.wanted != wanted:
+                change = IndexChange(self._store, self._clock, self._host.log, entry, wanted)
+            change.view = entry
+            self._indexes[entry.id] = change
+
+    def _report_state(self, entry: Entry, hosts: Sequence[Writing], now: float) -> None:
+        nodes = sorted({host.node for host in hosts if host.opposes(entry)})
+        if entry.is_served:
+            if entry.id in self._reported:
+                self._reported.remove(entry.id)
+                self._host.log(f"the view {entry.name} is complete")
+        elif nodes and now - self._admitted_at >= self._host.settings.settling_time:
+            self._report(entry, f"it waits for another build to stop on {', '.join(nodes)}")
+
+    async def _advance(
+        self, entry: Entry, entries: Sequence[Entry], written: set[int], now: float
+    ) -> None:
+        """Take the next step towards the publication of a version that no member opposes."""
+        fill = self._fills.get(entry.id)
+        if fill is not None and fill.view.generation != entry.generation:
+            del self._fills[entry.id]
+            fill = None
+        if entry.is_served and entry.relation in written:
+            self._backoffs.pop(entry.id, None)
+        elif entry.is_complete or (fill is not None and fill.is_done):
+            if self._may_change(entry, now):
+                await self._publish(entry)
+        elif await self._inherit(entry, entries):
+            self._poll_at = 0.0
+        elif fill is not None:
+            # A version that has appeared since can have marked states.
+            fill.view = entry
+        elif not await self._is_opposed(entry):
+            member = self._host.membership.me.id
+            pause = self._host.settings.heartbeat
+            self._fills[entry.id] = Fill(self._store, self._clock, entry, member, pause)
+
+    async def _publish(self, entry: Entry) -> None:
+        problem = _TAKEN
+        if entry.relation != FOREIGN:
+            try:
+                await catalogue.publish(self._store, entry)
+            except StoreError as error:
+                problem = _LOCKED if _is_lock_timeout(error) else str(error)
+            else:
+                self._poll_at = 0.0
+                return
+        # Members that start together compete for the first publication.
+        if self._back_off(entry) or problem != _LOCKED:
+            if not entry.is_served:
+                self._report(entry, problem)
+            if problem != entry.problem:
+                await catalogue.record_problem(self._store, entry, problem)
+
+    async def _drop(self, entry: Entry) -> None:
+        try:
+            if entry.version is None:
+                await catalogue.drop(self._store, entry)
+            else:
+                await catalogue.withdraw(self._store, entry, retires=True)
+        except StoreError as error:
+            self._back_off(entry)
+            if isinstance(error, StoreFailure):
+                self._host.log(f"cannot drop an old version of the view {entry.name}: {error}")
+        else:
+            self._poll_at = min(self._poll_at, self._clock.now() + _DROP_INTERVAL)
+
+    def _may_change(self, entry: Entry, now: float) -> bool:
+        due, _ = self._backoffs.get(entry.id, (0.0, 0.0))
+        return now >= due
+
+    def _back_off(self, entry: Entry) -> bool:
+        """Delay the next change of a view, and return whether the last one has failed too."""
+        _, previous = self._backoffs.get(entry.id, (0.0, 0.0))
+        delay = min(max(2 * previous, self._host.settings.heartbeat), _MAX_BACKOFF)
+        self._backoffs[entry.id] = self._clock.now() + delay, delay
+        return previous > 0
+
+    def _report(self, entry: Entry, text: str) -> None:
+        self._reported.add(entry.id)
+        self._host.log(f"the view {entry.name} is incomplete: {text}")
+
+    # Observation.
+
+    @property
+    def delays_exit(self) -> bool:
+        """Whether a fill or an index is making progress, shortly after the admission."""
+        if self._clock.now() - self._admitted_at >= _EXIT_DELAY:
+            return False
+        if any(c.due < inf and not c.has_failed for c in self._indexes.values()):
+            return True
+        fills = self._fills.values()
+        return not self._poll_at or any(not (fill.is_stalled or fill.is_done) for fill in fills)
+
+    def samples(self) -> Iterator[metrics.Sample]:
+        """Yield the metrics of the build's views."""
+        for view in self._host.views.values():
+            labels = (view.layout.definition.name,)
+            fill = self._fills.get(view.id)
+            yield metrics.ENTITY_VIEW_COMPLETE, labels, int(view.id in self._complete)
+            if view.id in self._complete:
+                yield metrics.ENTITY_VIEW_UNFILLED, labels, 0
+            elif fill is not None and fill.count is not None:
+                yield metrics.ENTITY_VIEW_UNFILLED, labels, fill.count.stale
+
+
+def _is_obsolete(entry: Entry, entries: Sequence[Entry], hosts: Sequence[Writing]) -> bool:
+    """Return whether the version of another build is of no use, not even to a rollback."""
+    written = {host.view_id for host in hosts}
+    if entry.id in written:
+        return False
+    # The next publication replaces the relation. Dropping it instead would lose its grants.
+    if entry.relation == entry.id and any(host.name == entry.name for host in hosts):
+        return False
+    # SQL clients may still query the former name of a view.
+    if entry.is_complete and entry.relation == entry.id:
+        return entry.age >= RETENTION
+    is_replaced = any(e.is_complete and e.type == entry.type and e.id in written for e in entries)
+    return entry.version is None or is_replaced or entry.age >= RETENTION
+
+
+def _is_lock_timeout(error: StoreError) -> bool:
+    return error.is_external and not isinstance(error, StoreFailure)
+
+
+def _definition(behaviour: Behaviour) -> ViewDefinition | None:
+    return None if behaviour.view is None else behaviour.view.definition
+
+
+def _title(type: str, definition: ViewDefinition) -> str:
+    return f"view {definition.name} of {type.removeprefix('Main.')}"

@@ -1,0 +1,117 @@
+"""A long transaction on a store. Every method raises `StoreError`."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Iterator, Sequence
+from typing import Any, Final, NamedTuple
+
+from meshrt.durable.store.bulk.contents import Table
+from meshrt.durable.store.interface import Address
+from meshrt.durable.store.statements import Row
+from meshrt.durable.store.tables import SqlStore
+
+_HIDDEN_ENTRIES: Final = """
+SELECT type, key, stream, start FROM _mesh_store_trims AS trimmed WHERE EXISTS (
+    SELECT 1 FROM _mesh_store_journal WHERE type = trimmed.type AND key = trimmed.key
+    AND stream = trimmed.stream AND position < trimmed.start) LIMIT 1000"""
+
+_TIMER: Final = """
+SELECT 1 FROM _mesh_store_messages
+WHERE {in_buckets} AND type = $1 AND key = $2 AND timer IS NOT NULL LIMIT 1"""
+
+
+class WrongTrim(NamedTuple):
+    """A stream of a journal that still has rows below its recorded `start`."""
+
+    type: str
+    key: bytes
+    stream: str
+    start: int
+
+    @property
+    def reason(self) -> str:
+        """The description for an operator."""
+        return f"_mesh_store_trims hides its rows below the position {self.start}"
+
+
+class Transaction(ABC):
+    """A connection to the database of `store`, for one transaction.
+
+    Call `begin_reading` or `begin_writing` first, and `close` in any case.
+    """
+
+    def __init__(self, store: SqlStore) -> None:
+        self.store = store
+
+    @abstractmethod
+    def begin_reading(self) -> None:
+        """Take a snapshot, which delays no commit."""
+
+    @abstractmethod
+    def begin_writing(self) -> None:
+        """Create the store if it is missing. No other program can use it before `commit`."""
+
+    @abstractmethod
+    def exclude_writers(self) -> None:
+        """Make every other program that writes to the store wait until the transaction is over."""
+
+    @abstractmethod
+    def query(self, sql: str, *parameters: Any) -> list[Row]:
+        """Return the rows of a statement with parameters `$1`, `$2`, …."""
+
+    def look_up(self, sql: str, *parameters: Any) -> list[Row]:
+        """Return the rows of a query that needs an index. Its failure affects no other query."""
+        return self.query(sql, *parameters)
+
+    @abstractmethod
+    def count(self, table: Table) -> int:
+        """Return the number of rows, without relying on an index."""
+
+    @abstractmethod
+    def rows(self, table: Table) -> Iterator[Row]:
+        """Yield the rows in the byte order of their keys, whatever the database's collation is.
+
+        Several of these iterators can be open, and a `StoreFailure` in one does not affect another.
+        """
+
+    @abstractmethod
+    def insert(self, table: Table, rows: Sequence[Row]) -> None:
+        """Insert rows that have no damaged value."""
+
+    def insert_damaged(self, table: Table, row: Row) -> bool:
+        """Insert a row with a damaged value, and return whether the database has kept it as is."""
+        return False
+
+    @abstractmethod
+    def last_message_id(self) -> int:
+        """Return the greatest id that a message has had, or 0."""
+
+    @abstractmethod
+    def skip_message_ids(self, last: int) -> None:
+        """Make the ids of new messages greater than `last`."""
+
+    def has_timer(self, entity: Address) -> bool:
+        """Return whether an entity has a named timer."""
+        sql = _TIMER.format(in_buckets=self.store.in_buckets(entity[1]))
+        return bool(self.look_up(sql, *entity))
+
+    def wrong_trims(self) -> list[WrongTrim]:
+        """Return up to a thousand streams that have rows which no read would find."""
+        return [WrongTrim(*row) for row in self.look_up(_HIDDEN_ENTRIES)]
+
+    def structural_damage(self) -> list[str]:
+        """Return the faults that the database finds in its own pages and indexes."""
+        return []
+
+    @abstractmethod
+    def prepare_commit(self, tables: Sequence[Table]) -> None:
+        """Do the work that remains after the last row was inserted into `tables`."""
+
+    @abstractmethod
+    def commit(self) -> None:
+        """Make the changes durable and visible."""
+
+    @abstractmethod
+    def close(self) -> None:
+        """Abandon any uncommitted changes, and close the connection. It never raises."""

@@ -1,0 +1,114 @@
+"""Read-only pools on the database of a store, for a program's own queries of views."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from meshrt.durable.store.interface import StoreError
+from meshrt.durable.store.opening import MemoryStore, existing_file, is_distributed, postgres_url
+from meshrt.durable.store.view_tables import quote
+from meshrt.sql.read_only.pool import ReadOnlyPool
+from meshrt.sql.read_only.postgres import PrimaryOpener
+from meshrt.sql.read_only.sqlite import CopyOpener, FileOpener
+from meshrt.values import Err
+
+if TYPE_CHECKING:
+    from collections.abc import Generator, Iterable
+
+    from meshrt.durable.store.interface import ViewDefinition
+    from meshrt.process.api import Process
+    from meshrt.sql.database import Dialect
+    from meshrt.sql.instrument import Steps
+    from meshrt.sql.pool import Opener, Pool
+    from meshrt.sql.read_only.session import Policy
+
+
+_CATALOGUE: Final = """
+SELECT type, name, version, complete FROM _mesh_store_views WHERE version IS NOT NULL"""
+
+# A server that is cut off from the others still answers a query that reads no table.
+_QUORUM_CHECK: Final = "SELECT 1 FROM _mesh_store"
+
+# The errors of a missing or an incomplete relation. PostgreSQL keeps the relation of the previous
+# version during a fill, so a query can also fail for a column that is missing or has another type.
+_SYMPTOM: Final = re.compile(r"no such (table|column): |(42P01|55000|42703|42883|42804|22P02)\t")
+
+_SOURCE: Final = r"""(?:\b(?:from|join|table)\b|,)[\s(]*+(?:[\w"`]++\.)?["`\[]?{}\b"""
+_WILDCARD: Final = re.compile(r"\*\s*+(?:,|from\b)|\.\*|\btable\b")
+
+
+class ViewVersion(NamedTuple):
+    """A version of the view `name` of the entity type `type`."""
+
+    type: str
+    name: str
+    version: str
+
+
+class PoolFactory:
+    """The source of the pools on one store. They connect on first use, and create no store.
+
+    Args:
+        setting: A valid value of `MESH_STORE`, or None for the default.
+        memory: The store of a test, which replaces that of `setting`, or None.
+        timeout: The seconds that a query may take.
+    """
+
+    def __init__(self, setting: str | None, memory: MemoryStore | None, timeout: float) -> None:
+        self._setting = setting
+        self._timeout = timeout
+        self._files: FileOpener | None = None
+        self._dialect: Dialect = "sqlite"
+        self._opener: Opener = self._open_file
+        if memory is not None:
+            self._opener = CopyOpener(memory.connection, timeout)
+        elif (url := postgres_url(setting)) is not None:
+            self._dialect = "postgresql"
+            check = _QUORUM_CHECK if is_distributed(setting) else ""
+            self._opener = PrimaryOpener(url, timeout, check)
+
+    def create(self, name: str, size: int, policy: Policy) -> ReadOnlyPool:
+        """Return a new pool of at most `size` connections."""
+        return ReadOnlyPool(name, self._dialect, self._opener, size, policy)
+
+    def _open_file(self, me: Process, seconds: float) -> Steps:
+        if self._files is None:
+            try:
+                self._files = FileOpener(existing_file(self._setting), self._timeout)
+            except StoreError as error:
+                return Err(str(error))
+        return (yield from self._files(me, seconds))
+
+
+def read_views(me: Process, pool: Pool) -> Generator[Any, Any, dict[ViewVersion, bool] | None]:
+    """Return whether each version is complete, or None if the catalogue cannot be read."""
+    result: Any = yield from pool.query(me, _CATALOGUE, ())
+    if isinstance(result, Err):
+        return None
+    return {ViewVersion(*row.values()[:3]): row["complete"] == "1" for row in result._0}
+
+
+def may_lack_view(error: str) -> bool:
+    """Return whether a missing or incomplete view can be the cause of a query's error."""
+    return _SYMPTOM.match(error) is not None
+
+
+def column_checks(definitions: Iterable[ViewDefinition], sql: str, dialect: str) -> list[str]:
+    """Return queries that fail if `sql` could silently miss a column of one of these views.
+
+    A relation lacks the columns that another running build does not write. `*` then omits them,
+    and SQLite takes an unknown name in double quotes for a string.
+    """
+    text = sql.lower()
+    checks = []
+    for name, _, columns, _, _ in definitions:
+        if name not in text or not re.search(_SOURCE.format(re.escape(name)), text):
+            continue
+        names = [quote(column.name) for column in columns]
+        if _WILDCARD.search(text) or (
+            dialect == "sqlite" and any(n.lower() in text for n in names)
+        ):
+            selection = ", ".join(f"{quote(name)}.{column}" for column in names)
+            checks.append(f"SELECT {selection} FROM {quote(name)} LIMIT 0")
+    return checks

@@ -1,0 +1,41 @@
+"""The history of patches for the replays of a node, which it reads once for each version."""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Sequence
+from typing import Any, Final
+from weakref import WeakKeyDictionary
+
+from meshrt.durable.entities.interface.runtime import Driver
+from meshrt.durable.schema.versions import PatchHistory, admitted_versions, patch_history
+from meshrt.durable.workflows import client
+from meshrt.durable.workflows.registry import Workflow
+from meshrt.durable.workflows.rules.journal import PATCH, Entry
+from meshrt.durable.workflows.rules.record import Record
+from meshrt.process.core.process import Process
+
+__mesh_preload__ = ("meshrt.durable.entities.interface.schemas",)
+
+# The inner keys are a workflow, the digest of its version, and that of a run's version.
+_histories: Final[WeakKeyDictionary[Driver, dict[tuple[str, ...], PatchHistory]]] = (
+    WeakKeyDictionary()
+)
+
+
+def patch_history_of(
+    me: Process, driver: Driver, workflow: Workflow, record: Record, entries: Sequence[Entry]
+) -> Generator[Any, Any, PatchHistory]:
+    """Return the history with which this node replays a run. Raises `Stopped`."""
+    build = workflow.version
+    has_history = build.patches or build.deprecated or record.version not in ("", build.digest)
+    if not (has_history or any(entry.operation.kind == PATCH for entry in entries)):
+        return PatchHistory()
+    from meshrt.durable.entities.interface.schemas import read_marks
+
+    histories = _histories.setdefault(driver, {})
+    key = workflow.name, build.digest, record.version
+    if key not in histories:
+        marks = yield from client.query(me, driver, read_marks)
+        versions = admitted_versions(marks, workflow.name)
+        histories[key] = patch_history(versions, build, record.version)
+    return histories[key]

@@ -1,5 +1,0 @@
-"""An operator's access to stored messages. It needs no driver, and is safe while nodes run."""
-
-from meshrt.entities.admin.messages import discard, read, scan
-
-__all__ = ["discard", "read", "scan"]

@@ -1,0 +1,60 @@
+"""The actor runtime on Trio: processes, messages, links, monitors, names and timers.
+
+See `generated-code.md` and `scheduler.md` in docs/internals for the contract with
+compiled code. Trio is imported when a program runs, not when this package is imported.
+
+    core               processes, mailboxes, links, monitors and the scheduler's state
+    scheduling         the dispatcher, preemption and non-blocking output
+    behaviours         services, supervisors and jobs
+    groups             the members of process groups on this node
+    lifecycle          start-up, signal handling, shutdown and the exit status of a program
+    shutdown_deadline  exits a program whose shutdown is stuck
+    offline            runs a program's code in a command, without a scheduler
+    cluster_functions  the registry of `@cluster` functions and clustered routes
+"""
+
+from __future__ import annotations
+
+from meshrt.process.core import spawning
+from meshrt.process.core.instrument import preemption_point
+from meshrt.process.core.pid import Pid
+from meshrt.process.core.process import (
+    NULL_PID,
+    PROCESSES,
+    TIMEOUT,
+    Process,
+    current,
+    local,
+)
+from meshrt.process.core.reason import ExitSignal, Reason
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import FUNCTIONS, register_functions, start_value, terminating
+from meshrt.process.core.suspending import Suspending
+
+# Compiled code calls these. The runtime imports the originals, after which it is not preempted.
+spawn = preemption_point(spawning.spawn)
+spawn_link = preemption_point(spawning.spawn_link)
+spawn_value = preemption_point(spawning.spawn_value)
+spawn_value_link = preemption_point(spawning.spawn_value_link)
+
+__all__ = [
+    "FUNCTIONS",
+    "NULL_PID",
+    "PROCESSES",
+    "TIMEOUT",
+    "ExitSignal",
+    "Pid",
+    "Process",
+    "Reason",
+    "Suspending",
+    "current",
+    "local",
+    "register_functions",
+    "scheduler",
+    "spawn",
+    "spawn_link",
+    "spawn_value",
+    "spawn_value_link",
+    "start_value",
+    "terminating",
+]

@@ -1,0 +1,109 @@
+"""The spans of service calls, casts and jobs, and their propagation to Trio calls.
+
+A handler gets a twin that takes a span as its first argument. A client function uses the twin if
+its caller is in a trace, so the message loop and the path of inline handlers are unchanged.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Generator
+from time import time_ns
+from typing import Any, Final
+
+from meshrt.process.behaviours.service import INSTRUMENT, Handler, Twin
+from meshrt.process.core.instrument import INSTRUMENTS, Work
+from meshrt.process.core.pid import Pid
+from meshrt.process.core.process import Process
+from meshrt.process.core.suspending import Suspending, call
+from meshrt.process.observe.tracing.spans import (
+    CONSUMER,
+    CURRENT,
+    INTERNAL,
+    SERVER,
+    Span,
+    await_in,
+    call_in,
+    parse_context,
+    run_in,
+)
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+
+def install() -> None:
+    """Listen to the events of processes and services until the run ends."""
+    tracer = INSTRUMENT.value = _Tracer()
+    INSTRUMENTS.append(tracer)
+
+
+class _Tracer:
+    """The `ServiceInstrument` and `ProcessInstrument` of tracing."""
+
+    def __init__(self) -> None:
+        self.senders: Container[object] = CURRENT
+
+    def request_started(self, handler: Handler, sender: object) -> tuple[Twin, Span]:
+        twin, parent = handler.twin or _TracedTwin(handler), CURRENT[sender]
+        if handler.replies and not parent.trace[1]:
+            # A trace that is not sampled records nothing, so its calls can share one span.
+            return twin, parent
+        return twin, Span(parent, twin.title, twin.kind)
+
+    def request_received(self, handler: Handler, context: str) -> tuple[Twin, Span] | None:
+        if (parent := parse_context(context)) is None:
+            return None
+        twin = handler.twin or _TracedTwin(handler)
+        return twin, Span(parent, twin.title, twin.kind)
+
+    def job_started(self, owner: Pid, work: Work) -> Work:
+        if (parent := CURRENT.get(owner)) is None:
+            return work
+        function, arguments = work
+        span = Span(parent, _job_name(function, *arguments), INTERNAL)
+        return _TRACED_JOB, (span, function, *arguments)
+
+    def trio_call_started(self, process: Pid, work: Work) -> Work:
+        span = CURRENT.get(process)
+        return work if span is None else (await_in, (span, work[0], *work[1]))
+
+
+class _TracedTwin(Twin):
+    """The new `twin` of `plain`. It runs the handler in the span that is its first argument."""
+
+    __slots__ = ("kind", "title")
+
+    def __init__(self, plain: Handler) -> None:
+        function, enter = plain.function, run_in if plain.suspends else call_in
+
+        @preemptible_in_callback
+        def handle(me: Process, state: Any, span: Span, *arguments: Any) -> Any:
+            if span.trace[1] and not span.end:
+                span.queue_time = time_ns() - span.start
+            return enter(span, function, me, state, *arguments)
+
+        super().__init__(plain, handle)
+        plain.twin = self
+        self.title = f"{plain.service.name.removeprefix('Main.')}.{plain.name}"
+        self.kind = SERVER if plain.replies else CONSUMER
+
+    def record_failure(self, arguments: tuple[Any, ...], reason: str) -> None:
+        """Finish the span of a failed call, because its handler may never start or return."""
+        span: Span = arguments[0]
+        span.fail(reason)
+        span.finish()
+
+
+def _run_job(me: Process, span: Span, *work: Any) -> Generator[Any, Any, Any]:
+    return run_in(span, call, me, *work)
+
+
+_TRACED_JOB: Final = Suspending(_run_job)
+
+
+def _job_name(*work: Any) -> str:
+    """Return the name of the program's function, which `meshrt.process.multicore` passes as an argument."""
+    for value in work:
+        function = value.generator if value.__class__ is Suspending else value
+        if "__mesh__" in getattr(function, "__globals__", ()):
+            name: str = function.__code__.co_name
+            return name if name.isidentifier() and "<" not in function.__qualname__ else "Job"
+    return "Job"

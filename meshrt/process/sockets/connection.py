@@ -1,0 +1,258 @@
+"""Buffered, non-blocking stream sockets that the reactor drives.
+
+Reading pauses while the application does not need more input, which limits how far a client can
+send ahead. Output that the socket does not accept immediately is buffered until the socket is
+writable again.
+"""
+
+from __future__ import annotations
+
+import socket
+from time import monotonic
+from typing import TYPE_CHECKING, Any, ClassVar, Final
+
+from meshrt.process.sockets.reactor import BROKEN, NEVER, READ, WRITE, Reactor
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+CHUNK: Final = 65536
+"""The maximum number of bytes in one read."""
+
+# Limits for a lingering close: how long, in seconds, and how many bytes of input are discarded.
+_LINGER: Final = 2.0
+_LINGER_BYTES: Final = 64 << 20
+
+STALLED: Final = 60.0
+"""The write timeout: seconds for which a client may leave pending output unread."""
+
+BEFORE_SEND: Final[list[Callable[[Connection, bytes], None]]] = []
+"""Hooks that see the data of each `send`, even on a closed connection."""
+
+
+# The shared empty output buffer. It is never mutated, because `send` allocates a new buffer.
+_NOTHING: Final = bytearray()
+
+
+class Connection:
+    """A buffered connection that is registered with the reactor.
+
+    Attributes:
+        buffer: The input that has been read but not consumed.
+        unsent: The output that the socket has not accepted yet.
+        due: The monotonic time, in seconds, at which `overdue` is called.
+        at_eof: Whether the input has reached EOF.
+        receive, transmit: The socket's `recv` and `send`. They raise BlockingIOError, or another
+            OSError if the connection is lost. Hot paths load them into a local variable first,
+            which speeds up the call.
+    """
+
+    __slots__ = (
+        "_discard",
+        "_events",
+        "_number",
+        "_reactor",
+        "at_eof",
+        "buffer",
+        "due",
+        "receive",
+        "socket",
+        "transmit",
+        "unsent",
+    )
+
+    stalled: ClassVar[float] = STALLED
+    """The write timeout for this kind of connection, in seconds."""
+
+    receive: Callable[[int], bytes]
+    transmit: Callable[[Any], int]
+    unsent: bytearray
+
+    def __init__(self, reactor: Reactor, stream: Any, seconds: float) -> None:
+        self.socket = stream
+        self.receive = stream.recv
+        self.transmit = stream.send
+        self.buffer = b""
+        self.unsent = _NOTHING
+        self.at_eof = False
+        self.due = monotonic() + seconds
+        self._discard = 0
+        self._reactor = reactor
+        self._number = number = stream.fileno()
+        self._events = READ
+        reactor.add(number, self, READ)
+
+    # Hooks for subclasses.
+
+    def on_data(self) -> None:
+        """Handle new input in `buffer`."""
+
+    def on_eof(self) -> None:
+        """Handle EOF: the client has shut down its side, or the connection is lost."""
+
+    def on_flushed(self) -> None:
+        """React to the output buffer becoming empty."""
+
+    def on_closed(self) -> None:
+        """Clean up after the socket has been closed."""
+
+    # Reactor callbacks.
+
+    def ready(self, events: int) -> None:
+        # In the common case the socket is only readable, and these checks are skipped.
+        if events != READ or self._events != READ:
+            if events & WRITE and self.unsent:
+                self._flush()
+            if self._events < 0 or not events & ~WRITE:
+                return
+            if not self._events & READ:
+                # Reading is paused, so only the event mask reveals a broken connection.
+                if events & BROKEN:
+                    self.close()
+                return
+        receive = self.receive
+        try:
+            data = receive(CHUNK)
+        except BlockingIOError:
+            return
+        except OSError:
+            self.close()
+            return
+        if data and not self._discard:
+            self.buffer = self.buffer + data if self.buffer else data
+            self.on_data()
+        else:
+            self.handle_read(data)
+
+    def handle_read(self, data: bytes) -> None:
+        """Process the result of a read. Empty `data` means EOF."""
+        if self._discard:
+            self._discard -= len(data)
+            if not data or self._discard <= 0:
+                self.close()
+        elif data:
+            self.buffer = self.buffer + data if self.buffer else data
+            self.on_data()
+        else:
+            self.at_eof = True
+            self.watch(False)
+            self.on_eof()
+
+    def overdue(self, now: float) -> None:
+        self.close()
+
+    def watch(self, reading: bool) -> None:
+        """Resume or pause reading, and wait for writability if output is pending."""
+        events = (READ if reading and not self.at_eof else 0) | (WRITE if self.unsent else 0)
+        if events != self._events >= 0:
+            self._events = events
+            self._reactor.change(self._number, events)
+
+    @property
+    def reading(self) -> bool:
+        """Whether reading is enabled."""
+        return self._events & READ != 0
+
+    @property
+    def expecting(self) -> bool:
+        """Whether the client may have sent input that has not been consumed."""
+        return bool(self.buffer) or not self.reading
+
+    @property
+    def finishing(self) -> bool:
+        """Whether the connection is closed or is closing gracefully."""
+        return self._discard != 0 or self.closed
+
+    @property
+    def closed(self) -> bool:
+        """Whether the socket is closed."""
+        return self._events < 0
+
+    def send(self, data: bytes) -> None:
+        """Send `data`, buffering any part that the socket does not accept immediately.
+
+        Does nothing if the connection is closed.
+        """
+        if BEFORE_SEND:
+            for hook in BEFORE_SEND:
+                hook(self, data)
+        if self.unsent:
+            self.unsent += data
+            return
+        if self._events < 0:
+            return
+        transmit = self.transmit
+        try:
+            sent = transmit(data)
+        except BlockingIOError:
+            sent = 0
+        except OSError:
+            self.close()
+            return
+        if sent < len(data):
+            self.unsent = bytearray(memoryview(data)[sent:])
+            self.watch(self.reading)
+
+    def _flush(self) -> None:
+        try:
+            sent = self.transmit(self.unsent)
+        except BlockingIOError:
+            return
+        except OSError:
+            self.close()
+            return
+        if self.due != NEVER:
+            self.due = max(self.due, monotonic() + self.stalled)
+        # This is cheap, because a bytearray drops a prefix without moving the remaining bytes.
+        del self.unsent[:sent]
+        if not self.unsent:
+            self.unsent = _NOTHING
+            self.watch(self.reading)
+            if self._discard:
+                self.finish()
+            else:
+                self.on_flushed()
+
+    def finish(self, lingering: bool = True) -> None:
+        """Flush the pending output and close the connection.
+
+        Closing a socket that has unread or in-flight input causes a TCP reset, and the client can
+        then lose the response. With `lingering`, input is discarded for a short time before the
+        close, so that the client can read the response.
+        """
+        if self._events < 0:
+            return
+        if self.unsent:
+            self.buffer = b""
+            self._discard = _LINGER_BYTES
+            self.due = monotonic() + STALLED
+            self.watch(True)
+            return
+        if not lingering or self.at_eof:
+            self.close()
+            return
+        try:
+            self.socket.shutdown(socket.SHUT_WR)
+        except OSError:
+            self.close()
+            return
+        self.buffer = b""
+        self._discard = _LINGER_BYTES
+        self.due = monotonic() + _LINGER
+        self.watch(True)
+
+    def detach(self) -> Any:
+        """Unregister the socket from the reactor and return it, still open."""
+        self._events = -1
+        self._reactor.remove(self._number)
+        return self.socket
+
+    def close(self) -> None:
+        """Close the socket immediately, discarding buffered data."""
+        if self._events >= 0:
+            self._events = -1
+            self._reactor.remove(self._number)
+            self.socket.close()
+            self.buffer = b""
+            self.unsent = _NOTHING
+            self.on_closed()

@@ -1,0 +1,152 @@
+"""TLS sockets for the reactor.
+
+The handshake is non-blocking, so a stalled client does not delay other clients. The reactor cannot
+see decrypted data that is buffered inside OpenSSL, so each read drains that buffer.
+"""
+
+from __future__ import annotations
+
+import ssl
+from collections.abc import Callable
+from functools import partial
+from time import monotonic
+from typing import TYPE_CHECKING, Any, Final
+
+from meshrt.process.sockets.reactor import READ, WRITE, Reactor
+from meshrt.system import log
+from meshrt.system.os_errors import system_text
+from meshrt.values.panic import StartupFailure
+
+if TYPE_CHECKING:
+    from meshrt.process.sockets.renewal import Renewable
+
+HANDSHAKE: Final = 10.0
+"""The TLS handshake timeout, in seconds."""
+
+
+def context(certificate: str, key: str) -> Renewable[ssl.SSLContext]:
+    """Return a server context that follows the PEM files of a certificate chain and its key.
+
+    If they cannot be loaded, report the reason on standard error and raise `StartupFailure`.
+    """
+    # Servers without TLS should not pay for importing `cryptography`.
+    from meshrt.process.sockets.renewal import Renewable
+
+    try:
+        return Renewable(partial(_load, certificate, key), (certificate,), key, _report)
+    except (OSError, ValueError) as failure:
+        reason = str(failure) if isinstance(failure, ssl.SSLError) else system_text(failure)
+        log.report(
+            "error", "mesh.crash", f"Failed to load TLS certificates: {reason}", prefix=log.PREFIX
+        )
+        raise StartupFailure from None
+
+
+def _report(text: str) -> None:
+    log.report("warning", "mesh.http", text, prefix=log.PREFIX)
+
+
+def _load(certificate: str, key: str) -> ssl.SSLContext:
+    server_context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    server_context.minimum_version = ssl.TLSVersion.TLSv1_2
+    server_context.set_alpn_protocols(["http/1.1"])
+    # Prevent OpenSSL from prompting for the password of an encrypted key.
+    server_context.load_cert_chain(certificate, key, password=_no_password)
+    return server_context
+
+
+def _no_password() -> str:
+    raise ValueError("the private key is encrypted")
+
+
+class EncryptedSocket:
+    """A wrapper for `SSLSocket` that raises BlockingIOError like an ordinary non-blocking
+    socket.
+    """
+
+    __slots__ = ("_stream", "close", "fileno", "getpeername", "shutdown")
+
+    def __init__(self, stream: ssl.SSLSocket) -> None:
+        self._stream = stream
+        self.close = stream.close
+        self.fileno = stream.fileno
+        self.getpeername = stream.getpeername
+        self.shutdown = stream.shutdown
+
+    def recv(self, size: int) -> bytes:
+        """Return the available data, or `b""` at EOF. The result may be longer than `size`."""
+        stream = self._stream
+        try:
+            data = stream.recv(size)
+            while stream.pending():
+                data += stream.recv(size)
+        except (ssl.SSLWantReadError, ssl.SSLWantWriteError):
+            raise BlockingIOError from None
+        except (ssl.SSLZeroReturnError, ssl.SSLEOFError):
+            return b""
+        return data
+
+    def send(self, data: Any) -> int:
+        """Send as much of `data` as possible, and return the number of bytes sent."""
+        taken = 0
+        view = memoryview(data)
+        try:
+            # Each call writes one TLS record.
+            while taken < len(view):
+                taken += self._stream.send(view[taken:])
+        except (ssl.SSLWantReadError, ssl.SSLWantWriteError):
+            if not taken:
+                raise BlockingIOError from None
+        return taken
+
+
+class Handshake:
+    """A server-side TLS handshake in progress. Calls `on_success(socket)` when it completes.
+
+    The handshake is a key of `pending` until it completes or fails.
+    """
+
+    __slots__ = ("_on_success", "_pending", "_reactor", "_stream", "due")
+
+    def __init__(
+        self,
+        reactor: Reactor,
+        stream: ssl.SSLSocket,
+        on_success: Callable[[EncryptedSocket], object],
+        pending: dict[Handshake, None],
+    ) -> None:
+        self.due = monotonic() + HANDSHAKE
+        self._on_success = on_success
+        self._reactor = reactor
+        self._stream = stream
+        self._pending = pending
+        reactor.add(stream.fileno(), self, READ)
+        pending[self] = None
+
+    def ready(self, _events: int) -> None:
+        """Continue the handshake."""
+        try:
+            self._stream.do_handshake()
+        except ssl.SSLWantReadError:
+            self._reactor.change(self._stream.fileno(), READ)
+        except ssl.SSLWantWriteError:
+            self._reactor.change(self._stream.fileno(), WRITE)
+        except OSError:
+            # The client does not speak TLS, or does not trust the certificate.
+            self.close()
+        else:
+            self._unregister()
+            self._on_success(EncryptedSocket(self._stream))
+
+    def overdue(self, _now: float) -> None:
+        """Abort the handshake after a timeout."""
+        self.close()
+
+    def close(self) -> None:
+        """Abort the handshake and close the socket."""
+        self._unregister()
+        self._stream.close()
+
+    def _unregister(self) -> None:
+        self._pending.pop(self, None)
+        self._reactor.remove(self._stream.fileno())

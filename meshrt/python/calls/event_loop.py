@@ -1,0 +1,148 @@
+"""The asyncio loop of a program or a worker, and blocking waits for it.
+
+All async Python code shares one loop in a dedicated thread. State that a library retains between
+calls, such as connections, therefore stays usable.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+from collections.abc import Awaitable, Callable
+from concurrent.futures import Future
+from contextlib import suppress
+from functools import partial
+from typing import Any, Final
+
+from meshrt.python.calls.thread_state import THREAD, WAITING_THREAD
+from meshrt.system.forking import after_fork
+
+_THREAD_NAME: Final = "mesh-asyncio"
+
+_loop: asyncio.AbstractEventLoop | None = None
+_starting = threading.Lock()
+
+# The loop has only weak references to its tasks.
+_tasks: Final[set[asyncio.Task[None]]] = set()
+
+_Request = tuple[Callable[[], Awaitable[Any]], Future[Any]]
+
+
+def loop(
+    create: Callable[[], asyncio.AbstractEventLoop] = asyncio.new_event_loop,
+) -> asyncio.AbstractEventLoop:
+    """Return the loop, which `create` makes on first use. Any thread may call this."""
+    global _loop
+    with _starting:
+        if _loop is None:
+            new = create()
+            threading.Thread(
+                target=_run, args=(new, _tasks), name=_THREAD_NAME, daemon=True
+            ).start()
+            _loop = new
+        return _loop
+
+
+def discard_closed_loop() -> None:
+    """Unset this thread's event loop if it is closed, so that a later call does not get it."""
+    # `get_event_loop` would create a loop in the main thread, which forked children would share.
+    policy = getattr(asyncio.events, "_event_loop_policy", None)
+    current = getattr(getattr(policy, "_local", None), "_loop", None)
+    if current is not None and current.is_closed():
+        asyncio.set_event_loop(None)
+
+
+def _forget_loop() -> None:
+    global _loop, _starting
+    _loop = None
+    _starting = threading.Lock()
+
+
+after_fork(_forget_loop)
+
+
+def _run(loop: asyncio.AbstractEventLoop, _retained: object) -> None:
+    # This frame outlives the module, so that the program's exit reports no destroyed task.
+    while True:
+        # These exceptions also stop the loop. The task's caller has been notified, so restart it.
+        with suppress(SystemExit, KeyboardInterrupt):
+            loop.run_forever()
+
+
+class Portal:
+    """One asyncio task that runs async functions for blocking code, until it is closed.
+
+    Task groups, timeouts and context variables require that all parts of an async generator or
+    context manager run in the same task. The task inherits its creator's context variables.
+    It awaits `finish()` after its last request.
+    """
+
+    def __init__(self, finish: Callable[[], Awaitable[Any]] | None = None) -> None:
+        self._finish = finish
+        self._finished: Future[Any] = Future()
+        self._loop = loop()
+        self._requests: asyncio.Queue[_Request | None] = asyncio.Queue()
+        self._waiting: list[int] = []
+        self._loop.call_soon_threadsafe(self._start)
+
+    def call(self, function: Callable[[], Awaitable[Any]]) -> Any:
+        """Return `await function()`. The exit of the process that this thread serves cancels it."""
+        if threading.current_thread().name == _THREAD_NAME:
+            raise RuntimeError("async code cannot block on other async code; await it in Python")
+        if self._finished.done():
+            raise RuntimeError("the step that opened this async generator is over")
+        result: Future[Any] = Future()
+        self._waiting.append(threading.get_ident())
+        self._loop.call_soon_threadsafe(self._requests.put_nowait, (function, result))
+        # The second hop lets the task take the request first.
+        cancel = partial(
+            self._loop.call_soon_threadsafe, self._loop.call_soon, self._cancel, result
+        )
+        if THREAD.call is not None:
+            THREAD.call.on_abandon(cancel)
+        try:
+            return result.result()
+        finally:
+            self._waiting.clear()
+            if not result.done():
+                cancel()
+            # The traceback of an error refers to this frame.
+            del result, cancel
+
+    def close(self) -> None:
+        """Let the task finish."""
+        self._loop.call_soon_threadsafe(self._requests.put_nowait, None)
+
+    def join(self) -> None:
+        """Close the portal, and block until `finish` has returned. Raises its exception."""
+        self.close()
+        self._finished.result()
+
+    # These methods run in the asyncio thread.
+
+    def _start(self) -> None:
+        WAITING_THREAD.set(self._waiting)
+        self._task = self._loop.create_task(self._serve())
+        _tasks.add(self._task)
+        self._task.add_done_callback(_tasks.discard)
+
+    def _cancel(self, result: Future[Any]) -> None:
+        if not result.done():
+            self._task.cancel()
+
+    async def _serve(self) -> None:
+        while True:
+            # A context manager can cancel its task while the Mesh code of its body runs.
+            with suppress(asyncio.CancelledError):
+                if (request := await self._requests.get()) is None:
+                    break
+                await _complete(*request)
+        if self._finish is not None:
+            await _complete(self._finish, self._finished)
+
+
+async def _complete(function: Callable[[], Awaitable[Any]], result: Future[Any]) -> None:
+    try:
+        result.set_result(await function())
+    except BaseException as failure:
+        result.set_exception(failure)

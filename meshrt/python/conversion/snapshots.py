@@ -1,0 +1,63 @@
+"""Detection of the changes that Python code makes to the converted fields of a record."""
+
+from __future__ import annotations
+
+from collections import deque
+from operator import is_
+
+from meshrt.python.conversion.bound_classes import BOUND_ATTRIBUTES
+from meshrt.values import Err, Ok, Some
+from meshrt.values.structural import LEAVES
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+    from typing import Any
+
+__mesh_preemptible__ = True
+
+
+class Snapshot:
+    """A newly converted `value`, with a shallow copy of each container in it.
+
+    It does not look inside `records`, which have their own snapshots.
+    """
+
+    __slots__ = ("copies", "records", "value")
+
+    def __init__(self, value: Any) -> None:
+        self.value = value
+        self.copies: dict[int, tuple[Any, list[Any]]] = {}
+        self.records: list[Any] = []
+        pending = [value]
+        for item in pending:
+            if hasattr(type(item), "mesh_snapshots"):
+                self.records.append(item)
+            elif id(item) not in self.copies and (parts := _parts(item)) is not None:
+                self.copies[id(item)] = item, parts
+                pending += [part for part in parts if type(part) not in LEAVES]
+
+
+def has_changed(snapshots: Iterable[Snapshot]) -> bool:
+    """Return whether a container differs from its copy, at any depth that Python has read."""
+    pending = list(snapshots)
+    for snapshot in pending:
+        for container, before in snapshot.copies.values():
+            after = _parts(container) or ()
+            if len(before) != len(after) or not all(map(is_, before, after)):
+                return True
+        for record in snapshot.records:
+            pending += record.mesh_snapshots.values()
+    return False
+
+
+def _parts(value: Any) -> list[Any] | None:
+    cls = type(value)
+    if cls in (list, tuple, set, deque):
+        return [*value]
+    if cls is dict:
+        return [*value, *value.values()]
+    if cls in (Ok, Err, Some):
+        return [value._0]
+    names = BOUND_ATTRIBUTES.get(cls)
+    return None if names is None else [getattr(value, name, None) for name in names]

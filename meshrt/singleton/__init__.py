@@ -1,1 +1,0 @@
-"""Cluster singletons. `manager` has the process that each node runs for a singleton."""

@@ -1,0 +1,43 @@
+"""Broken-down local time."""
+
+from __future__ import annotations
+
+from meshrt.values.calendar.civil import DAY, civil_from_days, days_from_civil, to_microseconds
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from meshrt.values.calendar.civil import Instant
+
+__mesh_preemptible__ = True
+
+
+class Moment:
+    """The calendar date and time of day of an instant in some time zone.
+
+    Attributes:
+        offset: The offset from UTC in seconds, positive east of Greenwich.
+        zone: The abbreviation of the time zone, such as `CEST`.
+    """
+
+    __slots__ = (
+        *("day", "days", "hour", "microsecond", "minute", "month", "offset", "second", "year"),
+        "zone",
+    )
+
+    def __init__(self, instant: Instant, offset: int = 0, zone: str = "UTC") -> None:
+        self.offset = offset
+        self.zone = zone
+        self.days, rest = divmod(to_microseconds(instant) + offset * 1_000_000, DAY * 1000)
+        self.year, self.month, self.day = civil_from_days(self.days)
+        seconds, self.microsecond = divmod(rest, 1_000_000)
+        minutes, self.second = divmod(seconds, 60)
+        self.hour, self.minute = divmod(minutes, 60)
+
+    @property
+    def weekday(self) -> int:
+        """The day of the week, from 1 (Monday) to 7 (Sunday)."""
+        return (self.days + 3) % 7 + 1
+
+    @property
+    def day_of_year(self) -> int:
+        return self.days - days_from_civil(self.year, 1, 1) + 1

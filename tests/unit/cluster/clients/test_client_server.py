@@ -1,0 +1,271 @@
+"""The limits of a node's server for clients, with fake connections."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Awaitable, Callable, Generator
+from dataclasses import replace
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+import trio
+from trio.testing import wait_all_tasks_blocked
+
+from meshrt.cluster.clients.gateway import server as client_server
+from meshrt.cluster.clients.gateway.operations import OPERATIONS
+from meshrt.cluster.clients.gateway.server import MAX_TOTAL_UNREAD, MAX_UNREAD, ClientServer
+from meshrt.cluster.clients.gateway.window import INITIAL_CREDIT, MAX_CREDIT, TICK, Window
+from meshrt.cluster.wire.messages import (
+    ClientAcknowledgement,
+    ClientCancel,
+    ClientRequest,
+    Goodbye,
+    Incarnation,
+    Message,
+    Send,
+)
+from meshrt.cluster.wire.statuses import (
+    FORBIDDEN,
+    INCOMPATIBLE,
+    OK,
+    OVERLOADED,
+    REDIRECTED,
+    UNKNOWN,
+)
+from meshrt.cluster.wire.tokens import Claims
+from meshrt.durable.entities import gateway, runtime  # noqa: F401 - `gateway` registers its operations
+from meshrt.durable.store.shards import shards_of
+from meshrt.process.core.current_node import CURRENT_NODE
+from meshrt.process.core.entity_runtime import ENTITIES
+from meshrt.process.core.process import PROCESSES, Process
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.test_mode import TEST_MODE
+from meshrt.program.startup import run
+from tests.unit.cluster.clients.fake_connection import FakeConnection
+
+
+def request(number: int, operation: str = "hello", *arguments: object) -> ClientRequest:
+    return ClientRequest(number, operation, arguments, None, 1, 0, None, ())
+
+
+async def connect(server: ClientServer, size: int = 0, claims: Claims | None = None) -> Any:
+    connection: Any = FakeConnection()
+    connection.peer = replace(connection.peer, claims=claims)
+    connection.size = size
+    scheduler.nursery.start_soon(server.serve, connection)
+    await wait_all_tasks_blocked()
+    return connection
+
+
+async def statuses(connection: FakeConnection, *messages: Message) -> list[int]:
+    """Deliver `messages`, and return the statuses of the replies."""
+    connection.sent.clear()
+    connection.receive(*messages)
+    await wait_all_tasks_blocked()
+    return [reply.status for reply in connection.sent]
+
+
+def with_server(test: Callable[[ClientServer, pytest.MonkeyPatch], Awaitable[None]]) -> Any:
+    def run_test(monkeypatch: pytest.MonkeyPatch) -> None:
+        monkeypatch.setitem(OPERATIONS, "wait", lambda me, *_: me.receive())
+        monkeypatch.setitem(OPERATIONS, "crash", lambda *_: [][0])
+        monkeypatch.setattr(TEST_MODE, "is_active", True)
+
+        def main(me: Process) -> Generator[Any, Any, None]:
+            server = ClientServer(lambda _text: None)
+            try:
+                yield from me.trio(test, server, monkeypatch)
+            finally:
+                server.disconnect_all("the test is over")
+
+        assert run(main) == 0
+
+    return run_test
+
+
+@with_server
+async def test_bad_request_fails_alone(server: ClientServer, _: pytest.MonkeyPatch) -> None:
+    client, hostile = await connect(server), await connect(server)
+    requests = [request(1, "crash"), request(2, "other"), request(3, "entity.call", 1), request(4)]
+    await statuses(client, *requests)
+    by_number = {reply.request: reply.status for reply in client.sent}
+    assert by_number == {1: UNKNOWN, 2: INCOMPATIBLE, 3: INCOMPATIBLE, 4: OK}
+    await statuses(hostile, Send(1, 1, "message"))
+    assert hostile.closed and not client.closed
+
+
+@with_server
+async def test_open_requests_are_limited(server: ClientServer, patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(client_server, "MAX_REQUESTS", 2)
+    patch.setattr(client_server, "MAX_REQUEST_BYTES", 10)
+    many, large = await connect(server), await connect(server)
+    assert await statuses(many, request(1, "wait"), request(2, "wait"), request(3)) == [OVERLOADED]
+    assert await statuses(large, request(1, "wait", bytes(10)), request(2)) == [OVERLOADED]
+    assert await statuses(large, ClientCancel(1), request(3)) == [OK]
+    many.abort("reset")
+    await wait_all_tasks_blocked()
+    assert len(PROCESSES) == 1 and len(server.statuses()) == 1
+
+
+@with_server
+async def test_texts_count_towards_the_size_of_requests(
+    server: ClientServer, patch: pytest.MonkeyPatch
+) -> None:
+    patch.setattr(client_server, "MAX_REQUEST_BYTES", 10)
+    for large in (
+        request(1, "wait", ("x" * 10,)),
+        request(1, "wait", ((),)),
+        replace(request(1, "wait"), trace="x" * 10),
+        replace(request(1, "wait"), lost_nodes=(Incarnation("x" * 10, 1),)),
+    ):
+        assert await statuses(await connect(server), large, request(2)) == [OVERLOADED]
+
+
+@with_server
+async def test_flood_of_acknowledgements_is_not_passed_on(
+    server: ClientServer, patch: pytest.MonkeyPatch
+) -> None:
+    floors: dict[int, int] = {}
+    patch.setattr(ENTITIES.runtime, "client_acknowledged", floors.__setitem__)
+    client = await connect(server)
+    await statuses(client, *(ClientAcknowledgement(id_, 1) for id_ in range(1, 100)))
+    server.check(trio.current_time())
+    await statuses(client, ClientAcknowledgement(1, 2))
+    assert len(floors) < 10 and floors[1] == 2
+
+
+@with_server
+async def test_unknown_entity_type_leaves_nothing_in_memory(
+    server: ClientServer, _: pytest.MonkeyPatch
+) -> None:
+    client, cached = await connect(server), shards_of.cache_info().currsize
+    call = request(1, "entity.call", "Main.Gone", b"", "get", "", b"\x90", None, None)
+    client.receive(replace(call, timeout_ms=10_000))
+    while not client.sent:
+        await trio.lowlevel.checkpoint()
+    assert (client.sent[0].status, shards_of.cache_info().currsize) == (INCOMPATIBLE, cached)
+
+
+@with_server
+async def test_schemas_are_numbered_and_limited(
+    server: ClientServer, patch: pytest.MonkeyPatch
+) -> None:
+    def echo(_me: Process, _connection: object, request: ClientRequest) -> Generator[Any, Any, str]:
+        yield from ()
+        return request.schema
+
+    def with_schema(number: int, schema_number: int, text: str = "") -> ClientRequest:
+        return replace(request(number, "echo"), schema_number=schema_number, schema=text)
+
+    patch.setitem(OPERATIONS, "echo", echo)
+    patch.setattr(client_server, "MAX_SCHEMA_BYTES", 1000)
+    client, other = await connect(server), await connect(server)
+    await statuses(client, with_schema(1, 1, "first"), with_schema(2, 0), with_schema(3, 1))
+    assert {reply.request: reply.value for reply in client.sent} == {1: "first", 2: "", 3: "first"}
+    await statuses(other, with_schema(1, 1))
+    await statuses(client, with_schema(4, 2, "x" * 1000))
+    assert client.closed and other.closed
+
+
+@with_server
+async def test_unread_replies_are_limited(server: ClientServer, _: pytest.MonkeyPatch) -> None:
+    reader, stuck = await connect(server), await connect(server, MAX_UNREAD // 2)
+    assert len(await statuses(stuck, *map(request, range(1, 10)))) == 3 and stuck.closed
+    crowd = [await connect(server, MAX_TOTAL_UNREAD // 8) for _ in range(9)]
+    for client in crowd:
+        await statuses(client, request(1))
+    assert 0 < sum(client.queued_bytes for client in crowd if not client.closed) <= MAX_TOTAL_UNREAD
+    assert await statuses(reader, request(1)) == [OK]
+
+
+@with_server
+async def test_silent_and_stalled_clients_are_dropped(
+    server: ClientServer, _: pytest.MonkeyPatch
+) -> None:
+    clients = silent, stalled, slow = [await connect(server) for _ in range(3)]
+    now = trio.current_time() + 100
+    stalled.full = slow.full = True
+    stalled.last_received = slow.last_received = slow.last_sent = now
+    server.check(now)
+    assert [client.closed for client in clients] == [True, True, False]
+    assert "sent nothing" in silent.reason and server.dropped_count == 2
+
+
+@with_server
+async def test_node_that_is_cut_off_sends_its_clients_away(
+    server: ClientServer, patch: pytest.MonkeyPatch
+) -> None:
+    client = await connect(server)
+    patch.setattr(ENTITIES.runtime, "is_cut_off", lambda: True)
+    server.check(trio.current_time())
+    assert isinstance(client.sent[-1], Goodbye) and "cannot reach the store" in server.refusal
+    assert await statuses(client, request(1)) == [REDIRECTED]
+
+
+@with_server
+async def test_eviction_discards_the_requests_of_clients(
+    server: ClientServer, _: pytest.MonkeyPatch
+) -> None:
+    client, driver = await connect(server), runtime.current_driver()
+    await statuses(client, request(1, "wait"))
+    CURRENT_NODE.value = SimpleNamespace(clients=server)
+    driver.writer.discard("evicted")
+    CURRENT_NODE.value = None
+    assert client.closed and not client.sent
+
+
+@with_server
+async def test_calls_start_only_while_the_client_reads(
+    server: ClientServer, patch: pytest.MonkeyPatch
+) -> None:
+    started: list[int] = []
+    all_started = trio.Event()
+
+    def call(me: Process, _connection: object, request: ClientRequest) -> Any:
+        started.append(request.request)
+        if len(started) == 59:
+            all_started.set()
+        client.full = len(started) == INITIAL_CREDIT
+        return me.receive()
+
+    patch.setitem(OPERATIONS, "entity.call", call)
+    client = await connect(server)
+    calls = [request(number, "entity.call") for number in range(1, 61)]
+    await statuses(client, *calls)
+    assert await statuses(client, ClientCancel(40), request(61)) == [OK]
+    await trio.sleep(2 * TICK)
+    assert len(started) == INITIAL_CREDIT
+    client.full = False
+    await all_started.wait()
+    assert sorted([*started, 40]) == [*range(1, 61)]
+
+
+def test_credit_grows_with_small_replies_and_shrinks_with_a_large_one() -> None:
+    def burst(*sizes: int) -> int:
+        window = Window()
+        for size in sizes:
+            window.on_reply(size)
+        return sum(window.take(is_full=False) for _ in range(1000))
+
+    assert (burst(), burst(*[10] * 500)) == (INITIAL_CREDIT, MAX_CREDIT)
+    assert burst(*[10] * 500, 1 << 20) == INITIAL_CREDIT
+
+
+@with_server
+async def test_client_whose_token_expires_is_dismissed_and_then_disconnected(
+    server: ClientServer, patch: pytest.MonkeyPatch
+) -> None:
+    patch.setattr(client_server, "connection_limit", lambda: 2)
+    claims = Claims("web", (), 0, 2**33)
+    client = await connect(server, claims=claims)
+    assert server.token_overload(claims) and not server.token_overload(claims._replace(name="jobs"))
+    # An operation needs the cookie unless it is declared for tokens.
+    assert sorted(await statuses(client, request(1), request(2, "wait"))) == [OK, FORBIDDEN]
+    patch.setattr(time, "time", lambda: 2**33)
+    server.check(trio.current_time())
+    assert isinstance(client.sent[-1], Goodbye)
+    assert await statuses(client, request(3)) == [REDIRECTED]
+    server.check(trio.current_time())
+    await wait_all_tasks_blocked()
+    assert client.closed and not server.token_overload(claims)
