@@ -92,9 +92,9 @@ _EPOCH = (1980, 1, 1, 0, 0, 0)
 def files_of(program: Program, packages: Sequence[str] = ()) -> dict[str, bytes]:
     """Return the contents of a program's `.pyc` files and `__main__.py`, keyed by path.
 
-    The files include the modules' aliases (`meshrt.system.loading.module_aliases`). A module that has
-    submodules becomes the `__init__.pyc` of its directory. `packages` are the directories of the
-    program's dependencies, relative to the project, in which it also looks for Python modules.
+    The files include the modules' aliases (`meshrt.system.loading.module_aliases`). A module that
+    has submodules becomes the `__init__.pyc` of its directory. `packages` are the directories of
+    the program's dependencies, relative to the project, in which it also looks for Python modules.
     """
     codes = {alias: alias_code(name) for alias, name in aliases(program.codes).items()}
     codes.update(program.codes)

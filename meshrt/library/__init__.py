@@ -1,7 +1,8 @@
 """The declarations of the standard library, which the compiler reads. `meshrt.std` implements it.
 
-functions    the `@mesh` decorator and the registry of functions
-determinism  the functions that the body of a workflow may call
-run_options  the limits of the options of `Workflow` functions
-types        the table of built-in types
+functions        the `@mesh` decorator and the registry of functions
+determinism      the functions that the body of a workflow may call
+portable_stdlib  the functions that may run in a worker of `Job.async`
+run_options      the limits of the options of `Workflow` functions
+types            the table of built-in types
 """

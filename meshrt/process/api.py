@@ -1,16 +1,6 @@
-"""The actor runtime on Trio: processes, messages, links, monitors, names and timers.
+"""The names of the actor runtime that generated code and the standard library import.
 
-See `generated-code.md` and `scheduler.md` in docs/internals for the contract with
-compiled code. Trio is imported when a program runs, not when this package is imported.
-
-    core               processes, mailboxes, links, monitors and the scheduler's state
-    scheduling         the dispatcher, preemption and non-blocking output
-    behaviours         services, supervisors and jobs
-    groups             the members of process groups on this node
-    lifecycle          start-up, signal handling, shutdown and the exit status of a program
-    shutdown_deadline  exits a program whose shutdown is stuck
-    offline            runs a program's code in a command, without a scheduler
-    cluster_functions  the registry of `@cluster` functions and clustered routes
+`generated-code.md` and `scheduler.md` in docs/internals describe the contract with generated code.
 """
 
 from __future__ import annotations

@@ -1,5 +1,8 @@
 """Access to the operating system and the interpreter, for programs with or without processes.
 
+log                logging
+crash              crash reports
+loading            makes a compiled program importable
 settings           the environment variables that Mesh reads, and their validation
 unknown_variables  warnings about misspelt `MESH_` variables
 run_mode           whether Mesh runs standalone, in a Python host or under the launcher

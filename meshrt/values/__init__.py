@@ -1,4 +1,7 @@
-"""The run-time representation of Mesh values. See the overview in `docs/internals`."""
+"""The run-time representation of Mesh values. See the overview in `docs/internals`.
+
+Python code imports `Ok`, `Err`, `Some`, `NONE` and `List` from here.
+"""
 
 from meshrt.values.adt import TYPES, Struct, Variant, implement, update
 from meshrt.values.atom import Atom

@@ -1,8 +1,9 @@
 """Writable aliases for the slots of immutable values.
 
-Constructors and in-place updates store through an alias, so that `meshrt.python.conversion.immutability` can
-make the field's own name read-only. An alias is the same slot descriptor under a second name, and
-costs nothing. A `__setattr__` method would make every store several times slower.
+Constructors and in-place updates store through an alias, so that
+`meshrt.python.conversion.immutability` can make the field's own name read-only. An alias is the
+same slot descriptor under a second name, and costs nothing. A `__setattr__` method would make every
+store several times slower.
 """
 
 from __future__ import annotations

@@ -101,19 +101,16 @@ def test_scheduler_page_lists_every_instrument() -> None:
 
 def test_scheduler_page_names_only_real_exports() -> None:
     text = (ROOT / "docs/internals/scheduler.md").read_text(encoding="utf-8")
-    section = text.partition("`meshrt.process` exports")[2].partition("\n\nA process")[0]
+    section = text.partition("`meshrt.process.api` exports")[2].partition("\n\nA process")[0]
     names = set(re.findall(r"`(\w+)[`(]", re.sub(r"(?m)^(\|[^|]*)\|.*", r"\1", section)))
-    assert {"Process", "spawn"} <= names <= set(import_module("meshrt.process").__all__)
+    assert {"Process", "spawn"} <= names <= set(import_module("meshrt.process.api").__all__)
 
 
 @pytest.mark.slow
 def test_protocol_lists_every_operation_of_clients() -> None:
     operations = _sources(
         r'^@(?:gateway\.)?operation\("(.+)"[,)]',
-        "meshrt/*/gateway.py",
-        "meshrt/cluster/*.py",
-        "meshrt/durable/workflows/operations/listing.py",
-        "meshrt/durable/workflows/operations/schedule_api.py",
+        "meshrt/**/*.py",
     )
     assert set(_first_column("reference/cluster-protocol.md", "Operation")) == operations
 

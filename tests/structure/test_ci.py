@@ -25,7 +25,7 @@ def test_hosted_workflow_runs_every_stage(job: str) -> None:
 @pytest.fixture
 def checkout(tmp_path: Path) -> Path:
     """Return a checkout whose commands only print their arguments. `check mutations` fails."""
-    for directory in (".ci", "scripts", "tests/lsp", "tests/new", "tests/unit/durable/store"):
+    for directory in (".ci", "scripts", "tests/lsp", "tests/new", "tests/unit/durable"):
         (tmp_path / directory).mkdir(parents=True)
     shutil.copy(SCRIPT, tmp_path / ".ci")
     functions = "say() { echo $* >&2; }\nensure_environment() { :; }\ninstall_programs() { :; }\n"
@@ -41,7 +41,7 @@ def run(*command: str | Path) -> subprocess.CompletedProcess[str]:
 
 
 @pytest.mark.parametrize(
-    ("stage", "directory"), [("compiler", "lsp"), ("runtime", "new"), ("durable", "unit/store")]
+    ("stage", "directory"), [("compiler", "lsp"), ("runtime", "new"), ("durable", "unit/durable")]
 )
 def test_each_directory_belongs_to_one_stage(checkout: Path, stage: str, directory: str) -> None:
     done = run(checkout / ".ci" / "run", stage)

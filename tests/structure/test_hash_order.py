@@ -175,7 +175,9 @@ def findings(sources: dict[str, str]) -> Iterator[str]:
     ambiguous = {name for each in known.values() for name in each.others}
     tables = {name for each in known.values() for name in each.tables if public(name)}
     for file, nodes in modules.items():
-        here, package = known[file], file.split("/")[0]
+        here = known[file]
+        # The packages of `durable` use the same names for different things.
+        package = "/".join(file.split("/")[: 2 if file.startswith("durable/") else 1])
         visible = {name for name, home in sets if name not in ambiguous or home.startswith(package)}
         here.sets |= visible - here.others
         here.tables |= tables - here.others

@@ -27,7 +27,9 @@ def public_members(cls: ast.ClassDef) -> set[str]:
     ("package", "base"), [("entities", EntityInstrument), ("workflows", WorkflowInstrument)]
 )
 def test_declared_emitted_and_handled_events_are_the_same(package: str, base: type) -> None:
-    paths = [path for name in (package, "sim") for path in (RUNTIME / name).rglob("*.py")]
+    paths = [
+        path for name in (f"durable/{package}", "sim") for path in (RUNTIME / name).rglob("*.py")
+    ]
     sources = [path.read_text() for path in paths]
     handled = {
         name

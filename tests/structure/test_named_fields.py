@@ -7,13 +7,13 @@ from pathlib import Path
 
 import pytest
 
-RUNTIME = Path(__file__).parents[2] / "meshrt"
+DURABLE = Path(__file__).parents[2] / "meshrt/durable"
 
 
 @pytest.mark.parametrize("package", ["entities", "workflows"])
 def test_package_has_no_untyped_tuples(package: str) -> None:
     """Define a class, or use `tuple[object, ...]` for values that the runtime only passes on."""
-    paths = sorted((RUNTIME / package).rglob("*.py"))
+    paths = sorted((DURABLE / package).rglob("*.py"))
     assert paths
     assert [path for path in paths if "tuple[Any, ...]" in path.read_text()] == []
 
@@ -23,7 +23,7 @@ def test_package_has_no_untyped_tuples(package: str) -> None:
 def test_package_has_one_assignment_per_line(package: str) -> None:
     places = [
         f"{path}:{node.lineno}"
-        for path in (RUNTIME / package).rglob("*.py")
+        for path in (DURABLE / package).rglob("*.py")
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.Assign) and type(node.targets[0]) is type(node.value) is ast.Tuple
     ]

@@ -16,7 +16,7 @@ import pytest
 ROOT = Path(__file__).parents[2]
 
 ALLOWED = {
-    "meshrt/process/observe/interception.py": "replaces `Process.send`, which is too hot for a test",
+    "meshrt/process/observe/interception.py": "replaces the hot `Process.send` to spare a test",
     "meshrt/python/conversion/marshalling.py": "fills the slots of a record",
     "meshrt/python/imports/decimal_context.py": "copies settings",
     "meshrt/python/conversion/immutability.py": "completes the classes of a program",

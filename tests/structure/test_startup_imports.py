@@ -130,7 +130,10 @@ fn main() = println("${Till.get()}")
 
 @pytest.mark.slow
 def test_leases_import_no_schema() -> None:
-    code = "import sys, meshrt.durable.entities.lease_driver; exit('meshrt.durable.schema.model' in sys.modules)"
+    code = (
+        "import sys, meshrt.durable.entities.lease_driver\n"
+        "exit('meshrt.durable.schema.model' in sys.modules)"
+    )
     subprocess.run([sys.executable, "-c", code], cwd=ROOT, check=True)
 
 

@@ -149,7 +149,8 @@ class _Call:
                 ) in (value, "None"):
                     out.append(ast.If(test, [returning(usual)], [], **py.place))
                 case _:
-                    is_other = f"{value}.__class__ not in {self.runtime('calls.awaitables', 'DATA_CLASSES')}"
+                    data_classes = self.runtime("calls.awaitables", "DATA_CLASSES")
+                    is_other = f"{value}.__class__ not in {data_classes}"
                     awaiting = ast.If(parse_expression(f, is_other), [awaiting], [], **py.place)
             out.append(awaiting)
         out.append(returning(parse_expression(f, text)))

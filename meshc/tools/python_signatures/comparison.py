@@ -1,8 +1,9 @@
 """Comparison of a Mesh type with a Python annotation.
 
 A value for Python must satisfy the annotation after its conversion. A value from Python must be one
-that `meshrt.python.conversion.convert` accepts. One fitting member of a union is enough, because the arguments
-often decide which one occurs. The exception is `None`, which the receiver must accept.
+that `meshrt.python.conversion.convert` accepts. One fitting member of a union is enough, because
+the arguments often decide which one occurs. The exception is `None`, which the receiver must
+accept.
 """
 
 from __future__ import annotations

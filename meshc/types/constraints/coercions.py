@@ -3,8 +3,8 @@
 Where a value meets the type that its context requires, a typing rule calls `coerce` instead of
 `Context.unify`. A subtype (`meshc.types.terms.subtypes`) converts to its supertype at no cost. The
 opposite direction is checked at run time, and an HttpResponse converts to its body. Such a
-conversion is recorded in `TypedModule.coercions` as a plan for `meshrt.values.json.coercion`. Run-time
-text converts only to a Json that is declared (`meshc.types.constraints.json_mixes`).
+conversion is recorded in `TypedModule.coercions` as a plan for `meshrt.values.json.coercion`.
+Run-time text converts only to a Json that is declared (`meshc.types.constraints.json_mixes`).
 
 Conversions extend to the components of a type according to their variance. A function is wrapped
 (R. Findler and M. Felleisen, "Contracts for Higher-Order Functions", ICFP 2002).

@@ -21,7 +21,8 @@ from meshc.types.terms.term import ERROR, Type, built_in_name, option_of, type_a
 
 # PostgreSQL truncates longer identifiers.
 _MAX_NAME_BYTES: Final = 63
-# With these limits and those of `meshrt.durable.entities.rules.view`, rows and index entries fit in a page.
+# With these limits and those of `meshrt.durable.entities.rules.view`, rows and index entries fit
+# in a page.
 _MAX_COLUMNS: Final = 250
 _MAX_INDEX_COLUMNS: Final = 16
 _RESERVED_PREFIXES: Final = {"_mesh": "the store", "sqlite_": "SQLite", "pg_": "PostgreSQL"}

@@ -1,0 +1,8 @@
+"""Clients: programs that call a cluster through one of its nodes, and host nothing.
+
+    client   the code that runs in a client
+    gateway  the code that serves clients on a node, and checks their tokens
+
+The handshake proves a token, so its format is in `meshrt.cluster.wire.tokens`.
+docs/internals/clients.md describes the design.
+"""

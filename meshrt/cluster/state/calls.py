@@ -13,8 +13,8 @@ A call fails when its session closes, and late replies are dropped. Remote servi
 same reply message and follow the same rules.
 
 Like messages for processes, requests and replies do not travel as effects. The caller sends its
-request and records it with `expect`, and `meshrt.cluster.remote.receiving` passes each reply to `finish`. The
-key of a call is also its request number on the wire.
+request and records it with `expect`, and `meshrt.cluster.remote.receiving` passes each reply to
+`finish`. The key of a call is also its request number on the wire.
 """
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
 """Serialization of the states, arguments and replies that entities and workflows store.
 
-The format is the term encoding of the cluster protocol (`meshrt.cluster.terms.codec`), without pids.
+The format is the term encoding of the cluster protocol (`meshrt.cluster.terms.codec`), without
+pids.
 """
 
 from __future__ import annotations

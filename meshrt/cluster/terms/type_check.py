@@ -4,8 +4,9 @@ Compiled code assumes that each value has its static type, and the decoder check
 structs and variants. This check runs before the decoder, because decoding creates atoms and calls
 the program's `impl Hash`. It ensures that a term has its type if it can be decoded at all.
 
-Types are the descriptors of `meshrt.python.conversion.marshalling`. Only data is accepted. A pid, a name or a
-run would let the sender direct the receiver to something that the sender may not use itself.
+Types are the descriptors of `meshrt.python.conversion.marshalling`. Only data is accepted. A pid, a
+name or a run would let the sender direct the receiver to something that the sender may not use
+itself.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The counts of rare events in this run, by qualified definition. `meshrt.process.observe` exports them."""
+"""The counts of rare events in this run, by qualified definition. They become metrics."""
 
 from __future__ import annotations
 

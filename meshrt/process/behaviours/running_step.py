@@ -1,4 +1,4 @@
-"""The step of a workflow that a process executes, for the layers below `meshrt.durable.workflows`."""
+"""The step of a workflow that a process executes, for the layers below `meshrt.durable`."""
 
 from __future__ import annotations
 

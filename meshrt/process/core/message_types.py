@@ -2,8 +2,8 @@
 
 A `DateTime` is an `int` and a `Json` is a `str`, so only the sender knows what they are. If a
 message may have one outside of a declared field, the sender therefore attaches the descriptor of
-its type (`meshrt.python.conversion.marshalling`). The descriptor travels to the node of the receiver. Mesh
-code never receives such a message.
+its type (`meshrt.python.conversion.marshalling`). The descriptor travels to the node of the
+receiver. Mesh code never receives such a message.
 """
 
 from __future__ import annotations

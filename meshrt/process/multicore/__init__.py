@@ -1,6 +1,5 @@
 """A pool of worker OS processes that run pure jobs on all cores.
 
-portable_stdlib     the standard library functions that may run in a worker
 portable_functions  the program's functions that the compiler has marked as portable
 serialization       serialization of values and closures
 pool                assignment of batches to workers, without I/O or a clock

@@ -152,7 +152,7 @@ def reduce_closure(function: FunctionType) -> Any:
 
 def _is_portable_stdlib(function: FunctionType) -> bool:
     """Return whether a runtime function is a portable library function or a value codec."""
-    if function.__module__.startswith(("meshrt.values.json.", "meshrt.values.")):
+    if function.__module__.startswith("meshrt.values."):
         return True
     return any(
         library_function.function is function and is_portable_stdlib_function(library_function)

@@ -1,7 +1,8 @@
 """Bindings of structs to dataclasses, pydantic models and `TypedDict`s.
 
-A binding creates and reads the instances of its class. `meshrt.python.conversion.marshalling` converts the
-values of the fields. Reflection is imported on first use, because most programs bind no class.
+A binding creates and reads the instances of its class. `meshrt.python.conversion.marshalling`
+converts the values of the fields. Reflection is imported on first use, because most programs bind
+no class.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Calls from Python code in a worker to Mesh functions that need a process.
 
-The node runs them like the calls of its own threads (`meshrt.python.hosting.inbound_calls`). It has the
-same program, so a function crosses the socket as its name.
+The node runs them like the calls of its own threads (`meshrt.python.hosting.inbound_calls`). It has
+the same program, so a function crosses the socket as its name.
 """
 
 from __future__ import annotations

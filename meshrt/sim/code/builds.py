@@ -17,7 +17,7 @@ from meshrt.sim.kernel import sim
 from meshrt.sim.results import MISSING_BUILD, CompiledBuild, Failure
 
 PACKAGE: Final = "mesh"
-"""`meshrt.system.loading.loader.PACKAGE`. A shared module must not import that module at its top level."""
+"""The loader's `PACKAGE`. A shared module must not import the loader at its top level."""
 
 TEST_BUILD: Final = ""
 """The name of the test's own build."""

@@ -1,8 +1,8 @@
 """A strict JSON parser (RFC 8259) in Python that reports exact errors.
 
-`meshrt.values.json.parse` falls back to this parser when the C scanner rejects the input or might accept
-invalid JSON. Messages and positions match Rust's serde_json, in which the column is the number of
-bytes consumed on the line.
+`meshrt.values.json.parse` falls back to this parser when the C scanner rejects the input or might
+accept invalid JSON. Messages and positions match Rust's serde_json, in which the column is the
+number of bytes consumed on the line.
 """
 
 from __future__ import annotations

@@ -69,8 +69,8 @@ def test_top_level_let_of_a_built_program_sees_the_name(project: Path, tmp_path:
     artifact.write_runnable(program, built)
     artifact.write_unpacked(program, unpacked)
     importing = (
-        f"import sys; sys.path.insert(0, {built!r}); import mesh.rates, meshrt.system.loading.loader; "
-        "print(meshrt.system.loading.loader.package_name())"
+        f"import sys; sys.path.insert(0, {built!r}); import mesh.rates; "
+        "import meshrt.system.loading.loader; print(meshrt.system.loading.loader.package_name())"
     )
     for arguments in ([built], [unpacked], ["-c", importing]):
         assert subprocess.check_output([sys.executable, *arguments], text=True) == "shop\n"

@@ -82,7 +82,8 @@ def test_panic_is_reported_on_one_line(
 
 def test_exception_in_native_code_is_reported_at_the_mesh_call_site() -> None:
     script = (
-        "from meshrt.system.loading.loader import install\nfrom meshrt.program.startup import start\n"
+        "from meshrt.system.loading.loader import install\n"
+        "from meshrt.program.startup import start\n"
         'text = \'__mesh__ = "Main"\\ndef __mesh_main__():\\n\\n    int("no number")\'\n'
         "install({'mesh.main': compile(text, 'shop/main.mpl', 'exec')})\n"
         "raise SystemExit(start('mesh.main', uses_processes=False))"

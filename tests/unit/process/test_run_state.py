@@ -19,10 +19,7 @@ Program = Callable[..., Any]
 ROOT = Path(meshrt.__file__).parent
 
 # The packages above the process core. The others cannot import `run_state`.
-PACKAGES = (
-    *("process", "observe", "node", "continuity", "multicore"),
-    *("sockets", "web", "sql", "python", "repl"),
-)
+PACKAGES = ("process", "cluster", "web", "sql", "python", "durable/continuity")
 
 PROCESS_WIDE = {
     # Caches, and tables that are filled on import.

@@ -1,4 +1,4 @@
-"""Clients: programs that call a cluster through one of its nodes, and host nothing.
+"""The client's end of a connection to a gateway.
 
     current        the client of this program, and the wait of a caller for a reply
     requests       the open requests of a client, without I/O
@@ -12,5 +12,5 @@
     isolation      the detection of a Python program that has forgotten to connect
     event_buffer   the unread messages of a subscription
 
-`meshrt.cluster.clients.gateway.server` is the other end. docs/internals/clients.md describes the design.
+`meshrt.cluster.clients.gateway` is the other end.
 """

@@ -1,0 +1,9 @@
+"""The gateway: the part of a node that serves clients.
+
+server        the connections of clients
+window        flow control for the entity calls of a client
+operations    the registry of the operations that clients can request
+services      the operations on services, names and groups
+permissions   the operations that a client's token grants
+token_status  the expiry and the revocation of tokens
+"""

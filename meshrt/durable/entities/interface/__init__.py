@@ -1,8 +1,8 @@
 """The interface of entities for the layers that build on them: workflows and continuity.
 
-Those layers import nothing else from `meshrt.durable.entities`, which an import contract enforces. They see
-the driver and a turn only as protocols, so mypy rejects the use of any other attribute. The real
-objects satisfy the protocols, and no adapter slows down a call.
+Those layers import nothing else from `meshrt.durable.entities`, which an import contract enforces.
+They see the driver and a turn only as protocols, so mypy rejects the use of any other attribute.
+The real objects satisfy the protocols, and no adapter slows down a call.
 
 The interface has several modules only because a program should not load the parts that it does not
 use. The last four extend the tools of entities to the rows and requests of a higher layer.

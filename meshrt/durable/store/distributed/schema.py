@@ -1,6 +1,7 @@
 """The tables of a store on distributed SQL.
 
-They have the columns of `meshrt.durable.store.schema`, and generated ones that replace two features:
+They have the columns of `meshrt.durable.store.schema`, and generated ones that replace two
+features:
 
 * `bucket` is a hash of the entity's key. It precedes each column whose values may ascend: a time,
   or a key such as an order number. No single range thus receives all insertions (CockroachDB

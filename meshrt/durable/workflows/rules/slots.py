@@ -7,8 +7,8 @@ most seven slots for each free one (Choudhury and Hahne, "Dynamic Queue Length T
 Shared-Memory Packet Switches", 1998). Of 256 slots, one workflow gets 224, and the next one 28.
 
 A crash leaves no record of its cause, so it counts against each run that had a slot. As for stored
-messages (`meshrt.durable.entities.rules.quarantine`), further crashes narrow the group of suspects that run
-together. A step that kills its OS process is thus alone when it does so for the last time:
+messages (`meshrt.durable.entities.rules.quarantine`), further crashes narrow the group of suspects
+that run together. A step that kills its OS process is thus alone when it does so for the last time:
 
 | Crashes at one operation | Lane | The run executes |
 |---|---|---|

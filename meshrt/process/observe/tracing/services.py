@@ -100,7 +100,7 @@ _TRACED_JOB: Final = Suspending(_run_job)
 
 
 def _job_name(*work: Any) -> str:
-    """Return the name of the program's function, which `meshrt.process.multicore` passes as an argument."""
+    """Return the name of the program's function, which `multicore` passes as an argument."""
     for value in work:
         function = value.generator if value.__class__ is Suspending else value
         if "__mesh__" in getattr(function, "__globals__", ()):

@@ -1,7 +1,7 @@
 """A simulated cluster of entity hosts on a real SQLite store in memory.
 
-It replaces `meshrt.durable.entities.driver`. Time is virtual, and a seed determines the interleaving of
-store operations, messages and turns.
+It replaces `meshrt.durable.entities.driver`. Time is virtual, and a seed determines the
+interleaving of store operations, messages and turns.
 """
 
 from __future__ import annotations

@@ -563,7 +563,8 @@ def test_a_killed_peer_counts_as_lost(tmp_path: Path) -> None:
 
 
 WEBSOCKET = """@python("scraper.scrape", :trio) fn scrape() -> String
-@python("meshrt.process.observe.timing.enable_timing", :here) fn enable_timing(seconds :: Float) -> ()
+@python("meshrt.process.observe.timing.enable_timing", :here)
+fn enable_timing(seconds :: Float) -> ()
 
 fn on_connect(_conn :: Int) do
   println(scrape())

@@ -213,7 +213,8 @@ def test_finished_span_does_not_change() -> None:
 @pytest.mark.slow
 def test_nothing_is_imported_if_tracing_is_off() -> None:
     script = """
-import sys, meshrt.std.trace, meshrt.durable.continuity.api, meshrt.python.calls.thread, meshrt.sql.sqlite.session
+import sys, meshrt.std.trace, meshrt.durable.continuity.api
+import meshrt.python.calls.thread, meshrt.sql.sqlite.session
 import meshrt.web.http.server, meshrt.web.websocket.server, meshrt.web.client.streams
 import meshrt.program.startup
 meshrt.program.startup.run(lambda me: None)
