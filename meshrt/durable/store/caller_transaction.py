@@ -19,9 +19,8 @@ from meshrt.durable.store.distributed.store import DistributedStore, id_after
 from meshrt.durable.store.interface import Message, StoreFailure
 from meshrt.durable.store.postgres.store import PostgresStore
 from meshrt.durable.store.queries.schema_table import SchemaRow
-from meshrt.durable.store.schema import SCHEMA_VERSION
 from meshrt.durable.store.statements import Parameters
-from meshrt.durable.store.tables import SqlStore
+from meshrt.durable.store.tables import SqlStore, check_version
 
 
 class Query(Protocol):
@@ -133,12 +132,7 @@ def locate(query: Query) -> Generator[Any, Any, Location]:
             "the connection is in autocommit mode, and has no open transaction. Begin one, for "
             "example with Django's `transaction.atomic()` or psycopg's `connection.transaction()`"
         )
-    if version != SCHEMA_VERSION:
-        remedy = "Upgrade Mesh here" if version > SCHEMA_VERSION else "Upgrade the nodes first"
-        raise StoreFailure(
-            f"the store in {place} has schema {version}, but this version of Mesh needs "
-            f"{SCHEMA_VERSION}. {remedy}"
-        )
+    check_version(f"the store in {place}", version)
     if None in granted:
         raise StoreFailure(f"the store in {place} has lost a table. Restore it from a backup")
     if is_cockroach and priority.lower() != "low":
