@@ -10,7 +10,7 @@ from typing import Any
 PRELUDE = """
 from time import monotonic
 import trio
-from meshrt.process import *
+from meshrt.process.api import *
 from meshrt.process.scheduling import preemption
 from meshrt.process.core.reason import KILLED, NORMAL, SHUTDOWN
 from meshrt.process.core.carrier import Carrier
