@@ -17,6 +17,7 @@ fields, iteration, tuples   the types of fields, items and tuple components
 indexing                    the types of `collection[index]`
 type_arguments              widens type arguments that receive the pids of different services
 value_restriction           the type variables that a `let` of a computed value cannot generalize
+monomorphic_lets            the error for a computed `let` that needs a dictionary at two types
 preload_columns             the column types of `Repo.preload` rows
 dynamic_dispatch            methods that several types or interfaces have
 signature_uses              polymorphic uses within a recursive group
