@@ -8,20 +8,13 @@ from typing import Any
 from meshrt.sql.constraint_errors import OTHER, constraint_violation
 from meshrt.sql.fragment import ByDialect, Text, parameter
 from meshrt.sql.handle import message
+from meshrt.sql.parameters import instant_parameter
 from meshrt.sql.row_decoding import BOOLS, RowMismatch, row_bytes, row_datetime, row_float
-from meshrt.sql.timestamps import sqlite_timestamp, timestamp_text
 from meshrt.system import log
 from meshrt.values import Map, display
 from meshrt.values.decimal import parsed_decimal
 from meshrt.values.number import parsed_int
 from meshrt.values.sql_strings import NULL, Blob
-
-
-def _timestamp(text: str) -> str:
-    """Validate a timestamp and return it unchanged."""
-    row_datetime(text)
-    return text
-
 
 # Each parser returns None or raises `RowMismatch` if the input is invalid for its type.
 _PARSERS: dict[str, Callable[[str], Any]] = {
@@ -30,7 +23,7 @@ _PARSERS: dict[str, Callable[[str], Any]] = {
     "NUMERIC": parsed_decimal,
     "BOOLEAN": lambda text: BOOLS.get(text.lower()),
     "BYTEA": lambda text: Blob(row_bytes(text)),
-    "TIMESTAMPTZ": _timestamp,
+    "TIMESTAMPTZ": lambda text: instant_parameter(row_datetime(text)),
 }
 
 
@@ -42,24 +35,17 @@ class Changeset:
         changes: The new values.
         errors: The first error of each field.
         booleans: The fields that were parsed as a Bool.
-        timestamps: The fields that were parsed as a DateTime.
     """
 
-    __slots__ = ("booleans", "changes", "data", "errors", "timestamps")
+    __slots__ = ("booleans", "changes", "data", "errors")
 
     def __init__(
-        self,
-        data: Map,
-        changes: Map,
-        errors: Map,
-        booleans: frozenset[str] = frozenset(),
-        timestamps: frozenset[str] = frozenset(),
+        self, data: Map, changes: Map, errors: Map, booleans: frozenset[str] = frozenset()
     ) -> None:
         self.data = data
         self.changes = changes
         self.errors = errors
         self.booleans = booleans
-        self.timestamps = timestamps
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Changeset) and self._parts() == other._parts()
@@ -70,16 +56,15 @@ class Changeset:
     def mesh_hashed_parts(self) -> tuple[Map, Map, Map]:
         return self.data, self.changes, self.errors
 
-    def _parts(self) -> tuple[Map, Map, Map, frozenset[str], frozenset[str], frozenset[str]]:
+    def _parts(self) -> tuple[Map, Map, Map, frozenset[str], frozenset[str]]:
         nulls = frozenset(name for name, value in self.changes.pairs() if value is NULL)
-        return (self.data, self.changes, self.errors, nulls, self.booleans, self.timestamps)
+        return (self.data, self.changes, self.errors, nulls, self.booleans)
 
     def mesh_contents(self) -> dict[str, Any]:
         """Return the parts that a snapshot shows."""
-        data, changes, errors, *sets = self._parts()
-        parts = (data, changes, errors, *(tuple(sorted(fields)) for fields in sets))
-        names = ("data", "changes", "errors", "nulls", "booleans", "timestamps")
-        return dict(zip(names, parts, strict=True))
+        *maps, nulls, booleans = self._parts()
+        parts = (*maps, tuple(sorted(nulls)), tuple(sorted(booleans)))
+        return dict(zip(("data", "changes", "errors", "nulls", "booleans"), parts, strict=True))
 
     def mesh_display(self) -> str:
         return f"Changeset(changes: {display(self.changes)}, errors: {display(self.errors)})"
@@ -89,7 +74,7 @@ class Changeset:
         if field in self.errors:
             return self
         errors = self.errors.put(field, message)
-        return Changeset(self.data, self.changes, errors, self.booleans, self.timestamps)
+        return Changeset(self.data, self.changes, errors, self.booleans)
 
     def new_value(self, field: str) -> str | None:
         """Return the new value of `field`, or None if it is unchanged or set to NULL."""
@@ -106,10 +91,6 @@ class Changeset:
         if name in self.booleans:
             # SQLite would store `true` as a string, which evaluates to false.
             return (ByDialect(parameter(value), parameter("1" if BOOLS[value] else "0")),)
-        if name in self.timestamps:
-            # SQLite would store the input's own form, which compares wrongly with a DateTime.
-            stored = sqlite_timestamp(timestamp_text(row_datetime(value)))
-            return (ByDialect(parameter(value), parameter(stored)),)
         return parameter(value)
 
     def with_database_error(self, error: str, table: str) -> Changeset:
@@ -139,21 +120,17 @@ def cast(data: Map, params: Map, allowed: Iterable[str], types: Iterable[str]) -
     """
     changes, errors = Map(), Map()
     booleans: set[str] = set()
-    timestamps: set[str] = set()
     type_of = dict(entry.split(":", 1) for entry in types if ":" in entry)
     for name in allowed:
         if name in params:
-            type_ = type_of.get(name, "")
-            parsed = _parse_input(params.get(name), type_)
+            parsed = _parse_input(params.get(name), type_of.get(name, ""))
             if parsed is None:
                 errors = errors.put(name, "is invalid")
             else:
                 changes = changes.put(name, display(parsed))
             if isinstance(parsed, bool):
                 booleans.add(name)
-            elif parsed and type_.removesuffix(" NULL") == "TIMESTAMPTZ":
-                timestamps.add(name)
-    return Changeset(data, changes, errors, frozenset(booleans), frozenset(timestamps))
+    return Changeset(data, changes, errors, frozenset(booleans))
 
 
 def _parse_input(text: str, type_: str) -> Any:

@@ -40,8 +40,9 @@ def cast_with_types(data: Map, params: Map, allowed: List, types: List) -> Chang
 
     Each entry of `types` is `field:SQLTYPE`, as in a struct's `__column_types__()`. An input of the
     wrong type gets the error `is invalid`. An empty input for an optional field becomes NULL,
-    except that a `String?` stays `""`; pass `Sql.null()` to clear it. `__field_types__()` reports
-    every type but Int, Float and Bool as TEXT, which is not checked.
+    except that a `String?` stays `""`; pass `Sql.null()` to clear it. A time becomes the value of
+    `Sql.from_datetime`, and is in UTC if it has no offset. `__field_types__()` reports every type
+    but Int, Float and Bool as TEXT, which is neither checked nor converted.
 
     Example: Changeset.get_change( \
         Changeset.cast_with_types(%{}, %{"n" => " 07 "}, [:n], ["n:BIGINT"]), :n) == "7"

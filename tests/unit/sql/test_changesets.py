@@ -9,7 +9,9 @@ import pytest
 from meshrt.sql.changeset import Changeset, cast
 from meshrt.sql.constraint_errors import constraint_violation
 from meshrt.std import repo
-from meshrt.values import Err, List, Map, Ok
+from meshrt.std.changeset import changes as changes_of
+from meshrt.std.changeset import get_change
+from meshrt.values import Atom, Err, List, Map, Ok
 from tests.unit.sql.pools import RecordingPool, SqlitePool, finished, row
 
 CONSTRAINT_ERRORS = [
@@ -112,13 +114,21 @@ def test_booleans_are_stored_as_integers_in_sqlite() -> None:
     ],
 )
 def test_timestamp_is_stored_like_a_datetime_in_sqlite(text: str, stored: str) -> None:
-    pool = SqlitePool("CREATE TABLE users (id INTEGER PRIMARY KEY, a DATETIME, b DATETIME, c TEXT)")
+    table = "CREATE TABLE users (id INTEGER PRIMARY KEY, a DATETIME, b DATETIME, c TEXT)"
+    pool: Any = SqlitePool(table)
     types = ["a:TIMESTAMPTZ", "b:TIMESTAMPTZ NULL", "c:TEXT"]
     made = cast(Map(), row(a=text, b="", c=text), "abc", types)
-    assert made.changes == row(a=text, b="", c=text)
     assert save(pool, made) == Ok(row(id="1", a=stored, b="", c=text))
     made = cast(Map(), row(b=text), "b", types)
     assert save(pool, made, "1") == Ok(row(id="1", a=stored, b=stored, c=text))
-    postgres = RecordingPool()
-    save(postgres, made)
-    assert postgres.recorded[0][1] == [text]
+    for id_, values in ("2", changes_of(made)), ("3", row(b=get_change(made, Atom("b")))):
+        inserted = finished(repo.insert(None, pool, "users", values))
+        assert inserted == Ok(row(id=id_, a="", b=stored, c=""))
+
+
+@pytest.mark.parametrize("text", ["2026-01-03T01:00:00+02:00", "2026-01-02 23:00"])
+def test_timestamp_reaches_postgresql_in_utc(text: str) -> None:
+    # The server would ignore the offset for a `timestamp`, or assume the session's time zone.
+    pool = RecordingPool()
+    save(pool, cast(Map(), row(a=text), "a", ["a:TIMESTAMPTZ"]))
+    assert pool.recorded[0][1] == ["2026-01-02T23:00:00.000Z"]
