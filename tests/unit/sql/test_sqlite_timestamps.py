@@ -141,6 +141,22 @@ def test_time_in_a_string_is_text(pool: Any) -> None:
     assert column(pool.database, "INSERT INTO t (at) VALUES (?) RETURNING at", text) == [text]
 
 
+@pytest.mark.parametrize(
+    ("stored", "placeholder"),
+    [
+        ("2026-01-02", "date(?)"),
+        ("2026-01-02 23:00:00.000000", "substr(? || '.000000', 1, 26)"),
+        ("2026-01-02 23:00:00.250000", "substr(? || '.000000', 1, 26)"),
+    ],
+)
+def test_documented_placeholder_matches_another_form(stored: str, placeholder: str) -> None:
+    assert f"`{placeholder}`" in (ROOT / "docs/how-to/databases.md").read_text()
+    database, time = SqlitePool(*SCHEMA).database, parameter(stored)
+    insert = f"INSERT INTO t (at) VALUES ({placeholder}) RETURNING at"
+    assert column(database, insert, time) == [stored]
+    assert column(database, f"SELECT at FROM t WHERE at = {placeholder}", time) == [stored]
+
+
 def test_datetime_is_not_ordered_beside_a_number(pool: Any) -> None:
     result = pool.database.execute("DELETE FROM t WHERE id < ?", [parameter(STORED[2])])
     assert isinstance(result, Err) and "a time that is compared with a number" in result._0
@@ -163,16 +179,29 @@ def test_documented_update_converts_the_forms_of_earlier_releases(document: str)
     cases: list[tuple[Any, Any]] = [(old, new) for new in STORED for old in earlier_forms(new)]
     # A changeset stored its input unchanged.
     cases += [
-        ("2026-01-02", "2026-01-02 00:00:00"),
+        ("2026-01-03 01:00:00+02", "2026-01-02 23:00:00"),
+        ("2026-01-02 20:00:00.123-03", "2026-01-02 23:00:00.123000"),
+        ("2026-01-03T01:00+02", "2026-01-02 23:00:00"),
         ("2026-01-02T23:00", "2026-01-02 23:00:00"),
         ("2026-01-03T01:00+02:00", "2026-01-02 23:00:00"),
         ("2026-01-03T01:00:00+02:00", "2026-01-02 23:00:00"),
         ("2026-01-02T20:00:00.5-03:00", "2026-01-02 23:00:00.500000"),
         ("2026-01-02T23:00:59.999999999Z", "2026-01-02 23:00:59.999999"),
     ]
-    cases += [(other, other) for other in (None, "", "now", "2026-13-01T00:00:00Z", 2461042)]
+    skipped = [
+        "2026-01-02",
+        "2026-01-02 12:00:00.5+0200",
+        "2026-13-01T00:00:00Z",
+        "",
+        "now",
+        2461042,
+    ]
+    cases += [(other, other) for other in (None, *skipped)]
     database = SqlitePool(*SCHEMA).database
     database._connection.executemany("INSERT INTO t (at) VALUES (?)", [[old] for old, _ in cases])
     for _ in range(2):
         assert isinstance(database.execute(update, ()), Ok)
         assert column(database, "SELECT at FROM t ORDER BY id") == [new for _, new in cases]
+    blocks = BLOCKS[ROOT / "docs/how-to/databases.md"]
+    (search,) = (b.text for b in blocks if b.text.startswith("SELECT at FROM t"))
+    assert column(database, f"{search} ORDER BY id") == skipped
