@@ -28,16 +28,17 @@ def without_cascading_errors(
     """
     if not syntax_errors:
         return list(diagnostics)
+    # Compare paths, because an incremental build has several `Source` objects for one file.
     source = syntax_errors[0].source
     if any(error.code == "E0092" for error in syntax_errors):
-        return [diagnostic for diagnostic in diagnostics if diagnostic.source is not source]
+        return [diagnostic for diagnostic in diagnostics if diagnostic.source.path != source.path]
     affected_code = _AffectedCode(
         source, module, [diagnostic.span.start for diagnostic in syntax_errors]
     )
     return [
         diagnostic
         for diagnostic in diagnostics
-        if diagnostic.source is not source
+        if diagnostic.source.path != source.path
         or (diagnostic.severity == "error" and not affected_code.has(diagnostic.span.start))
     ]
 

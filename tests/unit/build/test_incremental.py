@@ -205,6 +205,21 @@ def test_errors_label_the_current_position_in_another_module() -> None:
     assert verified_build(inputs_of(sources)).checked == ["Base", "Main"]
 
 
+@pytest.mark.parametrize(
+    ("text", "code"),
+    [
+        ("module Kinds do\npub type Id = Int\nend\nfn f(id :: Kinds.Id) = id\n", "E0092"),
+        ("fn f() = missing(1 +)\n", "P0001"),
+    ],
+    ids=["inline module", "syntax error"],
+)
+def test_follow_on_errors_are_suppressed_in_an_imported_module(text: str, code: str) -> None:
+    inputs = inputs_of({"lib": text, "main": "import Lib\nfn main() = ()\n"})
+    with pytest.raises(pipeline.CompilationFailed) as failure:
+        Build(inputs, ModuleStore()).check()
+    assert [found.code for found in failure.value.diagnostics] == [code]
+
+
 def test_reading_a_body_or_a_side_table_of_a_summary_is_an_error() -> None:
     facts = Facts()
     links = Links(facts)
