@@ -331,7 +331,7 @@ EDITS = [
     ("rates.mpl", "= 1", "= Timer.now_ms()", "orders.mpl", "E0082"),
     ("rates.mpl", "@step ", "", "orders.mpl", "E0082"),
     ("units.mpl", "id :: Int", "id :: Lot", "orders.mpl", "E0082"),
-    ("main.mpl", "fn main", FOREIGN_IMPL + "fn main", "main.mpl", "E0082"),
+    ("main.mpl", "fn main", FOREIGN_IMPL + "fn main", "main.mpl", "E0095"),
     ("rates.mpl", "= 1", "= Workflow.id().length()", "main.mpl", "E0083"),
 ]
 
