@@ -75,6 +75,8 @@ PROCESS_WIDE = {
     "python.conversion.bound_classes": {"BOUND_ATTRIBUTES", "_BINDINGS"},
     "python.conversion.classes": {"CLASSES"},
     "python.calls.django_support": {"_redirected"},
+    # These have entries only while a process or a thread evaluates a `let`.
+    "process.lazy_globals": {"_awaited", "_evaluators"},
     # The state of Python modules lasts as long as the OS process.
     "python.imports.name_lookup": {"_finished_setups"},
 }
