@@ -6,13 +6,11 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Generator
 from pathlib import Path
 
 import pytest
 
 from meshc.cli import main
-from meshrt.durable.store import caller_transaction
 from meshrt.durable.store.conformance.rows import message
 from meshrt.durable.store.interface import (
     ID_LIFETIME,
@@ -72,23 +70,6 @@ def test_program_refuses_an_older_store_and_leaves_it_unchanged(old_store: Store
         using(old_store, joined)
     assert_has_both_commands(str(caught.value))
     assert old_store.contents() == before
-
-
-@pytest.mark.external
-def test_start_in_a_transaction_refuses_an_older_store(postgres: str) -> None:
-    import psycopg
-
-    store = Store(postgres)
-    using(store, joined)
-    store.sql("UPDATE _mesh_store SET schema_version = 5")
-    with psycopg.connect(postgres) as connection, pytest.raises(StoreFailure) as caught:
-
-        def query(sql: str, *_parameters: object) -> Generator[None, None, list[tuple]]:
-            yield from ()
-            return connection.execute(sql).fetchall()
-
-        next(caller_transaction.locate(query))
-    assert_has_both_commands(str(caught.value))
 
 
 @pytest.mark.parametrize(

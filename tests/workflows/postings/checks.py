@@ -116,7 +116,7 @@ def refusals():
     refused("read-only", "SET TRANSACTION READ ONLY")
     refused("is in the schema public", "SET LOCAL search_path = nowhere")
     refused("has no Mesh store", "ALTER TABLE _mesh_store RENAME TO hidden")
-    refused("Upgrade the nodes", "UPDATE _mesh_store SET schema_version = 5")
+    refused("meshc store export", "UPDATE _mesh_store SET schema_version = 5")
     refused("INSERT on _mesh_store_messages", "SET LOCAL ROLE pg_read_all_data")
     copy = "CREATE TEMPORARY TABLE _mesh_store AS SELECT * FROM _mesh_store"
     refused("another store", copy)
