@@ -54,7 +54,7 @@ class _Releaser:
         # iteration. Those of a `receive` only seem so because it runs the arm after its scan.
         scans = (stored_names(node) for node in nodes if isinstance(node, MailboxScan))
         live = live_before(all_rewritten(function.body, _without_scope))
-        self._carried = set(live).difference(_parameters(function), *scans)
+        self._carried = set(live).difference(_parameters(function), _temporaries(nodes), *scans)
 
     def block(
         self, body: Statements, in_scope: Set[str] = frozenset(), in_loops: Set[str] = frozenset()
@@ -127,7 +127,7 @@ def _own_nodes(function: ast.FunctionDef) -> list[ast.AST]:
 
 
 def _data_variables(nodes: Sequence[ast.AST]) -> set[str]:
-    """Return the variables to which statements assign more than constants and classes."""
+    """Return the variables to which `nodes` assign more than constants and classes."""
     names: set[str] = set()
     for node in nodes:
         match node:
@@ -135,9 +135,19 @@ def _data_variables(nodes: Sequence[ast.AST]) -> set[str]:
                 pass
             case ast.Assign([target]) | ast.AugAssign(target) | ast.For(target):
                 names |= stored_names(target)
+            case ast.NamedExpr(ast.Name(name)):
+                names.add(name)
             case ast.FunctionDef(name):
                 names.add(name)
     return names
+
+
+def _temporaries(nodes: Sequence[ast.AST]) -> set[str]:
+    """Return the variables that only `:=` assigns. Without an initial value, they carry none."""
+    targets = {node.target for node in nodes if isinstance(node, ast.NamedExpr)}
+    others = (node for node in nodes if isinstance(node, ast.Name) and node not in targets)
+    stored = {name.id for name in others if isinstance(name.ctx, ast.Store)}
+    return {target.id for target in targets} - stored
 
 
 def _free_names(node: ast.AST) -> set[str]:

@@ -31,3 +31,11 @@ fn main() do
   spawn(pairs, 0)
   spawn(loader, "a", "b")
 end
+
+# The inlined `find` has a temporary, which would keep the message.
+actor finder() do
+  receive do
+    text -> println("${%{1 => text <> "!"}.find(1)}")
+  end
+  finder()
+end
