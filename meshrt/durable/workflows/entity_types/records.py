@@ -330,8 +330,8 @@ def _resume(turn: _Turn, _request: requests.ResumeRun) -> None:
 @_handles(requests.ReadStatus)
 def _status(turn: _Turn, _request: requests.ReadStatus) -> Term:
     status = replace(turn.existing)
-    if status.result:
-        status.result = replace(status.result, data=b"")
+    if result := status.result:
+        status.result = replace(result, data=b"")
     if obstacle := turn.obstacle:
         status.failures = replace(status.failures or Failures(), error=obstacle)
     return status.to_term()

@@ -85,7 +85,8 @@ class ReadStream(Request[StreamStatus], tag="read_stream"):
         failures = Failures.from_term(state[_FAILURES] if len(state) > _FAILURES else ())
         streams = Streams.from_term(state[_STREAMS] if len(state) > _STREAMS else ())
         stream = _find(streams, self.text, "")
-        uid, run_state = str(state[_UID]), str(state[_STATE])
+        uid = str(state[_UID])
+        run_state = str(state[_STATE])
         return StreamStatus(uid, run_state, failures.error, stream.type, stream.length)
 
     def events_read(self, status: StreamStatus) -> int | None:
