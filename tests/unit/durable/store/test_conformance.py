@@ -151,7 +151,7 @@ def test_checks_call_every_public_function_of_the_queries(monkeypatch: pytest.Mo
 
     for info in pkgutil.iter_modules(queries.__path__, f"{queries.__name__}."):
         watch(import_module(info.name), info.name)
-    assert len(uncalled) > 90
+    assert len(uncalled) > 80
     for check in CHECKS.values():
         conformance(check)(repeat(memory_store()).__next__)
     assert uncalled == set(), "Add a check to meshrt/durable/store/conformance"

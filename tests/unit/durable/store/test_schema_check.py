@@ -54,6 +54,8 @@ from meshrt.durable.workflows.rules.record import (
     Parent,
     Record,
     Result,
+    SignalCount,
+    Signals,
     Start,
     StreamCount,
     Streams,
@@ -433,13 +435,14 @@ def test_only_unfinished_runs_are_evidence(site: Site) -> None:
     paid, name = msgpack.packb(item("Paid")), signal_name("approval", "Main.Item")
     step = Operation(journal.STEP, "Main.charge")
     entry = "u", Entry(step, journal.RETURNED, msgpack.packb(plan("Paid")), 0, 0).encode()
+    unread = Signals(1, (SignalCount(name, 1),))
     site.start()
-    run("a", COMPLETED, entry, signals=((name, 1),))
+    run("a", COMPLETED, entry, signals=unread)
     assert refusals() == [False, False, False]
     run("a", WAITING, entry)
     assert 'the run Main.order "a"' in site.start("charge", "bill")
     assert refusals() == [True, True, False]
-    run("a", WAITING, (f"u {name}", paid), signals=((name, 1),))
+    run("a", WAITING, (f"u {name}", paid), signals=unread)
     assert refusals() == [True, True, True]
     site.write(messages=[message(RUNS, "a", "signal", "", [name, paid])])
     assert refusals() == [True, False, True]
