@@ -4,14 +4,15 @@ set -eu
 cd "${0%/*}/.."
 
 # These have a test at run time that mypy does not understand, or are only for Linux.
-exempt='meshrt/(sockets/reactor|system/init_process)'
+exempt='meshrt/(process/sockets/reactor|system/init_process)'
 if [ "$1" = win32 ]; then
     # These have such a test too.
-    exempt="$exempt|meshrt/(process/scheduling/preemption|observe/cpu_sampler|system/stalled_output)"
+    exempt="$exempt|meshrt/(process/scheduling/preemption|process/observe/cpu_sampler)"
+    exempt="$exempt|meshrt/system/stalled_output"
     # Only features that call `require_posix` use the affected functions of these.
-    exempt="$exempt|meshrt/(launcher|sim|python/workers|multicore/fork_server|store/sqlite/database)"
-    exempt="$exempt|meshrt/(loading/source_snapshot|process/offline|sockets/sharing)"
-    exempt="$exempt|meshrt/system/(cores|lifeline|nonblocking_write|os_processes)"
+    exempt="$exempt|meshrt/(cluster/launcher|sim|python/workers|durable/store/sqlite/database)"
+    exempt="$exempt|meshrt/process/(multicore/fork_server|offline|sockets/sharing)"
+    exempt="$exempt|meshrt/system/(cores|lifeline|loading/source_snapshot|nonblocking_write|os_processes)"
     exempt="$exempt|meshc/(tools/(testing|repl)|pytest_plugin/collection)"
     exempt="$exempt|meshc/cli/(commands/(repl|run_watch)|output/terminal)"
 fi
