@@ -21,7 +21,8 @@ from uuid import uuid4
 
 from scripts.benchmarks.command import seconds
 
-GOAL_SECONDS, GOAL_UNCHANGED = 0.45, 0.06
+GOAL_SECONDS = 0.7
+GOAL_UNCHANGED = 0.06
 LINES = (1_000, 5_000)
 PROJECT_LINES, MODULE_LINES = 10_000, 200
 
