@@ -55,6 +55,7 @@ class LibraryFunction:
         "function",
         "literals",
         "name",
+        "options",
         "parks",
         "process",
         "python_module",
@@ -85,7 +86,9 @@ class LibraryFunction:
         total: bool = False,
         binds: tuple[int, ...] = (),
         compares: tuple[int, ...] = (),
+        options: tuple[str, ...] = (),
     ) -> None:
+        self.options = options
         self.binds = binds
         self.compares = compares
         self.total = total
@@ -106,6 +109,11 @@ class LibraryFunction:
 
     def __repr__(self) -> str:
         return f"LibraryFunction({self.name!r}, {self.signature!r})"
+
+    @property
+    def arity(self) -> int:
+        """The number of parameters in the signature, which does not include the options."""
+        return len(_parameters(self.signature)[0])
 
     @property
     def heading(self) -> str:
@@ -191,6 +199,7 @@ def mesh(
     total: bool = False,
     binds: tuple[int, ...] = (),
     compares: tuple[int, ...] = (),
+    options: tuple[str, ...] = (),
 ) -> Callable[[F], F]:
     """Return a decorator that registers a standard library function.
 
@@ -219,6 +228,9 @@ def mesh(
         binds: The negative indexes of the arguments that are SQL values, or lists or maps of them.
             The compiler converts typed values there to Strings (`meshrt.sql.parameters`).
         compares: Like `binds`, for values that are compared with a column and cannot be Options.
+        options: The names of the keyword arguments that a call may have, as in `timeout: 200`. Each
+            is a Python parameter with a default value, and `:infinity` is passed as `math.inf`.
+            `meshc.types.expressions.request_options` has their Mesh types.
     """
 
     def register(function: F) -> F:
@@ -240,6 +252,7 @@ def mesh(
             total,
             binds,
             compares,
+            options,
         )
         if parks:
             PARKS.add(function.__code__)

@@ -80,7 +80,7 @@ def status(me: Process, run: Run) -> Generator[Any, Any, Any]:
     return (yield from api.status(me, run))
 
 
-@mesh("Workflow.signal", "(Run<T>, Signal<S>, S) -> ()", suspends=True)
+@mesh("Workflow.signal", "(Run<T>, Signal<S>, S) -> ()", suspends=True, options=("id",))
 def signal(
     me: Process, run: Run, signal: Signal, value: Any, id: str | None = None
 ) -> Generator[Any, Any, None]:
@@ -98,7 +98,7 @@ def signal(
     yield from api.signal(me, run, signal, value, id)
 
 
-@mesh("Workflow.try_signal", "(Run<T>, Signal<S>, S) -> Bool", suspends=True)
+@mesh("Workflow.try_signal", "(Run<T>, Signal<S>, S) -> Bool", suspends=True, options=("id",))
 def try_signal(
     me: Process, run: Run, signal: Signal, value: Any, id: str | None = None
 ) -> Generator[Any, Any, bool]:
@@ -493,7 +493,7 @@ def transaction(me: Process, pool: Any, function: Callable[..., Any]) -> Generat
     return (yield from transaction_steps.transaction(me, pool, function))
 
 
-@mesh("Workflow.retry", "(String) -> Never", process=True)
+@mesh("Workflow.retry", "(String) -> Never", process=True, options=("delay",))
 def retry(reason: str, delay: int | None = None) -> NoReturn:
     """Fail the current attempt of a step, without a crash report.
 
