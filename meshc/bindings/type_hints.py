@@ -106,6 +106,9 @@ def _of_library(module: BindingContext, type_: TCon, way: Way) -> str:
         return hint(module, type_.args[0], way if is_outcome else inner)
     if name == "Result" and way == "inside":
         return " | ".join(module.names.import_name("meshrt.values", cls) for cls in ("Ok", "Err"))
+    if name == "Frame":
+        variants = ("Text", "Binary", "Close")
+        return " | ".join(module.names.import_name("meshrt.values.frame", cls) for cls in variants)
     if name == "Queue" and way != "given":
         deque = module.names.import_name("collections", "deque")
         return f"{deque}[{hint(module, type_.args[0], inner)}]"

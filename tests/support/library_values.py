@@ -28,6 +28,7 @@ from meshrt.values.call_error import Crashed
 from meshrt.values.collections.iter import Iter
 from meshrt.values.decimal import decimal_of
 from meshrt.values.entity_error import Panicked
+from meshrt.values.frame import Text
 from meshrt.values.name_error import Taken
 from meshrt.values.stream_event import Emitted
 from meshrt.values.structs import continuity
@@ -74,6 +75,7 @@ VALUES: dict[str, Any] = {
     "Run": Run("Main.a", "a", "Int"),
     "Signal": Signal("a", "Int"),
     "Stream": Stream("a", "Int"),
+    "Frame": Text("a"),
     "StreamEvent": Emitted(1),
     "Json": "{}",
     "Bytes": b"a",

@@ -23,6 +23,7 @@ CONVERTIBLE = frozenset(
     {
         *("Int", "Float", "String", "Bool", "Bytes", "Atom", "Json", "DateTime", "Decimal"),
         *("Option", "Result", "Ordering", "List", "Map", "Set", "Iter", "Pid", "Python"),
+        "Frame",
     }
 )
 """The standard library types that can be converted."""
