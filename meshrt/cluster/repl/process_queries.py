@@ -21,8 +21,9 @@ def run_command(session: Process, tracer: Tracer, command: str, argument: str) -
         return "".join(f"{safe_line(text)}\n" for text in texts) or "No messages.\n"
     if command == "flush":
         count = len(session.mailbox)
-        if count:
-            session.mailbox.clear()
+        for _ in range(count):
+            # Unlike `clear`, this lets a paused socket continue.
+            session.mailbox.popleft()
         return f"Dropped {count} message{'' if count == 1 else 's'}.\n"
     if command == "running":
         return str(_running(argument.split()))

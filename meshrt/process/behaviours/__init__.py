@@ -7,6 +7,7 @@ service_receive  services that also receive ordinary messages
 supervisor       the supervisor process
 restart_policy   restart strategies and restart intensity, without processes
 bounded_mailbox  mailbox limits, and the rejection of messages and calls
+flow_control     the count of the frames that the owner of a socket has not read
 group_relay      the member of a group that passes its messages to a subscriber
 subscriptions    events for the members of a group, and for the nodes of the cluster
 stopping         `Service.stop`, `terminate` blocks and shutdown timeouts

@@ -16,7 +16,9 @@ from meshrt.process.core.run_state import RunLocal, per_run
 if TYPE_CHECKING:
     from meshrt.process.core.pid import Pid
 
-Cause = Literal["null_pid", "not_connected", "old_incarnation", "wrong_service", "unhandled"]
+Cause = Literal[
+    "null_pid", "not_connected", "old_incarnation", "wrong_service", "unhandled", "not_a_frame"
+]
 
 DEAD_LETTERS: Final[Counter[str]] = per_run(Counter())
 """The number of dropped messages by cause."""
@@ -27,6 +29,7 @@ _EXPLANATIONS: Final[dict[Cause, str]] = {
     "old_incarnation": "its node has restarted. Look up the process again",
     "wrong_service": "the process is not an instance of the service",
     "unhandled": "the service has no `receive` arm for it",
+    "not_a_frame": "the process is a socket, which accepts only a `Frame`",
 }
 
 # Each source line has its own rate limit, so that a flood from one line does not hide the others.

@@ -26,6 +26,9 @@ _LINGER_BYTES: Final = 64 << 20
 STALLED: Final = 60.0
 """The write timeout: seconds for which a client may leave pending output unread."""
 
+UNSENT: Final = 16 << 20
+"""The hard limit on buffered output when the sender does not wait, in bytes."""
+
 BEFORE_SEND: Final[list[Callable[[Connection, bytes], None]]] = []
 """Hooks that see the data of each `send`, even on a closed connection."""
 

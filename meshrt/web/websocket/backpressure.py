@@ -16,6 +16,7 @@ import trio
 
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.parking import parkable
+from meshrt.process.sockets.connection import UNSENT as UNSENT
 from meshrt.system import log
 from meshrt.web.websocket.frames import CloseFrame
 
@@ -24,9 +25,6 @@ if TYPE_CHECKING:
 
 PEER_TIMEOUT: Final = 10.0
 """Seconds for which a peer may read nothing, leave a ping without a pong, or lag in a room."""
-
-UNSENT: Final = 16 << 20
-"""The hard limit on buffered output when the sender does not wait, in bytes."""
 
 SLOW_PEER: Final = CloseFrame(1008, "does not read", b"")
 """The close code and reason for a peer that reads too slowly."""

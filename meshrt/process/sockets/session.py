@@ -1,0 +1,379 @@
+"""Sockets as pids: the part that WebSockets and TCP share.
+
+A `Session` connects a `Transport`, which does the I/O, to the *owner*, a process of the program:
+
+    peer --> transport --receive(data)--> session --wrap(frame)--> owner
+    peer <-- transport <--send_message--- socket  <--send(frame)-- any process
+
+The *socket* is an ordinary process, so links, monitors, groups, timers and other nodes need no
+special case. Its mailbox queues nothing, but passes each frame to the transport. The process itself
+only calls `wrap`, which is user code and may wait or panic.
+
+A transport creates a session, and gives it an owner with `start` on a server, or with `own` on a
+client. It then calls `receive` for each message, and `end` when no more can arrive. The owner gets
+the frames in order, and then exactly one `Close`. Reading pauses while `WINDOW` frames are unread.
+
+After `end`, the owner may still have frames to answer, so the socket stays open until the owner has
+read `Close`. It closes earlier if the owner exits (code 1000, or 1011 after a crash), if an exit
+signal terminates the socket, or if `wrap` panics. A server stops an owner that still runs `GRACE`
+seconds after `Close`, so each connection of a server needs an owner of its own.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable, Generator
+from time import monotonic
+from typing import Any, Final, Protocol
+
+from meshrt.process.behaviours.bounded_mailbox import BoundedMailbox, send_counted
+from meshrt.process.behaviours.flow_control import Window
+from meshrt.process.core.dead_letters import record_dead_letter
+from meshrt.process.core.pid import Pid
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import NORMAL, SHUTDOWN, error, linked_reason
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.sendable import sendable
+from meshrt.process.core.spawning import spawn
+from meshrt.process.core.suspending import Suspending, call
+from meshrt.process.core.timers import Timer
+from meshrt.process.sockets.connection import UNSENT
+from meshrt.system.crash.report import report
+from meshrt.values import Panic
+from meshrt.values.frame import Binary, Close, Text
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+WINDOW: Final = 32
+"""The number of unread frames of one socket at which it stops reading."""
+
+GRACE: Final = 5.0
+"""The seconds that an owner has after `Close`. Each frame that it reads restarts them."""
+
+NORMAL_CLOSURE: Final = 1000
+INTERNAL_ERROR: Final = 1011
+
+
+class Transport(Protocol):
+    """The connection of a session. No method waits, and each must accept a closed connection."""
+
+    @property
+    def behind(self) -> int:
+        """The number of bytes that wait to be written."""
+
+    @property
+    def closed(self) -> bool:
+        """Whether the connection is closed. The transport calls `Session.end` when it closes."""
+
+    def send_message(self, message: str | bytes, /) -> object:
+        """Send the content of a `Text` or a `Binary`, unless `leave` was called. May panic."""
+
+    def set_reading(self, is_reading: bool, /) -> None:
+        """Pause or resume reading. Timeouts for input must not expire during a pause."""
+
+    def drop_slow_peer(self) -> None:
+        """Close the connection at once, because more than `UNSENT` bytes wait to be written."""
+
+    def leave(self, code: int, reason: str, /) -> None:
+        """Start to close, with 1000 for a `Close(reason)`, or with 1011 if a send has panicked.
+
+        The transport flushes its output, and calls `Session.end` at once or within a deadline.
+        """
+
+    def disconnect(self, code: int, reason: str, /) -> None:
+        """Flush the output and close, within a deadline, because the socket's process has exited.
+
+        This is called once, also after `leave`. `code` is 1000 or 1011.
+        """
+
+    def release(self) -> None:
+        """Note that the owner needs no more time, for a graceful shutdown.
+
+        This is called once, after `disconnect`: when a server's owner has exited, or when a
+        client's owner has read `Close`, has exited or has used up its grace period.
+        """
+
+
+class _Outbox(BoundedMailbox):
+    """The mailbox of a socket, which is always empty. `Process.limit` thus has no effect on it."""
+
+    def __init__(self, process: Process, session: Session, transport: Transport) -> None:
+        super().__init__(process)
+        self._session = session
+        self._transport = transport
+
+    def append(self, message: Any) -> None:
+        # An untyped pid accepts anything, and an error here would reach the sender.
+        kind = message.__class__
+        transport = self._transport
+        if (kind is Text and message._0.__class__ is str) or (
+            kind is Binary and message._0.__class__ is bytes
+        ):
+            try:
+                transport.send_message(message._0)
+            except Panic as failure:
+                # The peer must not get the later frames without this one.
+                transport.leave(INTERNAL_ERROR, "internal error")
+                self.process.interrupt(error(report(failure)))
+            if transport.behind > UNSENT:
+                transport.drop_slow_peer()
+        elif kind is Close and message._0.__class__ is str:
+            self._session.leave(message._0)
+        else:
+            record_dead_letter(self.process, "not_a_frame")
+
+
+class Session:
+    """A socket and its owner.
+
+    Args:
+        transport: The connection.
+        label: The name of the socket in `Process.info` and in tools, such as "TCP 10.0.0.7:51234".
+        wrap: The program's function from a `Frame` to a message of the owner.
+
+    Attributes:
+        socket: The `Pid<Frame>`.
+    """
+
+    __slots__ = (
+        *("_deadline", "_has_left", "_is_half_open", "_is_paused", "_is_released"),
+        *("_is_server", "_is_trivial", "_owner", "_pending", "_reason", "_transport", "_window"),
+        *("_wrap", "socket"),
+    )
+
+    def __init__(self, transport: Transport, label: str, wrap: Callable[..., Any]) -> None:
+        self._transport = transport
+        self._wrap = wrap
+        # A constructor cannot wait or panic, so it needs no process.
+        self._is_trivial = isinstance(wrap, type)
+        self._owner: Process | None = None
+        self._window = Window(self._on_read)
+        # The frames that the transport has read and the owner has not been sent.
+        self._pending: deque[Text | Binary] | None = None
+        # The content of `Close`, once the input has ended.
+        self._reason: str | None = None
+        # The grace period, which starts when the owner is sent `Close`.
+        self._deadline: Timer | None = None
+        self._is_server = self._is_paused = self._is_half_open = False
+        self._has_left = self._is_released = False
+        self.socket = socket = spawn(self._run)
+        socket.label = label
+        socket.mailbox = _Outbox(socket, self, transport)
+        socket.at_exit(self._on_socket_exit)
+
+    # Methods for the transport.
+
+    @preemptible_in_callback
+    def start(self, me: Process, start: Callable[..., Any]) -> Generator[Any, Any, None]:
+        """Call a server's `start` function in the process `me`, and make its result the owner.
+
+        If that panics or `me` is terminated, the socket closes with 1011 and the exception
+        propagates. `me` is not needed afterwards.
+        """
+        self._is_server = True
+        try:
+            self.own((yield from call(me, start, self.socket)))
+        except BaseException:
+            self.socket.interrupt(error("the socket has no owner"))
+            self.socket.at_exit(self._release)
+            raise
+
+    def own(self, owner: Pid) -> None:
+        """Deliver the frames to `owner`. Panics if it is on another node."""
+        if not isinstance(owner, Process):
+            raise Panic(
+                f"the owner of a socket must run on the socket's node, but {owner} does not. "
+                "Spawn a local process that forwards the frames"
+            )
+        self._owner = owner
+        owner.at_exit(self._on_owner_exit)
+        if self.socket.alive:
+            self._wake()
+        else:
+            self._close_without_socket()
+
+    def receive(self, data: str | bytes) -> None:
+        """Pass a message to the owner, as `Text` or `Binary`. Does nothing after `end`."""
+        if self._reason is not None:
+            return
+        frame = Text(data) if data.__class__ is str else Binary(data)  # type: ignore[arg-type]
+        owner = self._owner
+        if self._pending is not None:
+            self._pending.append(frame)
+        elif self._is_trivial and owner is not None and owner.waiting and not owner.skipped:
+            # The owner has no unread message. If it skips this one, the window is larger by one.
+            owner.send(self._wrap(frame))
+            if scheduler.parked is not None:
+                scheduler.wake()
+            return
+        else:
+            self._pending = deque((frame,))
+            self._wake()
+        if len(self._pending) + self._window.unread >= WINDOW:
+            self._set_paused(True)
+
+    def end(self, reason: str, *, is_half_open: bool = False) -> None:
+        """Send the remaining frames and `Close(reason)` to the owner. The first reason counts.
+
+        With `is_half_open`, the owner can still send after it has read `Close`: until it exits or
+        sends `Close`, or until the grace period is over.
+        """
+        if self._reason is None:
+            self._reason = reason
+            self._is_half_open = is_half_open
+        self._wake()
+
+    # The socket's process.
+
+    def leave(self, reason: str) -> None:
+        """Handle `Close(reason)`, which a process has sent to the socket."""
+        if not self._has_left:
+            self._has_left = True
+            self._transport.leave(NORMAL_CLOSURE, reason)
+            self._wake()
+
+    def _wake(self) -> None:
+        self.socket.resume(self, None)
+
+    def _set_paused(self, is_paused: bool) -> None:
+        if is_paused != self._is_paused:
+            self._is_paused = is_paused
+            self._transport.set_reading(not is_paused)
+
+    @preemptible_in_callback
+    def _run(self, me: Process) -> Generator[Any, Any, None]:
+        window = self._window
+        while self._owner is None or self._reason is None or self._pending:
+            # After `end`, a selective `receive` must be able to reach `Close`.
+            has_room = window.unread < WINDOW or self._reason is not None
+            if self._owner is not None and self._pending and has_room:
+                yield from self._deliver(me, self._pending.popleft())
+                if me.budget:
+                    me.budget -= 1
+                else:
+                    yield me.yield_turn()
+                continue
+            # The transport may call `receive` or `end` when it resumes reading.
+            me.awaiting = self
+            if not self._pending:
+                self._pending = None
+                self._set_paused(not has_room)
+            yield
+        yield from self._deliver_close(me)
+        while (window.unread or self._is_half_open) and not (
+            self._has_left or self._transport.closed
+        ):
+            me.awaiting = self
+            yield
+
+    @preemptible_in_callback
+    def _deliver(self, me: Process, frame: object) -> Generator[Any, Any, None]:
+        assert self._owner is not None
+        if self._wrap.__class__ is Suspending:
+            message = yield from _without_mailbox(me, call(me, self._wrap, frame))
+        else:
+            message = self._wrap(frame)
+        send_counted(self._owner, message if self._is_trivial else sendable(message), self._window)
+
+    @preemptible_in_callback
+    def _deliver_close(self, me: Process) -> Generator[Any, Any, None]:
+        assert self._reason is not None
+        yield from self._deliver(me, Close(self._reason))
+        self._restart_grace_period()
+
+    def _on_read(self) -> None:
+        if self._deadline is not None:
+            self._restart_grace_period()
+            self._wake()
+            self._release_client()
+        elif self._is_paused or self._pending:
+            self._wake()
+
+    # Termination.
+
+    def _on_socket_exit(self, socket: Process) -> None:
+        assert socket.exit_reason is not None
+        owner = self._owner
+        # A process that has never existed has no reason.
+        reason = socket.exit_reason if owner is None or owner.alive else owner.exit_reason
+        self._pending = None
+        if reason is None or reason.crashing or socket.exit_reason.crashing:
+            self._transport.disconnect(INTERNAL_ERROR, "internal error")
+        else:
+            self._transport.disconnect(NORMAL_CLOSURE, "")
+        self.end(socket.exit_reason.text)
+        if owner is None:
+            return
+        if not owner.alive:
+            self._release()
+        elif self._deadline is None:
+            self._close_without_socket()
+        else:
+            self._release_client()
+
+    def _close_without_socket(self) -> None:
+        """Send `Close` from a new process, because the socket has exited before it could."""
+
+        def on_exit(process: Process) -> None:
+            assert self._owner is not None
+            assert process.exit_reason is not None
+            if self._deadline is None:
+                # The owner would wait for `Close` forever, even if it traps exits.
+                self._owner.interrupt(linked_reason(process, process.exit_reason))
+            self._release_client()
+
+        if not self._is_released:
+            spawn(self._deliver_close).at_exit(on_exit)
+
+    def _on_owner_exit(self, _owner: Process) -> None:
+        if self.socket.alive:
+            self.socket.interrupt(NORMAL)
+        else:
+            self._release()
+
+    def _restart_grace_period(self) -> None:
+        if self._deadline is not None:
+            scheduler.timers.cancel(self._deadline)
+        if not self._is_released:
+            self._deadline = scheduler.timers.start(monotonic() + GRACE, self._expire)
+
+    def _expire(self, _timer: Timer) -> None:
+        owner = self._owner
+        assert owner is not None
+        if self._is_server:
+            # This lets a `terminate` clause run, which has a deadline of its own.
+            owner.interrupt(SHUTDOWN)
+        else:
+            self.socket.interrupt(NORMAL)
+            self.socket.at_exit(self._release)
+
+    def _release_client(self) -> None:
+        if not (self._is_server or self.socket.alive or self._window.unread):
+            self._release()
+
+    def _release(self, _socket: object = None) -> None:
+        if self._is_released:
+            return
+        self._is_released = True
+        if self._deadline is not None:
+            scheduler.timers.cancel(self._deadline)
+        if self._owner is not None and self._owner.alive:
+            self._owner.cancel_at_exit(self._on_owner_exit)
+        self._transport.release()
+
+
+@preemptible_in_callback
+def _without_mailbox(me: Process, steps: Generator[Any, Any, Any]) -> Generator[Any, Any, Any]:
+    """Delegate to `steps`, but panic if they `receive`, which would take the socket's frames."""
+    try:
+        yielded = next(steps)
+        while not me.waiting:
+            try:
+                value = yield yielded
+            except BaseException as signal:
+                yielded = steps.throw(signal)
+            else:
+                yielded = steps.send(value)
+    except StopIteration as end:
+        return end.value
+    me.waiting = False
+    raise Panic("the function that wraps the frames of a socket cannot use `receive`")

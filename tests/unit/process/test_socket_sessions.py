@@ -1,0 +1,280 @@
+"""Sockets as pids (`meshrt.process.sockets.session`), over a transport that only records."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+
+from meshrt.process.sockets import session
+from meshrt.values.frame import Binary, Close, Text
+
+Program = Callable[..., Any]
+
+SOCKET = """
+from meshrt.process.core.dead_letters import DEAD_LETTERS
+from meshrt.process.core.process import dead
+from meshrt.process.sockets.session import Session
+from meshrt.values.frame import Binary, Close, Text
+
+class Wrapped:
+    def __init__(self, frame):
+        self.frame = frame
+
+class Wire:
+    behind = 0
+    closed = False
+    is_reading = True
+
+    def __init__(self, wrap=lambda frame: frame):
+        self.events = []
+        self.session = Session(self, "Wire", wrap)
+        self.socket = self.session.socket
+
+    def send_message(self, message):
+        if message == "invalid":
+            raise Panic("cannot be sent")
+        self.events.append(message)
+
+    def set_reading(self, is_reading):
+        self.is_reading = is_reading
+
+    def drop_slow_peer(self):
+        self.events.append("dropped")
+
+    def leave(self, code, reason):
+        self.events.append(("leave", code, reason))
+        self.session.end("left")
+
+    def disconnect(self, code, reason):
+        self.events.append(code)
+
+    def release(self):
+        self.events.append("released")
+
+    def feed(self, count):
+        for n in range(count):
+            self.session.receive(str(n))
+
+def serve(me, owner, wrap=lambda frame: frame):
+    wire = Wire(wrap)
+    yield from wire.session.start(me, lambda socket: spawn(owner, socket))
+    return wire
+
+def connect(me, wrap=lambda frame: frame):
+    wire = Wire(wrap)
+    wire.session.own(me)
+    return wire
+
+def record(me, socket):
+    while True:
+        log.append((yield from receive(me)))
+
+def wait_for_exit(me, pid):
+    me.watch(pid)
+    yield from select(me, lambda message: isinstance(message, tuple))
+"""
+
+each_wrap = pytest.mark.parametrize("wrap", ["Wrapped", "lambda f: Wrapped(f)", "lambda f: 'same'"])
+
+
+def test_owner_answers_earlier_frames_before_the_socket_closes(program: Program) -> None:
+    ran = program(f"""{SOCKET}
+def echo(me, socket):
+    while not isinstance(frame := (yield from receive(me)), Close):
+        yield from me.sleep(1)
+        socket.send(frame)
+    log.append(frame)
+    yield from wait_for_exit(me, socket)
+
+def main(me):
+    wire = yield from serve(me, echo)
+    wire.session.receive("a")
+    wire.session.receive(b"b")
+    wire.session.end("first")
+    wire.session.end("second")
+    wire.session.receive("late")
+    yield from wait_for_exit(me, wire.socket)
+    yield from settle(me)
+    log.append(wire.events)
+""")
+    assert ran.log == [Close("first"), ["a", b"b", 1000, "released"]]
+
+
+@each_wrap
+def test_reading_pauses_at_32_unread_frames(program: Program, wrap: str) -> None:
+    ran = program(f"""{SOCKET}
+def main(me):
+    wire = connect(me, {wrap})
+    Process_.limit(me, 2)
+    wire.feed(31)
+    yield from settle(me)
+    log.append((me.unread, wire.is_reading))
+    wire.feed(9)
+    yield from settle(me)
+    log.append((me.unread, wire.is_reading, len(scheduler.timers)))
+    for count in (8, 1):
+        for _ in range(count):
+            yield from receive(me)
+        yield from settle(me)
+        log.append((me.unread, wire.is_reading))
+""")
+    assert ran.log == [(31, True), (32, False, 0), (32, False), (31, True)]
+
+
+@each_wrap
+def test_skipped_frames_are_unread(program: Program, wrap: str) -> None:
+    ran = program(f"""{SOCKET}
+def picky(me, socket):
+    Process_.limit(me, 1)
+    while True:
+        yield from select(me, lambda message: False, 1)
+
+def main(me):
+    wire = Wire({wrap})
+    wire.session.own(owner := spawn(picky, wire.socket))
+    for _ in range(40):
+        wire.feed(1)
+        yield from me.sleep(1)
+    while owner.unread < 32 or wire.is_reading:
+        yield from me.sleep(1)
+    log.append((owner.unread <= 33, owner.mailbox.dropped))
+    owner.interrupt(KILLED)
+    yield from wait_for_exit(me, wire.socket)
+    log.append(wire.events)
+""")
+    assert ran.log == [(True, 0), [1011, "released"]]
+
+
+def test_each_socket_of_an_owner_has_its_own_window(program: Program) -> None:
+    ran = program(f"""{SOCKET}
+def main(me):
+    busy, quiet = connect(me), connect(me)
+    me.send_all(tuple(range(100)))
+    busy.feed(50)
+    quiet.session.receive(b"")
+    log.append((yield from select(me, lambda message: isinstance(message, Binary))))
+    yield from settle(me)
+    log.append((busy.is_reading, quiet.is_reading, me.unread))
+    busy.session.end("lost")
+    log.append((yield from select(me, lambda message: isinstance(message, Close))))
+""")
+    assert ran.log == [Binary(b""), (False, True, 132), Close("lost")]
+
+
+@pytest.mark.parametrize(
+    ("start", "code"),
+    [
+        ("lambda socket: spawn(lambda me: None)", 1000),
+        ("lambda socket: spawn(lambda me: 1 // 0)", 1011),
+        ("lambda socket: exited", 1000),
+        ("lambda socket: dead(99)", 1011),
+        ("lambda socket: 1 // 0", 1011),
+        ("lambda socket: 'remote'", 1011),
+    ],
+)
+def test_socket_closes_without_a_live_owner(program: Program, start: str, code: int) -> None:
+    ran = program(f"""{SOCKET}
+def main(me):
+    exited = spawn(lambda me: None)
+    yield from settle(me)
+    wire = Wire()
+    spawn(wire.session.start, {start})
+    yield from wait_for_exit(me, wire.socket)
+    log.append(wire.events)
+""")
+    assert ran.log == [[code, "released"]]
+    assert ("must run on the socket's node" in ran.error) == ("remote" in start)
+
+
+@pytest.mark.parametrize(
+    ("action", "reason"),
+    [
+        ("wire.socket.interrupt(KILLED)", "killed"),
+        ("wire.session.receive('panic'); wire.session.receive('later')", "bad frame"),
+        ("wire.socket.send(Text('invalid'))", "left"),
+    ],
+)
+def test_owner_gets_one_close_if_the_socket_crashes(
+    program: Program, action: str, reason: str
+) -> None:
+    ran = program(f"""{SOCKET}
+def wrap(frame):
+    if frame == Text("panic"):
+        raise Panic("bad frame")
+    return frame
+
+def main(me):
+    wire = yield from serve(me, record, wrap)
+    {action}
+    yield from settle(me)
+    log.append(wire.events[-1])
+""")
+    assert ran.log == [Close(reason), 1011]
+
+
+@pytest.mark.parametrize("wrap", ["lambda frame: 1 // 0", "Suspending(lambda me, _: receive(me))"])
+def test_owner_exits_if_close_cannot_be_wrapped(program: Program, wrap: str) -> None:
+    ran = program(f"""{SOCKET}
+def main(me):
+    wire = Wire({wrap})
+    wire.session.own(owner := spawn(record, wire.socket))
+    owner.trap_exit = True
+    wire.feed(1)
+    yield from wait_for_exit(me, owner)
+    log.append((owner.exit_reason.kind, wire.events))
+""")
+    assert ran.log == [("linked", [1011, "released"])]
+
+
+def test_socket_writes_only_frames(program: Program) -> None:
+    ran = program(f"""{SOCKET}
+def main(me):
+    wire = connect(me)
+    Process_.limit(wire.socket, 1)
+    wire.socket.send_all((Text("a"), 1, Text(1), Binary("b"), Close(None), Binary(b"c")))
+    wire.behind = (16 << 20) + 1
+    wire.socket.send(Text("d"))
+    wire.socket.send_all((Close("bye"), Close("again")))
+    log.extend([(yield from receive(me)), DEAD_LETTERS["not_a_frame"]])
+    yield from settle(me)
+    log.extend([wire.events, me.count_observers()])
+""")
+    events = ["a", b"c", "d", "dropped", ("leave", 1000, "bye"), 1000, "released"]
+    assert ran.log == [Close("left"), 4, events, 0]
+
+
+def test_only_a_server_stops_its_owner_after_close(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(session, "GRACE", 0.01)
+    ran = program(f"""{SOCKET}
+def main(me):
+    client, server = Wire(), Wire()
+    owners = [spawn(record, None), spawn(record, None)]
+    client.session.own(owners[0])
+    yield from server.session.start(me, lambda socket: owners[1])
+    for wire in (client, server):
+        wire.session.end("eof", is_half_open=True)
+        yield from wait_for_exit(me, wire.socket)
+    log.append([owner.exit_reason and owner.exit_reason.text for owner in owners])
+    log.append([client.events, server.events])
+""")
+    assert ran.log[2:] == [[None, "shutdown"], [[1000, "released"]] * 2]
+
+
+def test_idle_owner_does_not_keep_its_last_frame(program: Program) -> None:
+    ran = program(f"""{SOCKET}
+import weakref
+
+def main(me):
+    wire = connect(me, Wrapped)
+    wire.feed(1)
+    yield from settle(me)
+    frame = weakref.ref((yield from receive(me)))
+    log.append(frame() and frame().frame)
+    yield from settle(me)
+    log.append(frame())
+""")
+    assert ran.log == [Text("0"), None]
