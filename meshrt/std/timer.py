@@ -114,7 +114,7 @@ def _start(pid: Pid, ms: int, message: object, number: int, *, repeats: bool = F
 
     pid.check(message)
     site = ""
-    if pid.__class__ is not Process:
+    if not isinstance(pid, Process):
         from meshrt.process.api import spawn
         from meshrt.process.core.dead_letters import sender_site
         from meshrt.process.core.run_state import per_run

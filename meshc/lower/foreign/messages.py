@@ -10,7 +10,7 @@ from meshc.lower.foreign.descriptors import descriptor
 from meshc.lower.foreign.names import parse_expression
 from meshc.syntax import tree
 from meshc.syntax.walk import descendants
-from meshc.types.resolution.sendable import RECEIVERS, TIMERS, sent_type
+from meshc.types.resolution.sendable import ASK, RECEIVERS, TIMERS, sent_type
 from meshc.types.terms.term import (
     GENERIC,
     SHARED_ENCODINGS,
@@ -47,7 +47,7 @@ def prepare_receiver(
 ) -> None:
     """Adapt the arguments `values` of the library function `name`, if it sends messages."""
     type_ = sent_type(name, signature)
-    if name in TIMERS:
+    if name in TIMERS or name == ASK:
         attach_type(f, values, type_, out)
     elif type_ is not None and _condition(f, type_):
         arguments = [values[RECEIVERS[name]], parse_expression(f, message_descriptor(f, type_))]

@@ -313,7 +313,8 @@ class _Walk:
             inner = dict(scope)
             self.visit_all(handler.params, inner)
             self.visit(handler.result, inner)
-            self.state(handler, inner)
+            for pattern in handler.bound:
+                self.parameter(tree.Param(pattern.span, pattern, None), inner)
             self.scopes.append((handler.span, inner))
             self.visit(handler.body, inner)
         if node.messages is not None:
@@ -333,7 +334,7 @@ class _Walk:
             if row is not None and row.module is not None and name in row.fields:
                 self.add(span, Symbol("field", row.module, name, row.name))
 
-    def state(self, node: tree.Handler | tree.Messages | tree.Terminate, scope: Scope) -> None:
+    def state(self, node: tree.Messages | tree.Terminate, scope: Scope) -> None:
         if node.state is not None:
             self.parameter(tree.Param(node.state.span, node.state, None), scope)
 

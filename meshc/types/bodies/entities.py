@@ -60,6 +60,14 @@ class EntityChecking(ServiceChecking):
     def _handler(
         self, cx: Context, client: ClientInfo, handler: tree.Handler, frame: Frame, reply: Type
     ) -> None:
+        if handler.reply is not None:
+            cx.error(
+                "E0056",
+                "the handler of an entity cannot reply later",
+                handler.reply.span,
+                label="a reply address is a pid, which cannot be stored",
+                helps=["return the new state and the reply: `(state, reply)`"],
+            )
         cx.entity = self.service
         try:
             super()._handler(cx, client, handler, frame, reply)

@@ -89,8 +89,8 @@ class _Mentions:
         local: frozenset[str],
     ) -> None:
         local = local.union(*(pattern_names(param.pattern) for param in node.params))
-        if isinstance(node, tree.Handler) and node.state is not None:
-            local = local.union(pattern_names(node.state))
+        if isinstance(node, tree.Handler):
+            local = local.union(*map(pattern_names, node.bound))
         self._inside(node, local)
 
     def _with_state(self, node: tree.Messages | tree.Terminate, local: frozenset[str]) -> None:

@@ -44,7 +44,13 @@ from meshrt.cluster.remote.remote_pid import (
     triple_to_pid,
 )
 from meshrt.cluster.remote.responsiveness import Responsiveness
-from meshrt.cluster.remote.rpc_server import reject_call, serve, start_call, start_process
+from meshrt.cluster.remote.rpc_server import (
+    DeferredCalls,
+    reject_call,
+    serve,
+    start_call,
+    start_process,
+)
 from meshrt.cluster.remote.sending import Sender, unsendable_message
 from meshrt.cluster.remote.service_requests import DELIVERY, serve_delivery
 from meshrt.cluster.state import effects as do
@@ -56,12 +62,13 @@ from meshrt.cluster.wire.connection import TRACING
 from meshrt.cluster.wire.cookies import CookieFiles
 from meshrt.cluster.wire.messages import Call, CallReply, Message, Request, Spawn
 from meshrt.cluster.wire.peer_log import PREFIX, Reporter
+from meshrt.process.behaviours.ask import ASK
 from meshrt.process.behaviours.group_relay import report_gap
 from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.behaviours.subscriptions import FEEDS, NODES
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.entity_runtime import ENTITIES
-from meshrt.process.core.process import ON_MAIN_EXIT, PROCESSES, Process, local
+from meshrt.process.core.process import ADDRESSES, NULL_PID, ON_MAIN_EXIT, PROCESSES, Process, local
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.system_messages import NO_REPLACEMENT, system_message
 from meshrt.process.scheduling.server_output import become_server
@@ -150,6 +157,8 @@ class Node:
         self.group_events = GroupEvents(self)
         self.receive_group_message = self.group_events.receive
         self.start_call = partial(start_call, self)
+        self.deferred_calls = DeferredCalls()
+        self.cancel_call = self.deferred_calls.cancel
         ON_MAIN_EXIT.value = partial(report_losses, self)
         self._actions: dict[type[do.Effect], Callable[[Any], None]] = {
             do.Transmit: self._transmit,
@@ -383,9 +392,9 @@ class Node:
         """Deliver a peer's request to a service, or answer its query about a group."""
         if not request.number and request.service == SERVICE:
             self.groups.serve(connection, request)
-        elif request.handler == DELIVERY[1] and request.service == DELIVERY[0]:
+        elif request.service == DELIVERY[0] and request.handler in (DELIVERY[1], ASK[1]):
             is_current = request.creation == self.cluster.creation
-            serve_delivery(self.find(request.number) if is_current else None, connection, request)
+            serve_delivery(local(request.number) if is_current else NULL_PID, connection, request)
         else:
             serve(self, connection, request)
 
@@ -414,7 +423,7 @@ class Node:
         """Arrange to notify the cluster when a local process exits. Return False if it already
         has.
         """
-        process = PROCESSES.get(number)
+        process = PROCESSES.get(number) or ADDRESSES.get(number)
         if process is None:
             return False
         if number not in self._attended:
@@ -581,6 +590,7 @@ class Node:
 
     def _close(self, effect: do.Close) -> None:
         self.group_events.connection_closed(effect.connection)
+        self.deferred_calls.connection_closed(effect.connection)
         if effect.abort:
             effect.connection.abort(effect.reason)
         else:

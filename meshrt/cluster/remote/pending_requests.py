@@ -14,7 +14,7 @@ import time
 from collections.abc import Callable, Generator
 from itertools import count
 from math import inf
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any, Final, Protocol
 from weakref import WeakKeyDictionary
 
 import trio
@@ -25,10 +25,11 @@ from meshrt.cluster.remote.sending import unsendable_message
 from meshrt.cluster.state.calls import TIMEOUT
 from meshrt.cluster.state.effects import NOCONNECTION, NOPROC
 from meshrt.cluster.terms.primitives import PidTriple
-from meshrt.cluster.wire.messages import Call, CallReply, Request, WireReason
+from meshrt.cluster.wire.messages import Call, CallReply, CancelCall, Request, WireReason
 from meshrt.process.behaviours.call_failure import with_crash_site
 from meshrt.process.behaviours.service import record_timeout
 from meshrt.process.core.process import Process
+from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
 
@@ -37,6 +38,10 @@ if TYPE_CHECKING:
     from meshrt.cluster.state.cluster import Cluster
     from meshrt.cluster.state.session import Session
     from meshrt.cluster.wire.connection import Connection
+
+
+# The outcome of a call that has timed out before the connection had room for it.
+_NOT_SENT: Final = CallReply(0, False, None, TIMEOUT)
 
 
 class Host(Protocol):
@@ -199,11 +204,18 @@ class Requests:
         request = Request(
             next(self._keys), me.number, triple.number, triple.creation, service, name, types, args
         )
-        reply = yield from self._exchange(me, session, request, timeout)
+        try:
+            reply = yield from self._exchange(me, session, request, timeout)
+        except (ExitSignal, Panic):
+            if cluster.calls.finish(session, request.request):
+                session.connection.send(CancelCall(request.request), me.number)
+            raise
         if reply.ok:
             return reply.value, None
         # A local timeout has request number 0. An error from the peer has the real number.
         timed_out = reply.request == 0 and reply.text == TIMEOUT
+        if timed_out and reply is not _NOT_SENT:
+            session.connection.send(CancelCall(request.request), me.number)
         text = record_timeout(handler, ms or 0) if timed_out else reply.text
         text = with_crash_site(text, reply.value)
         for instrument in INSTRUMENTS:
@@ -257,7 +269,7 @@ class Requests:
             connection = session.connection
             if connection.full:
                 if not host.wait_for_room(connection, timeout):
-                    return CallReply(0, False, None, TIMEOUT)
+                    return _NOT_SENT
                 if host.cluster.sessions.of(connection) is None:
                     return CallReply(0, False, None, NOCONNECTION.text)
             try:

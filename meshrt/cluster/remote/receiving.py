@@ -13,6 +13,7 @@ from meshrt.cluster.remote.instrument import INSTRUMENTS
 from meshrt.cluster.wire.messages import (
     Call,
     CallReply,
+    CancelCall,
     GroupMessage,
     Message,
     Request,
@@ -23,7 +24,7 @@ from meshrt.cluster.wire.messages import (
 )
 from meshrt.process.core.entity_runtime import ENTITIES, ENTITY_RECEIVER
 from meshrt.process.core.message_types import portable, with_type
-from meshrt.process.core.process import Process
+from meshrt.process.core.process import ADDRESSES, Process
 
 if TYPE_CHECKING:
     from meshrt.cluster.state.cluster import Cluster
@@ -64,6 +65,9 @@ class Host(Protocol):
     def start_call(self, connection: Connection, call: Call, /) -> None:
         """Run a function for the peer, and reply when it returns."""
 
+    def cancel_call(self, connection: Connection, request: int, /) -> None:
+        """Note that the peer no longer awaits the reply to a call."""
+
     def resolve(self, key: int, value: object, /) -> None:
         """Resume the process that waits for `key` with `value`."""
 
@@ -90,6 +94,8 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
                 process = find(message.number)
                 if process is not None:
                     process.send(message.message)
+                elif message.number in ADDRESSES:
+                    ADDRESSES[message.number].send(message.message)
                 elif not message.number:
                     receive_publication(message.message)
                 elif message.number == ENTITY_RECEIVER and ENTITIES.runtime is not None:
@@ -104,9 +110,11 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
         elif message.__class__ is TracedRequest:
             host.serve(connection, message)
         elif message.__class__ is TypedSend:
-            process = find(message.number) if message.creation == creation else None
-            if isinstance(process, Process):
+            process = find(message.number) or ADDRESSES.get(message.number)
+            if isinstance(process, Process) and message.creation == creation:
                 process.send(with_type(process, message.message, portable(message.type)))
+        elif message.__class__ is CancelCall:
+            host.cancel_call(connection, message.request)
         elif isinstance(message, GroupMessage):
             host.receive_group_message(connection, message)
         else:
@@ -141,6 +149,8 @@ def _deliver_many(message: SendMany, find: Callable[[int], Receiver | None]) -> 
                 process.send(messages[at])
             else:
                 process.send_all(messages[at : at + many])
+        elif number in ADDRESSES:
+            ADDRESSES[number].send_all(messages[at : at + many])
         elif not number:
             for term in messages[at : at + many]:
                 receive_publication(term)

@@ -20,7 +20,7 @@ from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire.messages import Call, CallReply, Request, TracedCall, TracedRequest
 from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
 from meshrt.process.behaviours.call_worker import CallWorker
-from meshrt.process.behaviours.service import accept
+from meshrt.process.behaviours.service import DeferredRequest, accept
 from meshrt.process.core.named_dictionaries import local_arguments
 from meshrt.process.core.process import Process, local
 from meshrt.process.core.reason import NOPROC
@@ -38,10 +38,40 @@ if _IS_TRACING:
     from meshrt.cluster.remote.spans import traced_function
 
 
+class DeferredCalls:
+    """The peers' calls that await a later reply, by connection and request number."""
+
+    def __init__(self) -> None:
+        self._calls: dict[Connection, dict[int, DeferredRequest]] = {}
+
+    def add(self, connection: Connection, number: int, request: DeferredRequest) -> None:
+        """Record a call. If the peer has used its number twice, abandon the earlier call."""
+        self.cancel(connection, number)
+        self._calls.setdefault(connection, {})[number] = request
+
+    def remove(self, connection: Connection, number: int) -> None:
+        """Remove a call that has an outcome."""
+        calls = self._calls[connection]
+        del calls[number]
+        if not calls:
+            del self._calls[connection]
+
+    def cancel(self, connection: Connection, number: int) -> None:
+        """Abandon a call, if it awaits a later reply."""
+        if (request := self._calls.get(connection, {}).get(number)) is not None:
+            request.abandon()
+
+    def connection_closed(self, connection: Connection) -> None:
+        """Abandon all calls of a peer."""
+        for request in [*self._calls.get(connection, {}).values()]:
+            request.abandon()
+
+
 class Host(Protocol):
     """The part of the node that the RPC server uses."""
 
     cluster: Cluster
+    deferred_calls: DeferredCalls
 
     def pid(self, triple: PidTriple) -> Pid:
         """Convert a triple to a pid."""
@@ -165,6 +195,14 @@ class _Caller:
         site = text_to_wire(getattr(text, "crash_site", "")) or None
         reply = CallReply(self._request, False, site, text_to_wire(str(text)))
         self._host.handle_call(self._connection, reply, self.number)
+
+    def track(self, request: DeferredRequest | None) -> None:
+        """Record `request` for the peer's `CancelCall`, or remove it again if it is None."""
+        assert self._connection is not None
+        if request is None:
+            self._host.deferred_calls.remove(self._connection, self._request)
+        else:
+            self._host.deferred_calls.add(self._connection, self._request, request)
 
 
 class _CallTask(_Caller, CallWorker):

@@ -15,10 +15,12 @@ from typing import TYPE_CHECKING, Any, Final
 from meshrt.cluster.remote.remote_pid import RemotePid, text_to_wire
 from meshrt.cluster.wire.messages import CallReply, Request, TracedRequest
 from meshrt.cluster.wire.statuses import INCOMPATIBLE
+from meshrt.process.behaviours.ask import ASK, refusal_of
 from meshrt.process.behaviours.call_failure import OVERLOADED, CallFailed
 from meshrt.process.behaviours.service import (
     CALL_TIMEOUT,
     STOP,
+    DeferredRequest,
     accept,
     record_timeout,
     timeout_reason,
@@ -107,18 +109,23 @@ def deliver(
     yield from _repeat(me, target, handler[0] if handler else "", attempt, end, waits_for_room=True)
 
 
-def serve_delivery(process: Process | None, connection: Connection, request: Request) -> None:
-    """Perform a peer's request for `DELIVERY`, and reply. An empty one only checks for room."""
+def serve_delivery(process: Process, connection: Connection, request: Request) -> None:
+    """Perform a peer's request for `DELIVERY` or `ASK`, and reply.
+
+    A request without arguments only checks for room.
+    """
     context = request.context if request.__class__ is TracedRequest else ""
     match request.args:
+        case (_,) | (_, _) if request.handler == ASK[1]:
+            reason = _enqueue(process, None, request.args, context, limits_backlog=False)
         case ((str(), str(), str()) as handler, tuple(arguments)):
-            reason = _enqueue(process or NULL_PID, handler, arguments, context)
+            reason = _enqueue(process, handler, arguments, context)
         case (None, (_,) | (_, _) as arguments):
-            reason = _enqueue(process or NULL_PID, None, tuple(arguments), context)
-        case () if process is None:
+            reason = _enqueue(process, None, tuple(arguments), context)
+        case () if not process.alive:
             reason = NOPROC.text
         case ():
-            reason = OVERLOADED if process and process.unread >= MAX_BACKLOG else None
+            reason = OVERLOADED if process.unread >= MAX_BACKLOG else None
         case _:
             reason = "refused: malformed delivery"
     connection.send(CallReply(request.request, reason is None, None, text_to_wire(reason or "")), 0)
@@ -203,13 +210,16 @@ def incompatible(text: str) -> CallFailed:
 
 
 def _enqueue(
-    process: Process, handler: HandlerName | None, arguments: tuple[Any, ...], context: str
+    process: Process,
+    handler: HandlerName | None,
+    arguments: tuple[Any, ...],
+    context: str,
+    *,
+    limits_backlog: bool = True,
 ) -> str | None:
     """Deliver a cast or a message. Return None, or the reason why it was not delivered."""
-    if not process.alive:
-        return NOPROC.text
-    if process.unread >= min(MAX_BACKLOG, getattr(process.mailbox, "limit", inf)):
-        return OVERLOADED
+    if (refusal := refusal_of(process, MAX_BACKLOG if limits_backlog else inf)) is not None:
+        return refusal
     if handler is not None:
         return accept(process, handler, arguments, None, context)
     message, *type_ = arguments
@@ -222,6 +232,10 @@ class _Caller:
 
     def __init__(self, process: Process) -> None:
         self._process = process
+        self.tracked: DeferredRequest | None = None
+
+    def track(self, request: DeferredRequest | None, /) -> None:
+        self.tracked = request
 
     def reply(self, value: Any, /) -> None:
         self._process.resume(self, (value, None))
@@ -253,6 +267,8 @@ def _call_local(
         outcome: tuple[Any, str | None] = yield
         return outcome
     finally:
+        if caller.tracked is not None:
+            caller.tracked.abandon()
         if timer is not None:
             scheduler.timers.cancel(timer)
 

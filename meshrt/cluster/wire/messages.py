@@ -418,6 +418,13 @@ class Request(Message):
     args: tuple[Term, ...]
 
 
+@message(0x42)
+class CancelCall(Message):
+    """The caller no longer awaits the reply to `request`, so its reply address must exit."""
+
+    request: U64
+
+
 @message(0x40)
 class TracedCall(Call):
     """A `Call` with the caller's W3C `traceparent`, and optionally a space and its `tracestate`."""

@@ -1,6 +1,7 @@
 """Behaviours: the counterparts of OTP's GenServer, Supervisor and Task.
 
 service          calls, casts and call timeouts
+ask              requests to any process, with a reply address
 call_failure     the classification of failed calls, and recovery from them
 service_init     services that create their initial state in their own process
 service_receive  services that also receive ordinary messages

@@ -19,6 +19,7 @@ from collections.abc import Callable, Generator
 from typing import Any, Final
 
 from meshrt.process.core.process import Process
+from meshrt.process.core.reason import Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
 from meshrt.values import Err, Ok, Variant
@@ -55,6 +56,11 @@ def with_crash_site(reason: str, site: object) -> str:
     located = CrashReason(reason)
     located.crash_site = site
     return located
+
+
+def exit_failure(reason: Reason) -> str:
+    """Return the reason of a call whose target has exited with `reason` instead of replying."""
+    return with_crash_site(f"exit: {reason.text}", reason.crash_site)
 
 
 class CallFailed(CallPanic):

@@ -11,6 +11,7 @@ monitors        the monitors of a process
 exit_signals    notification of links and monitors when a process exits
 registry        the registry of local names
 spawning        process creation, and the functions that other nodes may start
+reply_address   pids that accept one reply
 entry_points    the adapter for plain functions, and the code that an entry runs
 suspending      function values that may suspend
 sendable        run-time checks of messages

@@ -23,6 +23,9 @@ class ProcessInstrument(Protocol):
     def job_started(self, owner: Pid, work: Work) -> Work:
         """Handle the start of a job, whose function is a function value of Mesh."""
 
+    def ask_started(self, caller: Pid, work: Work) -> Work:
+        """Handle the start of `Process.ask`, whose function is a generator function."""
+
     def trio_call_started(self, process: Pid, work: Work) -> Work:
         """Handle the start of `Process.trio`, whose function is asynchronous."""
 
@@ -42,6 +45,9 @@ class ProcessObserver(Protocol[_P]):
 
     def batch_queued(self, process: _P, messages: tuple[object, ...]) -> None:
         """Handle the messages that `send_all` has added to the mailbox."""
+
+    def reply_sent(self, address: _P, message: object, caller: _P | None) -> None:
+        """Handle a message for a reply address. `caller` is the local process that gets it."""
 
     def wrap_handoff(self, ready: Callable[[_P], None]) -> Callable[[_P], None]:
         """Wrap the function that resumes a process whose `resume_value` is a request or a reply.

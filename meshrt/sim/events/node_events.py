@@ -111,7 +111,7 @@ def _take(sends: dict[tuple[str, int], deque[int]], address: tuple[str, int], in
 
 def _record_arrivals(cluster: Cluster, connection: Connection, messages: list[Message]) -> None:
     """Record that `messages` have arrived on a connection, or that they have no receiver."""
-    from meshrt.process.api import PROCESSES
+    from meshrt.process.core.process import local
 
     sends = _inbound_at(_socket_of(connection)).sends
     session = cluster.sessions.of(connection)
@@ -129,7 +129,7 @@ def _record_arrivals(cluster: Cluster, connection: Connection, messages: list[Me
                 _record_loss(index, "the connection has closed")
             elif kind == "reply" and not cluster.calls.is_pending(number):
                 _record_loss(index, "the caller no longer waits for it")
-            elif kind in ("send", "request") and number and number not in PROCESSES:
+            elif kind in ("send", "request") and number and not local(number).alive:
                 _record_loss(index, f"the process <{sim.running.name}.{number}> has exited")
             else:
                 text = sim.trace[index].text

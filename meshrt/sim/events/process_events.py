@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING, Final
 
 from meshrt.sim import failures, machines, patches
 from meshrt.sim.events import fast_paths, message_events, node_events
-from meshrt.sim.events.recording import group_text, message_text, record
+from meshrt.sim.events.recording import group_text, message_text, record, show
 from meshrt.sim.kernel import Incarnation, mesh_position, on_kill, sim
 from meshrt.sim.results import Position
 
 if TYPE_CHECKING:
-    from meshrt.process.api import Process, Reason
+    from meshrt.process.api import Pid, Process, Reason
     from meshrt.process.behaviours.service import Request
     from meshrt.process.groups import Key
 
@@ -35,6 +35,15 @@ class _ProcessRecorder:
     def batch_queued(self, process: Process, messages: tuple[object, ...]) -> None:
         for message in messages:
             message_events.record_send(process, message)
+
+    def reply_sent(self, address: Process, message: object, caller: Process | None) -> None:
+        from meshrt.process.api import Process, scheduler
+
+        if caller is not None:
+            sender = scheduler.running if isinstance(scheduler.running, Process) else None
+            message_events.record_reply(message, sender, caller)
+        elif not address.alive:
+            record("lost", f"reply {show((message,))} is lost: the caller no longer waits for it")
 
     def receive_timer_started(self, process: Process, ms: int) -> None:
         self._timeouts[process.number] = ms, mesh_position(sys._getframe())
@@ -88,7 +97,7 @@ class _CallRecorder:
         if request.caller is not None:
             sim.record(sim.running.name, "failure", f"{message_text(request)} failed: {reason}")
 
-    def call_rejected(self, process: Process, service: str, reason: str) -> None:
+    def call_rejected(self, process: Pid, service: str, reason: str) -> None:
         name = service.removeprefix("Main.")
         record("failure", f"a call of {name} at {process} failed: {reason}")
 

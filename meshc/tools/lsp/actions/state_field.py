@@ -128,7 +128,7 @@ def _as_struct(
             bodies = [arm.body for arm in part.arms]
         unchanged_spans: set[Span] = set()
         for value in (value for body in bodies for value in results(body)):
-            if isinstance(part, tree.Handler) and part.kind == "call":
+            if isinstance(part, tree.Handler) and part.kind == "call" and part.reply is None:
                 if not isinstance(value, tree.Tuple) or len(value.items) != 2:
                     return []
                 value = value.items[0]

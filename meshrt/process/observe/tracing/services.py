@@ -61,13 +61,21 @@ class _Tracer:
         span = Span(parent, _job_name(function, *arguments), INTERNAL)
         return _TRACED_JOB, (span, function, *arguments)
 
+    def ask_started(self, caller: Pid, work: Work) -> Work:
+        if (parent := CURRENT.get(caller)) is None:
+            return work
+        return run_in, (Span(parent, "Process.ask", INTERNAL), work[0], *work[1])
+
     def trio_call_started(self, process: Pid, work: Work) -> Work:
         span = CURRENT.get(process)
         return work if span is None else (await_in, (span, work[0], *work[1]))
 
 
 class _TracedTwin(Twin):
-    """The new `twin` of `plain`. It runs the handler in the span that is its first argument."""
+    """The new `twin` of `plain`. It runs the handler in the span that is its first argument.
+
+    The span of a deferring handler lasts until the call has an outcome.
+    """
 
     __slots__ = ("kind", "title")
 
@@ -80,7 +88,14 @@ class _TracedTwin(Twin):
                 span.queue_time = time_ns() - span.start
             return enter(span, function, me, state, *arguments)
 
-        super().__init__(plain, handle)
+        @preemptible_in_callback
+        def defer(me: Process, state: Any, address: Pid, span: Span, *arguments: Any) -> Any:
+            if span.trace[1] and not span.end:
+                span.queue_time = time_ns() - span.start
+            return run_in(span, function, me, state, address, *arguments, finishes=False)
+
+        super().__init__(plain, defer if plain.defers else handle)
+        self.suspends |= plain.defers
         plain.twin = self
         self.title = f"{plain.service.name.removeprefix('Main.')}.{plain.name}"
         self.kind = SERVER if plain.replies else CONSUMER
@@ -90,6 +105,9 @@ class _TracedTwin(Twin):
         span: Span = arguments[0]
         span.fail(reason)
         span.finish()
+
+    def record_reply(self, arguments: tuple[Any, ...]) -> None:
+        arguments[0].finish()
 
 
 def _run_job(me: Process, span: Span, *work: Any) -> Generator[Any, Any, Any]:

@@ -247,8 +247,13 @@ def call_in(span: Span, function: Callable[..., Any], *arguments: Any) -> Any:
 
 
 @preemptible_in_callback
-def run_in(span: Span, function: Callable[..., Any], *arguments: Any) -> Generator[Any, Any, Any]:
-    """Like `call_in`, but delegate to the result of `function` if that is a generator."""
+def run_in(
+    span: Span, function: Callable[..., Any], *arguments: Any, finishes: bool = True
+) -> Generator[Any, Any, Any]:
+    """Like `call_in`, but delegate to the result of `function` if that is a generator.
+
+    The span stays open if `finishes` is false.
+    """
     process = scheduler.running
     outer = CURRENT.get(process)
     CURRENT[process] = span
@@ -260,7 +265,8 @@ def run_in(span: Span, function: Callable[..., Any], *arguments: Any) -> Generat
         raise
     finally:
         _leave(process, outer)
-        span.finish()
+        if finishes:
+            span.finish()
 
 
 def _leave(process: object, outer: Span | None) -> None:
