@@ -205,6 +205,7 @@ def test_small_screen_truncates_the_process_list_first() -> None:
         "pid": "<0.1>",
         "names": [],
         "definition": "Main.a",
+        "label": "",
         "status": "receiving",
         "mailbox": 0,
         "time": None,

@@ -108,8 +108,9 @@ def overview_lines(overview: dict[str, Any], target: str) -> list[str]:
 
 
 def _row(process: dict[str, Any]) -> tuple[str, ...]:
+    parts = process["definition"].removeprefix("Main."), process["label"]
+    definition = ", ".join(filter(None, parts)) or "(runtime)"
     names = ", ".join(process["names"])
-    definition = process["definition"].removeprefix("Main.") or "(runtime)"
     used = process["time"]
     return (
         process["pid"],

@@ -26,6 +26,7 @@ _ROW = {
     "pid": str,
     "names": [str],
     "definition": str,
+    "label": str,
     "status": str,
     "mailbox": int,
     "time": (float,),

@@ -55,7 +55,7 @@ def _processes(session: Process) -> str:
             f"{details['function']} {details['file']}:{details['line']}" if details["file"] else ""
         )
         status = "this session" if process is session else details["status"]
-        names = safe_line(details["names"])
+        names = safe_line(details["names"] or details["label"])
         rows.append((details["pid"], names, status, details["mailbox"], safe_line(place)))
     widths = [max(len(row[at]) for row in rows) for at in range(len(rows[0]))]
     lines = ("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)

@@ -66,6 +66,7 @@ async def processes(
                 "pid": str(process),
                 "names": names(process),
                 "definition": qualified_definition(process),
+                "label": getattr(process, "label", ""),
                 "status": status(process),
                 "mailbox": process.unread,
                 "time": used.get(process, 0.0) if used is not None else None,

@@ -37,6 +37,7 @@ def information(pid: Pid) -> list[tuple[str, str]]:
         ("monitors", _listing(pid.monitored_pids)),
         ("watchers", _listing(pid.watchers)),
         ("names", ", ".join(NAMES.of(pid))),
+        ("label", getattr(pid, "label", "")),
         ("function", function),
         ("file", file),
         ("line", str(line)),

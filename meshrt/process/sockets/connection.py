@@ -37,6 +37,12 @@ BEFORE_SEND: Final[list[Callable[[Connection, bytes], None]]] = []
 _NOTHING: Final = bytearray()
 
 
+def format_address(host: str, *port: int) -> str:
+    """Return `host:port`, with brackets around an IPv6 address. A simulated peer has no port."""
+    host = host.removeprefix("::ffff:")
+    return f"{f'[{host}]' if ':' in host else host}:{port[0]}" if port else host
+
+
 class Connection:
     """A buffered connection that is registered with the reactor.
 
@@ -150,6 +156,13 @@ class Connection:
         if events != self._events >= 0:
             self._events = events
             self._reactor.change(self._number, events)
+
+    def label(self, protocol: str) -> str:
+        """Return the name of the connection's process, such as "HTTP 10.0.0.7:51234"."""
+        try:
+            return f"{protocol} {format_address(*self.socket.getpeername())}"
+        except OSError:
+            return protocol
 
     @property
     def reading(self) -> bool:

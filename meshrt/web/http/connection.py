@@ -135,6 +135,7 @@ class HttpConnection(Connection):
         self.due = NEVER
         if process is None:
             self.process = spawn(handle_requests, self, request)
+            self.process.label = self.label("HTTP")
         else:
             process.resume(self, request)
 

@@ -37,15 +37,16 @@ export function processes() {
     measured && key !== by ? "number.wide" : "number", key === by && "descending"]
   return nodeView(tools, data => {
     const filter = state.filter.trim().toLowerCase()
-    const rows = data.processes.filter(({pid, names, definition, status, file}) =>
-      [pid, ...names, definition, status, file].join(" ").toLowerCase().includes(filter))
+    const rows = data.processes.filter(({pid, names, definition, label, status, file}) =>
+      [pid, ...names, definition, label, status, file].join(" ").toLowerCase().includes(filter))
     const note = `${rows.length} of ${number(data.total)} shown, ${measured ? "sizes are approximate" : `${number(data.runnable)} runnable`}`
     const incomplete = data.unmeasured > 0 && html("p.muted",
       `The measurement reached its time limit and skipped ${plural(data.unmeasured, "process", "processes")}.`)
     return [data.entities?.length > 0 && entityMemory(data.entities), card("Processes", note, incomplete, table([
       ["Pid", ({pid}) => processLink(pid)],
-      ["Process", ({definition, names}) => [
-        definition ? html("b", definition.replace(/^Main\./, "")) : html("span.muted", "runtime"),
+      ["Process", ({definition, label, names}) => [
+        definition ? html("b", definition.replace(/^Main\./, "")) : label ? "" : html("span.muted", "runtime"),
+        definition && label ? " " : "", printable(label, 80),
         names.map(name => html("span.badge", printable(name, 80)))], "wrap"],
       ["Status", ({status}) => status, "muted.wide"],
       sortable("Mailbox", "mailbox", ({mailbox}) => html(`span.${mailbox >= 100 ? "badge.one-sided" : ""}`, number(mailbox))),
@@ -98,7 +99,7 @@ function details() {
       : "Messages are shown only for a node that runs with MESH_REPL=allow."),
   ]
   return html("aside.card", {"aria-label": "Process details", tabindex: -1},
-    html("div.heading", html("h2", missing ? "No such process" : data?.process.function || route().process), html("span.actions",
+    html("div.heading", html("h2", missing ? "No such process" : data?.process.function || data?.process.label || route().process), html("span.actions",
       html("button.button", {type: "button", "data-reload": "details"}, pending ? "Loading…" : "Refresh"),
       html("a.button", {href: link({process: null})}, "Close"))),
     missing ? html("p.muted", `${selectedNode().label} has no process with the pid or name `,
