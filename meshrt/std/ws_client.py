@@ -8,6 +8,7 @@ from meshrt.values import Err
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
+    from types import ModuleType
     from typing import Any
 
     from meshrt.process.api import Process
@@ -19,20 +20,47 @@ _NOT_INSTALLED = "Ws.connect needs websockets 17.4 or later: pip install 'mesh-l
 
 @mesh(
     "Ws.connect",
+    "(String, (Frame) -> M) -> Result<Pid<Frame>, String>",
+    suspends=True,
+    options=("options",),
+)
+def connect(
+    me: Process, url: str, wrap: Callable[..., Any], options: Options | None = None
+) -> Generator[Any, Any, Variant]:
+    """Connect to a `ws://` or `wss://` URL, and return the socket. The calling process owns it.
+
+    The owner receives `wrap(frame)` as for `Ws.upgrade`, and its exit closes the socket. It keeps
+    running after `Close`, so it can own many sockets. The call is allowed where `receive` is, and
+    in a service that has a `receive`. `options:` takes subprotocols from `Ws.protocols`.
+
+    An open socket keeps the program alive. Errors have the same prefixes as those of `Http.send`.
+    The function needs the extra `websocket`, and returns an `Err` without it.
+
+    Example: Ws.connect("file.txt", fn frame -> frame end) == Err("invalid URL: file.txt")
+    """
+    from meshrt.web.websocket.options import for_owner
+
+    options = for_owner("Ws.connect", options)
+    if (client := _client()) is None:
+        return Err(_NOT_INSTALLED)
+    link = client.OwnedOutboundConnection(me, (wrap,), options)
+    outcome: Variant = yield from client.start(me, url, link)
+    return outcome
+
+
+@mesh(
+    "Ws.connect/3",
     "(String, (Int, String) -> B, L) -> Result<Int, String> "
     "where L: (Int) -> D or (Int, Int, String) -> D",
     suspends=True,
 )
-def connect(
+def connect_callbacks(
     me: Process, url: str, on_message: Callable[..., Any], on_close: Callable[..., Any]
 ) -> Generator[Any, Any, Variant]:
-    """Connect to a `ws://` or `wss://` URL, and return a connection for `Ws.send`, `Ws.join` and
-    `Ws.close`.
+    """Connect with callbacks, and return a connection for `Ws.send`, `Ws.join` and `Ws.close`.
 
     A new process calls `on_message` with each text message, and finally `on_close`, which may also
-    take a code and a reason. The open connection keeps the program alive. Errors have the same
-    prefixes as those of `Http.send`. The function needs the extra `websocket`, and returns an `Err`
-    without it.
+    take a code and a reason.
 
     Example: Ws.connect("file.txt", fn conn, text -> 1 end, fn conn -> 1 end)
         == Err("invalid URL: file.txt")
@@ -55,17 +83,26 @@ def connect_with(
     on_close: Callable[..., Any],
     options: Options,
 ) -> Generator[Any, Any, Variant]:
-    """Connect like `Ws.connect`, with options from `Ws.options`.
+    """Connect with callbacks, and with options from `Ws.options`.
 
     Allowed origins have no effect on a client.
 
     Example: Ws.connect("file.txt", fn conn, text -> 1 end, fn conn -> 1 end, Ws.options())
         == Err("invalid URL: file.txt")
     """
+    if (client := _client()) is None:
+        return Err(_NOT_INSTALLED)
+    link = client.OutboundConnection(me, (on_message, on_close), options)
+    outcome: Variant = yield from client.start(me, url, link)
+    return outcome
+
+
+def _client() -> ModuleType | None:
+    """Import the client, or return None if the package that it needs is not installed."""
     try:
-        from meshrt.web.websocket.client import start
+        import meshrt.web.websocket.client as client
     except ImportError as error:
         if (error.name or "").partition(".")[0] != "websockets":
             raise
-        return Err(_NOT_INSTALLED)
-    return (yield from start(me, url, on_message, on_close, options))
+        return None
+    return client

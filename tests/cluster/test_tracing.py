@@ -245,6 +245,18 @@ def test_websocket_message_starts_a_trace(shop: Shop, message: str | bytes) -> N
     assert outline(shop.collector.trace(trace_id, 1), "") == ["WebSocket message CONSUMER shop"]
 
 
+def test_each_frame_starts_a_trace_in_the_owner(shop: Shop) -> None:
+    from websockets.sync.client import connect
+
+    with connect(f"ws://127.0.0.1:{shop.port}/live", proxy=None, open_timeout=60) as connection:
+        connection.send("first")
+        connection.send(b"second")
+        for _ in range(2):
+            trace_id = int(str(connection.recv(60)).split("-")[1], 16)
+            spans = outline(shop.collector.trace(trace_id, 2), "")
+            assert spans == ["WebSocket message CONSUMER shop", "  answer INTERNAL shop"]
+
+
 def test_traced_node_calls_an_untraced_node(tmp_path: Path) -> None:
     with ExitStack() as stack:
         shop = Shop(tmp_path, stack, ("shop",))

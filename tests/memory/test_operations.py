@@ -40,6 +40,7 @@ WITH_CYCLES = {
     "web: dispatch",
     "web: dispatch crashes",
     # The cycles are inside `websockets`.
+    "web: WebSocket as a pid",
     "web: WebSocket closes",
     "web: WebSocket handler crashes",
 }

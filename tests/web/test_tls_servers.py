@@ -11,6 +11,7 @@ import pytest
 
 from tests.cluster.mesh_programs import Program, killing_programs
 from tests.support.certificates import TestAuthority
+from tests.support.websocket_frames import client_frame
 from tests.web.http_client import Client, port_of, request
 from tests.web.websocket_client import Peer, handshake
 
@@ -55,10 +56,14 @@ def test_cookies_are_secure(ports: tuple[int, int], context: ssl.SSLContext) -> 
     assert cookie == "id=7; Path=/; HttpOnly; SameSite=Lax; Secure"
 
 
+@pytest.mark.parametrize(("server", "target"), [(0, "/"), (1, "/owned")])
 def test_websocket_messages_round_trip_over_tls(
-    ports: tuple[int, int], context: ssl.SSLContext
+    ports: tuple[int, int], context: ssl.SSLContext, server: int, target: str
 ) -> None:
-    with Peer(ports[0], "/", context) as peer:
+    with Peer(ports[server], target, context) as peer:
+        # More frames than the owner may have unread, in one TLS record.
+        peer.send(client_frame(1, b"b") * 1000)
+        assert {peer.receive_text() for _ in range(1000)} == {"b"}
         for size in (5, 500_000):
             peer.send_text("a" * size)
             assert peer.receive_text() == "a" * size

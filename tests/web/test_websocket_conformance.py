@@ -78,9 +78,12 @@ def _python_2() -> str:
 
 
 @pytest.mark.external
-def test_server_passes_the_autobahn_testsuite(suite: list[str], tmp_path: Path) -> None:
+@pytest.mark.parametrize("form", ["callbacks", "pids"])
+def test_server_passes_the_autobahn_testsuite(suite: list[str], tmp_path: Path, form: str) -> None:
     with killing_programs():
-        url = f"ws://127.0.0.1:{port_of(Program(PROGRAM))}"
+        program = Program(PROGRAM)
+        ports = {"callbacks": port_of(program), "pids": port_of(program)}
+        url = f"ws://127.0.0.1:{ports[form]}"
         plan = {
             "outdir": str(tmp_path),
             "servers": [{"agent": "mesh", "url": url}],

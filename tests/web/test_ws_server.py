@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import signal
 import socket
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
+from typing import NamedTuple
 
 import pytest
 from websockets.sync.client import connect
@@ -20,6 +22,11 @@ PROGRAM = Path(__file__).parent / "programs" / "ws.mpl"
 PROTOCOL_ERROR = b"\x03\xeaprotocol error"
 
 
+class Served(NamedTuple):
+    program: Program
+    port: int
+
+
 @pytest.fixture(scope="module")
 def server() -> Iterator[Program]:
     with killing_programs():
@@ -29,6 +36,22 @@ def server() -> Iterator[Program]:
 @pytest.fixture(scope="module")
 def ports(server: Program) -> tuple[int, int]:
     return port_of(server), port_of(server)
+
+
+@pytest.fixture(scope="module")
+def sockets() -> Iterator[Served]:
+    with killing_programs():
+        program = Program(PROGRAM.with_name("sockets.mpl"))
+        yield Served(program, port_of(program))
+
+
+@pytest.fixture(params=["callbacks", "pids"])
+def either(request: pytest.FixtureRequest) -> Served:
+    """Return the server with callbacks, or the one whose sockets are pids."""
+    if request.param == "callbacks":
+        return Served(request.getfixturevalue("server"), request.getfixturevalue("port"))
+    served: Served = request.getfixturevalue("sockets")
+    return served
 
 
 @pytest.fixture
@@ -130,16 +153,17 @@ def test_options_enable_bytes_origins_and_subprotocols(ports: tuple[int, int]) -
         assert [client.recv(TIMEOUT) for _ in range(3)] == ["short", b"\x89PNG\xff", "Some(v2)"]
 
 
-def test_another_origin_is_forbidden(server: Program, port: int) -> None:
+def test_another_origin_is_forbidden(either: Served) -> None:
+    server, port = either
     with Client(port) as client:
         client.send(handshake(Origin="https://app.example"))
         assert client.read_response().status == 403
     server.error("WS upgrade failed: origin https://app.example is not allowed")
 
 
-def test_a_broken_connection_gets_no_status_code(server: Program, port: int) -> None:
-    with Peer(port, "/broken") as peer:
-        server.expect("joined /broken x")
+def test_a_broken_connection_gets_no_status_code(either: Served) -> None:
+    server, port = either
+    with Peer(port) as peer:
         assert peer.receive_text() == "welcome"
         peer.socket.shutdown(socket.SHUT_WR)
         assert peer.frame() == (8, b"")
@@ -151,14 +175,14 @@ def test_a_broken_connection_gets_no_status_code(server: Program, port: int) -> 
     [
         (b"\x81\x01a", PROTOCOL_ERROR),
         (client_frame(1, b"\xff"), b"\x03\xefinvalid UTF-8"),
-        (client_frame(2, b"a"), b"\x03\xebbinary messages are not accepted"),
         (client_frame(1, b"a", last=False) + client_frame(1, b"b"), PROTOCOL_ERROR),
         (b"\x81\xff" + (1 << 40).to_bytes(8, "big"), b"\x03\xf1message too big"),
     ],
 )
 def test_protocol_violation_closes_the_connection(
-    server: Program, port: int, data: bytes, payload: bytes
+    either: Served, data: bytes, payload: bytes
 ) -> None:
+    server, port = either
     with Peer(port) as peer:
         peer.send(client_frame(1, b"before") + data + client_frame(1, b"after"))
         assert (peer.receive_text(), peer.receive_text()) == ("welcome", "echo before")
@@ -166,7 +190,18 @@ def test_protocol_violation_closes_the_connection(
     server.expect(f"left {int.from_bytes(payload[:2])} [{payload[2:].decode()}] -1")
 
 
-def test_ping_flood_triggers_backpressure_without_blocking_others(port: int) -> None:
+def test_binary_message_without_a_callback_closes_the_connection(
+    server: Program, port: int
+) -> None:
+    with Peer(port) as peer:
+        peer.send(client_frame(1, b"before") + client_frame(2, b"a") + client_frame(1, b"after"))
+        assert (peer.receive_text(), peer.receive_text()) == ("welcome", "echo before")
+        assert peer.wait_for_close() == b"\x03\xebbinary messages are not accepted"
+    server.expect("left 1003 [binary messages are not accepted] -1")
+
+
+def test_ping_flood_triggers_backpressure_without_blocking_others(either: Served) -> None:
+    port = either.port
     ping = client_frame(9, b"x" * 125)
     with Peer(port) as flood, Peer(port) as other:
         assert flood.receive_text() == "welcome"
@@ -200,13 +235,118 @@ def test_ping_flood_triggers_backpressure_without_blocking_others(port: int) -> 
         (handshake(Content_Length="1") + b"a", "method must be GET"),
     ],
 )
-def test_invalid_handshake_is_rejected_with_400(
-    server: Program, port: int, data: bytes, reason: str
-) -> None:
+def test_invalid_handshake_is_rejected_with_400(either: Served, data: bytes, reason: str) -> None:
+    server, port = either
     with Client(port) as client:
         client.send(data)
         response = client.read_response()
         assert (response.status, response.body) == (400, f"Bad Request: {reason}")
         assert response.fields["content-type"] == "text/plain"
+        if server.path != PROGRAM:
+            # For an HTTP server, this is an ordinary response.
+            return
         assert client.read_to_end() == b""
     assert server.error("WS upgrade failed: (.*)").group(1) == reason
+
+
+# Sockets as pids.
+
+
+def test_owner_receives_frames_and_close(sockets: Served) -> None:
+    with Peer(sockets.port) as peer, Peer(sockets.port) as other:
+        assert peer.receive_text() == other.receive_text() == "welcome"
+        peer.send(b"".join(client_frame(1, b"%d" % n) for n in range(200)))
+        assert [peer.receive_text() for _ in range(200)] == [f"echo {n}" for n in range(200)]
+        peer.send(client_frame(2, b"\xff", last=False) + client_frame(0, b"\x00"))
+        assert peer.frame() == (2, b"\xff\x00")
+        peer.send_text("label")
+        assert peer.receive_text() == f"WebSocket 127.0.0.1:{peer.socket.getsockname()[1]}"
+        peer.send_text("all")
+        assert peer.receive_text() == other.receive_text() == "to all"
+        peer.send(client_frame(8, b"\x0f\xa0enough"))
+        assert peer.wait_for_close() == b"\x0f\xa0"
+        sockets.program.expect("left 4000 [enough] -1")
+
+
+@pytest.mark.parametrize(
+    ("command", "payload", "line"),
+    [
+        ("quit", b"\x03\xe8", None),
+        ("panic", b"\x03\xf3internal error", None),
+        ("bye", b"\x03\xe8", "left 1000 [] -1"),
+        ("kill", b"\x03\xf3internal error", "left 1011 [internal error] -1"),
+        ("long", b"\x03\xe8" + f"a{'é' * 59}…".encode(), f"left 1000 [a{'é' * 59}…] -1"),
+    ],
+)
+def test_owner_closes_the_socket(
+    sockets: Served, command: str, payload: bytes, line: str | None
+) -> None:
+    with Peer(sockets.port, "/rooms/actor") as peer:
+        peer.send_text(command)
+        if command == "quit":
+            assert peer.receive_text() == "last"
+        assert peer.wait_for_close() == payload
+    if line:
+        sockets.program.expect(line)
+
+
+def test_handler_and_middleware_decide_about_the_upgrade(sockets: Served) -> None:
+    for target, status in [("/rooms/none", 404), ("/rooms/bytes", 500), ("/rooms/actor", 101)]:
+        with Client(sockets.port) as client:
+            client.send(handshake(target))
+            found, fields = client.read_head()
+            assert (found, "x-seen" in fields) == (status, True)
+    sockets.program.error("Remove `Ws.on_bytes` from the options")
+    with Peer(sockets.port, "/rooms/panic") as peer:
+        assert peer.wait_for_close() == b"\x03\xf3internal error"
+    sockets.program.error("could not start the owner")
+
+
+def test_owner_learns_the_subprotocol(sockets: Served) -> None:
+    with connect(
+        f"ws://127.0.0.1:{sockets.port}/",
+        origin=Origin("https://ok.example"),
+        subprotocols=[Subprotocol("v1")],
+        proxy=None,
+    ) as client:
+        client.send("protocol")
+        assert [client.recv(TIMEOUT) for _ in range(2)] == ["welcome", "Some(v1)"]
+
+
+def test_client_that_is_16_mib_behind_is_dropped(sockets: Served) -> None:
+    with Peer(sockets.port) as peer:
+        peer.send_text("much")
+        sockets.program.error(r"dropped: the peer is not reading \(WebSocket 127")
+        sockets.program.expect("left 1008 [does not read] -1")
+
+
+@pytest.mark.slow
+def test_paused_socket_stays_open_until_its_client_has_gone() -> None:
+    constants = {
+        "meshrt.web.websocket.connection.PING_INTERVAL": 0.1,
+        "meshrt.web.websocket.owned.PEER_TIMEOUT": 0.1,
+        "meshrt.process.sockets.session.GRACE": 0.1,
+    }
+    with killing_programs():
+        program = Program(PROGRAM.with_name("sockets.mpl"), constants=constants)
+        port = port_of(program)
+        with Peer(port) as peer:
+            assert peer.receive_text() == "welcome"
+            peer.send(client_frame(1, b"sleep") + client_frame(1, b"unread") * 100)
+            # The pongs would not be read.
+            assert [peer.frame()[0] for _ in range(3)] == [9] * 3
+        with Peer(port, "/rooms/actor") as peer:
+            reply = ""
+            while reply != "0 sleeping":
+                peer.send_text("count")
+                reply = peer.receive_text()
+
+
+def test_shutdown_sends_close_to_the_owner_and_1001_to_the_client() -> None:
+    with killing_programs():
+        program = Program(PROGRAM.with_name("sockets.mpl"))
+        with Peer(port_of(program)) as peer:
+            assert peer.receive_text() == "welcome"
+            program.process.send_signal(signal.SIGTERM)
+            assert peer.wait_for_close() == b"\x03\xe9"
+        assert program.end()[:2] == (143, ["left 1001 [] -1"])

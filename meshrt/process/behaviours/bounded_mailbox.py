@@ -57,7 +57,7 @@ class BoundedMailbox(CustomMailbox):
         if len(self) + len(self.process.skipped) >= self.limit and not self._keeps(message):
             self._reject(message)
             return
-        if not self:
+        if not len(self):
             self._popped = False
         super().append(message)
 

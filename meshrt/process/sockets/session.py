@@ -57,6 +57,10 @@ class Transport(Protocol):
     """The connection of a session. No method waits, and each must accept a closed connection."""
 
     @property
+    def unsent(self) -> object:
+        """A value that is true while output waits. It is cheaper to read than `behind`."""
+
+    @property
     def behind(self) -> int:
         """The number of bytes that wait to be written."""
 
@@ -96,30 +100,39 @@ class Transport(Protocol):
 class _Outbox(BoundedMailbox):
     """The mailbox of a socket, which is always empty. `Process.limit` thus has no effect on it."""
 
+    __slots__ = ("_session", "transport")
+
     def __init__(self, process: Process, session: Session, transport: Transport) -> None:
         super().__init__(process)
         self._session = session
-        self._transport = transport
+        self.transport = transport
 
     def append(self, message: Any) -> None:
         # An untyped pid accepts anything, and an error here would reach the sender.
         kind = message.__class__
-        transport = self._transport
+        transport = self.transport
         if (kind is Text and message._0.__class__ is str) or (
             kind is Binary and message._0.__class__ is bytes
         ):
+            # This comes first, so that a fast peer can get one larger message.
+            if transport.unsent and transport.behind > UNSENT:
+                transport.drop_slow_peer()
+                return
             try:
                 transport.send_message(message._0)
             except Panic as failure:
                 # The peer must not get the later frames without this one.
                 transport.leave(INTERNAL_ERROR, "internal error")
                 self.process.interrupt(error(report(failure)))
-            if transport.behind > UNSENT:
-                transport.drop_slow_peer()
         elif kind is Close and message._0.__class__ is str:
             self._session.leave(message._0)
         else:
             record_dead_letter(self.process, "not_a_frame")
+
+
+def transport_of(pid: Process) -> Transport | None:
+    """Return the connection of an open socket, or None for any other process."""
+    return pid.mailbox.transport if isinstance(pid.mailbox, _Outbox) else None
 
 
 class Session:
@@ -129,6 +142,7 @@ class Session:
         transport: The connection.
         label: The name of the socket in `Process.info` and in tools, such as "TCP 10.0.0.7:51234".
         wrap: The program's function from a `Frame` to a message of the owner.
+        on_frame: A function that is called with the owner when it takes a frame, for tracing.
 
     Attributes:
         socket: The `Pid<Frame>`.
@@ -137,14 +151,21 @@ class Session:
     __slots__ = (
         *("_deadline", "_has_left", "_is_half_open", "_is_paused", "_is_released"),
         *("_is_server", "_is_trivial", "_owner", "_pending", "_reason", "_transport", "_window"),
-        *("_wrap", "socket"),
+        *("_on_frame", "_wrap", "socket"),
     )
 
-    def __init__(self, transport: Transport, label: str, wrap: Callable[..., Any]) -> None:
+    def __init__(
+        self,
+        transport: Transport,
+        label: str,
+        wrap: Callable[..., Any],
+        on_frame: Callable[[Process], None] | None = None,
+    ) -> None:
         self._transport = transport
         self._wrap = wrap
         # A constructor cannot wait or panic, so it needs no process.
-        self._is_trivial = isinstance(wrap, type)
+        self._is_trivial = isinstance(wrap, type) and on_frame is None
+        self._on_frame = on_frame
         self._owner: Process | None = None
         self._window = Window(self._on_read)
         # The frames that the transport has read and the owner has not been sent.
@@ -281,6 +302,8 @@ class Session:
         self._restart_grace_period()
 
     def _on_read(self) -> None:
+        if self._on_frame is not None and self._owner is not None:
+            self._on_frame(self._owner)
         if self._deadline is not None:
             self._restart_grace_period()
             self._wake()
@@ -359,6 +382,9 @@ class Session:
         if self._owner is not None and self._owner.alive:
             self._owner.cancel_at_exit(self._on_owner_exit)
         self._transport.release()
+        # Both refer to the session, which would need the cycle collector.
+        self._window.on_read = lambda: None
+        del self._transport
 
 
 @preemptible_in_callback

@@ -9,6 +9,7 @@ connection_ids  the Int identifiers of connections
 rooms           broadcast groups, across nodes
 shutdown        graceful shutdown
 connection      a client connection and the process that runs its callbacks
+owned           a client connection that is a pid, and has an owner instead of callbacks
 route           WebSocket routes of an HTTP server
 server          the listener
 spans           the tracing of received messages

@@ -82,12 +82,13 @@ class Peer(Protocol):
         """Start the closing handshake."""
 
 
-def report_slow_peer(number: int) -> None:
-    """Log that a connection was dropped because its peer is too slow."""
+def report_slow_peer(number: int, process: Process | None) -> None:
+    """Log that a connection, which `process` serves, was dropped because its peer is too slow."""
+    label = getattr(process, "label", "")
     log.report(
         "warning",
         "mesh.http",
-        f"WebSocket connection {number} dropped: the peer is not reading",
+        f"WebSocket connection {number} dropped: the peer is not reading ({label})",
         prefix=log.PREFIX,
     )
 

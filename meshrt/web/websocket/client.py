@@ -1,7 +1,8 @@
 """The WebSocket client: outbound connections and the processes that run their callbacks.
 
 The `websockets` package implements the protocol, with one Trio task for reading and one for
-writing. Incoming messages reach the process through the same `message_loop` as on a server.
+writing. Incoming messages reach the process through the same `message_loop` as on a server,
+or the owner through a session.
 """
 
 from __future__ import annotations
@@ -33,6 +34,8 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import call
+from meshrt.process.sockets.connection import format_address
+from meshrt.process.sockets.session import Session
 from meshrt.system.tracebacks import drop_tracebacks
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -42,8 +45,17 @@ from meshrt.web.websocket import rooms, shutdown
 from meshrt.web.websocket.backpressure import PEER_TIMEOUT, SLOW_PEER, Backlog, report_slow_peer
 from meshrt.web.websocket.connection import PING_INTERVAL, close_reason, message_loop, parameters
 from meshrt.web.websocket.connection_ids import HIGH_WATER_MARK, PEERS, encode, enter
-from meshrt.web.websocket.frames import LOST, MESSAGE, CloseFrame, Inbox, memory_size
+from meshrt.web.websocket.frames import (
+    LOST,
+    MESSAGE,
+    CloseFrame,
+    Inbox,
+    failure,
+    fit_reason,
+    memory_size,
+)
 from meshrt.web.websocket.options import Options
+from meshrt.web.websocket.owned import open_session, own_closing
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.web.client.pool",)
@@ -74,13 +86,18 @@ class OutboundConnection:
         departing: Whether the program is shutting down, so that no more messages are delivered.
     """
 
-    def __init__(self, starter: Process, on_message: Any, on_close: Any, options: Options) -> None:
+    def __init__(self, starter: Process, callbacks: tuple[Any, ...], options: Options) -> None:
         self.number = 0
         self.options = options
         self.protocol: str | None = None
         self.inbox: Inbox = []
         self._size = 0
-        self._taken = trio.Event()
+        # Exists while reading is paused.
+        self._resumed: trio.Event | None = None
+        # Whether messages have been read, or left unread, since the last ping.
+        self._has_input = False
+        # Whether a ping has found the connection closed, so that its close frame must be reached.
+        self._is_lost = False
         # Each message is a payload, and whether it is text.
         self._outbox: list[tuple[bytes, bool] | CloseFrame] = []
         self.unsent = 0
@@ -88,9 +105,9 @@ class OutboundConnection:
         self.departing = False
         self._failure = LOST
         self._outbox_ready = trio.Event()
-        self._is_leaving = False
+        self._is_leaving = self.closed = False
         self._starter = starter
-        self._callbacks = on_message, on_close
+        self._callbacks = callbacks
         self._process: Process | None = None
         self.scope = trio.CancelScope()
 
@@ -98,26 +115,27 @@ class OutboundConnection:
 
     async def run(self, url: str) -> None:
         """Connect to `url`, and exchange messages until the connection closes."""
-        scheduler.hold(_HOLD)
         close_frame: CloseFrame | None = None
-        failure = "cancelled"
+        problem = "cancelled"
         try:
             with self.scope:
                 async with _connect(url, self.options) as socket, trio.open_nursery() as nursery:
                     self.protocol = socket.subprotocol
-                    self._begin()
+                    self.number = enter(self)
+                    self._starter.resume(self, Ok(self._begin(url)))
                     nursery.start_soon(self._write, socket)
+                    nursery.start_soon(self._ping, socket)
                     close_frame = await self._read(socket)
                     # If an invalid message is followed by a full queue, the reader task of
                     # `websockets` stays paused and would never exit by itself.
                     self.scope.cancel()
         except Exception as error:
-            failure = _text_of(error)
+            problem = _text_of(error)
             drop_tracebacks(error)
         finally:
-            self._is_leaving = True
+            self._is_leaving = self.closed = True
             if self._process is None:
-                self._starter.resume(self, Err(failure))
+                self._starter.resume(self, Err(problem))
             else:
                 self._deliver(close_frame or self._failure)
             # Reference cycles inside `websockets` may keep this frame, and thus the connection.
@@ -127,29 +145,46 @@ class OutboundConnection:
             self.backlog.clear()
             scheduler.release(_HOLD)
 
-    def _begin(self) -> None:
-        self.number = enter(self)
+    def _begin(self, url: str) -> object:
+        """Start the connection's process, and return the value that identifies the connection."""
         self._process = spawn(_run_callbacks, self, *self._callbacks)
-        self._starter.resume(self, Ok(self.number))
+        self._process.label = _label(url)
+        return self.number
+
+    async def _ping(self, socket: ClientConnection) -> None:
+        # The heartbeat of `websockets` would miss a pong that is behind unread messages.
+        with suppress(ConnectionClosed):
+            while True:
+                await trio.sleep(PING_INTERVAL)
+                self._has_input = self._resumed is not None
+                pong = await socket.ping(ack_on_close=True)
+                with trio.move_on_after(PEER_TIMEOUT):
+                    await pong.wait()
+                if not pong.is_set() and not self._has_input:
+                    self.scope.cancel()
+        self._is_lost = True
+        self.set_reading(True)
 
     async def _read(self, socket: ClientConnection) -> CloseFrame:
         try:
             while True:
                 message = await socket.recv()
+                self._has_input = True
                 if not self.number:
                     # The process accepts no more messages. Skip them to reach the close frame.
                     continue
-                self._size += memory_size(message)
                 self._deliver(message)
                 del message
-                while self._size > MESSAGE:
-                    self._taken = trio.Event()
-                    await self._taken.wait()
+                if self._resumed is not None and not self._is_lost:
+                    await self._resumed.wait()
         except ConnectionClosed as closed:
             return _closing(closed)
 
     def _deliver(self, message: str | bytes | CloseFrame) -> None:
         self.inbox.append(message)
+        self._size += memory_size(message)
+        if self._size > MESSAGE:
+            self.set_reading(False)
         if self._process is not None:
             self._process.resume(self, None)
 
@@ -194,6 +229,14 @@ class OutboundConnection:
         self._outbox_ready.set()
         return True
 
+    def set_reading(self, is_reading: bool) -> None:
+        """Pause or resume reading."""
+        if not is_reading:
+            self._resumed = self._resumed or trio.Event()
+        elif self._resumed is not None:
+            self._resumed.set()
+            self._resumed = None
+
     @property
     def behind(self) -> int:
         """The number of bytes that wait to be written."""
@@ -202,7 +245,7 @@ class OutboundConnection:
     def drop_slow_peer(self) -> None:
         """Abort the connection because the server reads too slowly or not at all."""
         if not self.scope.cancel_called:
-            report_slow_peer(self.number)
+            report_slow_peer(self.number, self._process)
             self._failure = SLOW_PEER
             self.scope.cancel()
 
@@ -217,14 +260,14 @@ class OutboundConnection:
         """Close the connection after the pending messages have been sent."""
         if not self._is_leaving:
             self._is_leaving = True
-            self._outbox.append(CloseFrame(code, reason, b""))
+            self._outbox.append(CloseFrame(code, fit_reason(reason), b""))
             self._outbox_ready.set()
 
     def take_inbox(self) -> Inbox:
         """Remove and return the contents of the inbox, and resume reading."""
         messages, self.inbox = self.inbox, []
         self._size = 0
-        self._taken.set()
+        self.set_reading(True)
         return messages
 
     def end(self, code: int, reason: str) -> None:
@@ -235,6 +278,50 @@ class OutboundConnection:
             self.number = 0
             self.take_inbox()
         self.leave(code, reason)
+
+
+class OwnedOutboundConnection(OutboundConnection):
+    """A connection that is a pid. Its only callback is `wrap`, and `starter` is its owner."""
+
+    _session: Session
+    _is_released = False
+
+    def _begin(self, url: str) -> object:
+        self._session = open_session(self, _label(url), *self._callbacks)
+        self._process = self._session.socket
+        self._session.own(self._starter)
+        shutdown.begin(self)
+        return self._process
+
+    def _deliver(self, message: str | bytes | CloseFrame) -> None:
+        if isinstance(message, CloseFrame):
+            self._session.end(message.text)
+            if self._is_released:
+                shutdown.over(self)
+        else:
+            self._session.receive(message)
+
+    def depart(self) -> None:
+        """Send `Close` to the owner because the program is shutting down."""
+        self._deliver(failure(shutdown.AWAY, ""))
+
+    def disconnect(self, code: int, reason: str) -> None:
+        """Close the connection after the pending messages."""
+        closing = own_closing(code, reason)
+        self._session.end(closing.text)
+        self.end(closing.code, closing.reason)
+
+    def release(self) -> None:
+        """Let a shutdown continue, but not before the output is flushed."""
+        self._is_released = True
+        if self.closed or not self.unsent:
+            shutdown.over(self)
+
+
+def _label(url: str) -> str:
+    """Return the name of a connection's process. It omits the URL's password and query."""
+    parsed = parse_uri(url)
+    return f"WebSocket to {format_address(parsed.host, parsed.port)}"
 
 
 def _closing(closed: ConnectionClosed) -> CloseFrame:
@@ -290,8 +377,7 @@ def _connect(url: str, options: Options) -> connect:
         compression=None,
         user_agent_header="Mesh",
         open_timeout=HANDSHAKE,
-        ping_interval=PING_INTERVAL,
-        ping_timeout=PEER_TIMEOUT,
+        ping_interval=None,
         close_timeout=PEER_TIMEOUT,
         max_size=MESSAGE,
         logger=_silent,
@@ -306,17 +392,12 @@ def _text_of(error: Exception) -> str:
     return errors.text_of(error)
 
 
-def start(
-    me: Process,
-    url: str,
-    on_message: Callable[..., Any],
-    on_close: Callable[..., Any],
-    options: Options,
-) -> Generator[Any, Any, Variant]:
-    """Connect to a server. Return `Ok(connection ID)` or `Err(message)`."""
+def start(me: Process, url: str, link: OutboundConnection) -> Generator[Any, Any, Variant]:
+    """Connect `link` to a server. Return `Ok(socket or connection ID)` or `Err(message)`."""
     for observer in OBSERVERS:
         observer.stream_requested()
-    link = OutboundConnection(me, on_message, on_close, options)
+    # The task releases this. Until it starts, the program would seem to have finished.
+    scheduler.hold(_HOLD)
     scheduler.nursery.start_soon(link.run, url)
     me.awaiting = link
     try:

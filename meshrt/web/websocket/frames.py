@@ -53,6 +53,11 @@ class CloseFrame:
         self.reason = reason
         self.reply_payload = reply_payload
 
+    @property
+    def text(self) -> str:
+        """The content of the `Close` that the owner of a socket receives."""
+        return f"{self.code} {self.reason}" if self.reason else str(self.code)
+
 
 def failure(code: int, reason: str) -> CloseFrame:
     """Return a close event that reports the same code and reason to the peer and the program."""
@@ -222,5 +227,11 @@ def frame(kind: int, payload: bytes) -> bytes:
 
 
 def close_frame(code: int, reason: str) -> bytes:
-    """Encode a close frame. The reason is truncated to 123 bytes."""
-    return frame(CLOSE, code.to_bytes(2, "big") + reason.encode("utf-8", "replace")[:123])
+    """Encode a close frame, whose reason is shortened if necessary."""
+    return frame(CLOSE, code.to_bytes(2, "big") + fit_reason(reason).encode())
+
+
+def fit_reason(reason: str) -> str:
+    """Return a reason that fits in a close frame: at most 123 bytes, with `…` after a cut."""
+    data = reason.encode("utf-8", "replace")
+    return data.decode() if len(data) <= 123 else f"{data[:120].decode('utf-8', 'ignore')}…"

@@ -68,3 +68,13 @@ class Options:
 
 
 DEFAULTS: Final = Options()
+
+
+def for_owner(function: str, options: Options | None) -> Options:
+    """Return the options of a socket that is a pid. Panics if they have a callback."""
+    if options is not None and options.on_bytes is not None:
+        raise Panic(
+            f"{function}: binary messages arrive as `Binary` frames. "
+            "Remove `Ws.on_bytes` from the options"
+        )
+    return options or DEFAULTS

@@ -116,6 +116,15 @@ fn on_message(connection :: Int, _text :: String) do
   Ws.send(connection, Trace.context())
 end
 
+actor traced(socket :: Pid<Frame>) do
+  receive do
+    Close(_) -> ()
+    _ ->
+      Trace.span("answer", fn -> send(socket, Text(Trace.context())) end)
+      traced(socket)
+  end
+end
+
 fn await_stock() -> Pid do
   let stock = Global.whereis("stock")
   if stock == Global.whereis("none") do
@@ -137,6 +146,7 @@ fn shop(peer :: String) do
     |> HTTP.on_get("/sell/:item", fn _ ->
       HTTP.response(200, "${Till.sell(till, "tea", stock, audit)}")
     end)
+    |> HTTP.on_get("/live", fn request -> Ws.upgrade(request, fn frame -> frame end, traced) end)
     |> HTTP.on_get("/others", fn _ -> HTTP.response(200, others(till, peer)) end)
     |> HTTP.on_get("/deposits", fn _ -> HTTP.response(200, deposits()) end)
     |> HTTP.on_get("/ship", fn _ ->

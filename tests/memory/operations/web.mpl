@@ -28,6 +28,24 @@ end
 
 fn options() = Ws.on_bytes(Ws.options(), Ws.send_bytes)
 
+actor echo(socket :: Pid<Frame>) do
+  receive do
+    Close(_) -> ()
+    frame ->
+      send(socket, frame)
+      echo(socket)
+  end
+end
+
+actor caller(payload :: String) do
+  let socket = Ws.connect(url("/owned").replace("http", "ws"), fn frame -> frame end).unwrap()
+  Ws.subprotocol(socket)
+  send(socket, Text(payload))
+  receive do
+    _ -> confirm()
+  end
+end
+
 fn router() do
   HTTP.router()
     |> HTTP.use(fn request, next -> next(request) end)
@@ -47,6 +65,7 @@ fn router() do
     |> HTTP.on_upload("/upload", 1000000, fn request ->
       HTTP.response(200, File.read(Request.file(request)).unwrap())
     end)
+    |> HTTP.route("/owned", fn request -> Ws.upgrade(request, fn frame -> frame end, echo) end)
     |> HTTP.ws_route("/socket", fn _ -> 1 end, on_message, fn _ -> () end, options())
 end
 
@@ -138,6 +157,9 @@ pub fn run(name :: String, payload :: String) -> Bool do
     "WebSocket with TLS" -> Ws.send_bytes(socket("wss://localhost:${port("WSS_PORT")}/"), bytes)
       == 0
       and confirmed()
+    "WebSocket as a pid" ->
+      spawn(caller, payload)
+      confirmed()
     "WebSocket closes" ->
       let connection = Ws.connect(ws_url(), fn _, _ -> confirm() end, fn _ ->
         (confirm(), payload)

@@ -23,7 +23,7 @@ class Wrapped:
         self.frame = frame
 
 class Wire:
-    behind = 0
+    unsent = behind = 0
     closed = False
     is_reading = True
 
@@ -234,14 +234,14 @@ def main(me):
     wire = connect(me)
     Process_.limit(wire.socket, 1)
     wire.socket.send_all((Text("a"), 1, Text(1), Binary("b"), Close(None), Binary(b"c")))
-    wire.behind = (16 << 20) + 1
+    wire.unsent = wire.behind = (16 << 20) + 1
     wire.socket.send(Text("d"))
     wire.socket.send_all((Close("bye"), Close("again")))
     log.extend([(yield from receive(me)), DEAD_LETTERS["not_a_frame"]])
     yield from settle(me)
     log.extend([wire.events, me.count_observers()])
 """)
-    events = ["a", b"c", "d", "dropped", ("leave", 1000, "bye"), 1000, "released"]
+    events = ["a", b"c", "dropped", ("leave", 1000, "bye"), 1000, "released"]
     assert ran.log == [Close("left"), 4, events, 0]
 
 

@@ -8,7 +8,7 @@ import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from threading import Thread
+from threading import Event, Thread
 
 import pytest
 from websockets.exceptions import ConnectionClosed
@@ -265,11 +265,127 @@ def test_certificates_are_checked(run: Run, tmp_path: Path) -> None:
     assert line.startswith("TLS_ERROR: certificate verify failed: ")
 
 
+OWNER = """
+actor owner() do
+  let socket = Ws.connect("URL", Some, options: Ws.protocols(Ws.options(), ["v1"])).unwrap()
+  send(socket, Text("${Ws.subprotocol(socket)} ${Process.info(socket).get("label")}"))
+  listen(socket)
+end
+
+actor listen(socket :: Pid<Frame>) do
+  receive do
+    Some(Text("quit")) -> send(socket, Text("last"))
+    Some(Text("fail")) -> panic("no")
+    Some(Text("exit")) -> exit(0)
+    Some(Text("wait")) ->
+      Timer.sleep(1000)
+      listen(socket)
+    Some(Text("close")) ->
+      send(socket, Close("é".repeat(100)))
+      listen(socket)
+    Some(Close(reason)) -> println(reason)
+    frame ->
+      println("${frame}")
+      listen(socket)
+  end
+end
+
+fn main() = spawn(owner)
+"""
+
+
+def test_owner_receives_frames_and_close(run: Run) -> None:
+    heard: list[str | bytes] = []
+
+    def converse(connection: ServerConnection) -> None:
+        heard.append(connection.recv())
+        for message in (*map(str, range(100)), b"\xff"):
+            connection.send(message)
+        connection.close(4000, "enough")
+
+    with listening(converse, subprotocols=["v1"]) as port:
+        lines, errors = run(f"ws://me:secret@localhost:{port}/?token=secret", OWNER)
+    texts = [f"Some(Text({n}))" for n in range(100)]
+    assert (lines, errors) == ([*texts, "Some(Binary(Bytes(1)))", "4000 enough"], "")
+    assert heard == [f"Some(v1) WebSocket to localhost:{port}"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("word", "expected"),
+    [
+        ("quit", ["last", (1000, "")]),
+        ("fail", [(1011, "internal error")]),
+        ("exit", [(1001, "")]),
+        ("close", [(1000, f"{'é' * 60}…")]),
+    ],
+)
+def test_owner_closes_the_socket(run: Run, word: str, expected: list[object]) -> None:
+    heard: list[object] = []
+
+    def converse(connection: ServerConnection) -> None:
+        connection.recv()
+        connection.send(word)
+        with suppress(ConnectionClosed):
+            heard.extend(connection)
+        heard.append((connection.close_code, connection.close_reason))
+
+    with listening(converse) as port:
+        run(f"ws://localhost:{port}/", OWNER)
+    assert heard == expected
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("data", "closing"),
+    [
+        (b"\x81\x01\xff", "1007 invalid UTF-8"),
+        (b"\x81\x7f" + (1 << 40).to_bytes(8, "big"), "1009"),
+        (b"\x83\x00", "1002"),
+    ],
+)
+def test_owner_receives_close_after_invalid_input(run: Run, data: bytes, closing: str) -> None:
+    def converse(connection: ServerConnection) -> None:
+        connection.recv()
+        connection.socket.sendall(data)
+        with suppress(ConnectionClosed):
+            connection.recv()
+
+    with listening(converse) as port:
+        (line,), _ = run(f"ws://localhost:{port}/", OWNER)
+    assert line.startswith(closing)
+
+
+@pytest.mark.slow
+def test_only_a_reading_client_times_out_without_a_pong(tmp_path: Path) -> None:
+    def converse(connection: ServerConnection) -> None:
+        connection.recv()
+        # The server's reader needs this lock to reply to a ping.
+        with connection.protocol_mutex:
+            connection.socket.sendall(b"\x81\x04wait" + b"\x81\x01a" * 5000)
+            finished.wait()
+
+    finished = Event()
+    names = ("PING_INTERVAL", "PEER_TIMEOUT")
+    meshc = forking.meshc_with({f"meshrt.web.websocket.client.{name}": 0.2 for name in names})
+    environment = {**os.environ, "no_proxy": "*", "XDG_CACHE_HOME": str(tmp_path / "cache")}
+    with listening(converse) as port:
+        (tmp_path / "program.mpl").write_text(OWNER.replace("URL", f"ws://localhost:{port}/"))
+        command = [*meshc, "run", "program.mpl"]
+        try:
+            done = forking.run(
+                command, cwd=tmp_path, env=environment, capture_output=True, timeout=120, check=True
+            )
+        finally:
+            finished.set()
+    assert done.stdout.splitlines() == [b"Some(Text(a))"] * 5000 + [b"1006"]
+
+
 def test_only_the_client_needs_websockets(monkeypatch: pytest.MonkeyPatch) -> None:
     for name in [name for name in sys.modules if name.partition(".")[0] == "websockets"]:
         monkeypatch.setitem(sys.modules, name, None)
     monkeypatch.delitem(sys.modules, client.__name__)
     assert runpy.run_path(frames.__file__)["short_text"](client_frame(1, b"hello")) == "hello"
     with pytest.raises(StopIteration) as returned:
-        next(ws_client.connect(None, "ws://localhost:1", print, print))
+        next(ws_client.connect(None, "ws://localhost:1", print))
     assert returned.value.value._0.endswith("pip install 'mesh-lang-py[websocket]'")

@@ -1,4 +1,13 @@
-# An echo server for the WebSocket conformance suite.
+# Echo servers for the WebSocket conformance suite: one with callbacks, and one with pids.
+
+actor echo(socket :: Pid<Frame>) do
+  receive do
+    Close(_) -> ()
+    frame ->
+      send(socket, frame)
+      echo(socket)
+  end
+end
 
 fn main() do
   let options = Ws.options()
@@ -10,4 +19,7 @@ fn main() do
     0,
     options
   )
+  HTTP.router()
+    |> HTTP.on_get("/", fn request -> Ws.upgrade(request, fn frame -> frame end, echo) end)
+    |> HTTP.serve(0)
 end

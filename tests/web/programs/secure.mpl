@@ -8,6 +8,15 @@ fn doubled(text :: String, times :: Int) -> String do
   end
 end
 
+actor echo(socket :: Pid<Frame>) do
+  receive do
+    Close(_) -> ()
+    frame ->
+      send(socket, frame)
+      echo(socket)
+  end
+end
+
 fn main() do
   let certificate = List.get(Env.args(), 0)
   let key = List.get(Env.args(), 1)
@@ -24,6 +33,7 @@ fn main() do
   )
   let router = HTTP.router()
     |> HTTP.ws_route("/live", fn _ -> 1 end, fn _, _ -> 1 end, fn _ -> 1 end, options)
+    |> HTTP.on_get("/owned", fn request -> Ws.upgrade(request, fn frame -> frame end, echo) end)
     |> HTTP.on_post("/echo", fn request -> HTTP.response(200, Request.body(request)) end)
     |> HTTP.on_get("/login", fn _ -> HTTP.set_cookie(HTTP.response(200, ""), "id", "7", -1) end)
     |> HTTP.on_get("/big", fn request -> HTTP.response(200, doubled("0123456789", 20)) end)

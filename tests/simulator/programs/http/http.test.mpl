@@ -15,6 +15,32 @@ fn ticks(_) = HTTP.stream(200, %{}, fn write ->
   write("b")
 end)
 
+actor echo(socket :: Pid<Frame>) do
+  receive do
+    Close(_) -> ()
+    frame ->
+      send(socket, frame)
+      echo(socket)
+  end
+end
+
+actor caller(url :: String) do
+  let socket = Ws.connect(url, fn frame -> frame end).unwrap()
+  for n in 0..50 do
+    send(socket, Text("${n}"))
+  end
+  Timer.sleep(5000)
+  for n in 0..50 do
+    receive do
+      frame -> assert_eq(frame, Text("${n}"))
+    end
+  end
+  send(socket, Close("done"))
+  receive do
+    frame -> Sim.note(url, "${frame}")
+  end
+end
+
 fn router() = HTTP.router()
   |> HTTP.on_get("/", fn request -> HTTP.response(200, Request.address(request)) end)
   |> HTTP.on_get("/slow", slow)
@@ -22,6 +48,7 @@ fn router() = HTTP.router()
   |> HTTP.on_get("/old", fn _ -> HTTP.with_header(HTTP.response(302, ""), "Location", "/slow") end)
   |> HTTP.on_post("/echo", fn request -> HTTP.response(200, Request.body(request)) end)
   |> HTTP.on_post("/charge/:id", charge)
+  |> HTTP.on_get("/owned", fn request -> Ws.upgrade(request, fn frame -> frame end, echo) end)
   |> HTTP.ws_route("/live", fn _ -> 1 end, fn conn, text -> Ws.send(conn, text) end, fn _ -> 1 end)
 
 fn serve() = HTTP.serve(router(), 8080)
@@ -78,6 +105,15 @@ test("the real client talks to the real server") do
       Ws.send(conn, "hello")
       Sim.eventually("an echo", 1000, fn -> Sim.history(url) == [("test", "hello")] end)
     end
+  end)
+end
+
+test("a socket is a pid") do
+  Sim.run(4, fn ->
+    start()
+    let url = "ws://a:8080/owned"
+    spawn(caller, url)
+    Sim.eventually("a close", 10000, fn -> Sim.history(url) == [("test", "Close(1000)")] end)
   end)
 end
 
