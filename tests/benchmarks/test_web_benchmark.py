@@ -8,9 +8,9 @@ from scripts.benchmarks.web.__main__ import TASKS, compare, table
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", ["item", "new", "ws"])
-def test_rate_and_latencies_are_positive(name: str) -> None:
-    task = next(task for task in TASKS if task.name == name)
+@pytest.mark.parametrize("title", ["route", "new", "WebSocket,", "WebSocket as"])
+def test_rate_and_latencies_are_positive(title: str) -> None:
+    task = next(task for task in TASKS if task.title.startswith(title))
     ((rate, p50, p99),) = next(compare(task, ["mesh"], 1, 0.05)).values()
     assert rate > 0
     assert 0 < p50 <= p99

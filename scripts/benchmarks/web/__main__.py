@@ -40,6 +40,7 @@ class Task:
         name: The kind of request. See `load.request`.
         peers: The servers to compare with.
         is_busy: Whether a CPU-bound actor runs next to the server.
+        has_owner: Whether Mesh uses `Ws.upgrade`. The peer "callbacks" is Mesh with `Ws.serve`.
     """
 
     title: str
@@ -47,6 +48,7 @@ class Task:
     connections: int
     peers: tuple[str, ...]
     is_busy: bool = False
+    has_owner: bool = False
 
 
 _MAIN_PEERS = ("uvicorn", "granian", "node")
@@ -58,6 +60,7 @@ TASKS = (
     Task("new connection per request", "new", 16, _MAIN_PEERS),
     Task("one connection", "hello", 1, ("uvicorn", "node")),
     Task("WebSocket, 64 connections", "ws", 64, ("websockets", "cowboy", "picows", "bare")),
+    Task("WebSocket as a pid", "ws", 64, ("callbacks",), has_owner=True),
     Task("next to a CPU-bound actor", "hello", 1, (), is_busy=True),
 )
 
@@ -75,7 +78,7 @@ def is_installed(peer: str) -> bool:
         return shutil.which("elixir") is not None and cowboy() is not None
     if peer == "node":
         return shutil.which("node") is not None
-    return peer == "bare" or find_spec(peer) is not None
+    return peer in ("bare", "callbacks") or find_spec(peer) is not None
 
 
 Measurement = tuple[float, float, float]
@@ -102,7 +105,7 @@ def serving(
     """Run a server with extra environment `variables` during the block, on one CPU if `pinned`."""
     port, other = free_ports(2)
     environment = os.environ | (variables or {})
-    if side == "mesh":
+    if side in ("mesh", "callbacks"):
         command = [sys.executable, "-m", "meshc", "run", str(HERE / "web.mpl"), "--"]
         command += [str(port), str(other), *(["busy"] if task.is_busy else [])]
     elif side == "node":
@@ -114,7 +117,7 @@ def serving(
         command = [sys.executable, "-m", "scripts.benchmarks.web.peers", side, str(port)]
     server = subprocess.Popen(command, cwd=ROOT, env=environment, stderr=subprocess.DEVNULL)
     try:
-        if task.name == "ws" and side == "mesh":
+        if side == "callbacks" or (side == "mesh" and task.name == "ws" and not task.has_owner):
             port = other
         _wait_for(port, server)
         if pinned and hasattr(os, "sched_setaffinity"):

@@ -15,6 +15,19 @@ fn echo(request) do
   HTTP.response(200, Request.body(request))
 end
 
+type Input do
+  Socket(Frame)
+end
+
+actor mirror(socket :: Pid<Frame>) do
+  receive do
+    Socket(Close(_)) -> ()
+    Socket(frame) ->
+      send(socket, frame)
+      mirror(socket)
+  end
+end
+
 fn count(n :: Int, total :: Int) -> Int do
   if n == 0 do
     total
@@ -46,5 +59,6 @@ fn main() do
     |> HTTP.on_get("/hello", hello)
     |> HTTP.on_get("/items/:id", item)
     |> HTTP.on_post("/echo", echo)
+    |> HTTP.on_get("/", fn request -> Ws.upgrade(request, Socket, mirror) end)
   HTTP.serve(router, port(0))
 end
