@@ -63,10 +63,9 @@ def test_state_of_an_earlier_run_is_no_finding() -> None:
 
 
 @pytest.mark.slow
-def test_wrong_message_in_an_untyped_mailbox_is_inconclusive() -> None:
+def test_wrong_message_to_main_is_rejected() -> None:
     source = 'fn main() do\n  send(self(), "a")\n  receive do n -> n + 1 end\nend\n'
-    assert examine(Case(source, "test")).outcome == "inconclusive"
-    assert examine(Case(source, "test", has_laws=True)).outcome == "finding"
+    assert examine(Case(source, "test")).outcome == "rejected"
 
 
 @pytest.mark.slow

@@ -76,7 +76,7 @@ class EntityChecking(ServiceChecking):
 
     def _upgrade(self, cx: Context, upgrade: Upgrade) -> None:
         frame = function_frame(cx, upgrade.clauses[0], None)
-        frame.kind = "entity"
+        frame.kind, frame.mailbox = "entity", self._mailbox
         signature = declare_signature(cx, frame, upgrade.clauses)
         upgrade.old = signature.params[0]
         infer_bodies(cx, Env(None, frame), upgrade.clauses, signature)
@@ -90,7 +90,7 @@ class EntityChecking(ServiceChecking):
     def _view(self, cx: Context, view: ViewInfo) -> None:
         first = view.clauses[0]
         frame = function_frame(cx, first, None)
-        frame.kind = "entity"
+        frame.kind, frame.mailbox = "entity", self._mailbox
         signature = declare_signature(cx, frame, view.clauses)
         declared, span = signature.params[0], first.clause.params[0].span
         failure = cx.unify(self.state, declared, span)

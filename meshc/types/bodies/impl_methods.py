@@ -19,7 +19,7 @@ from meshc.types.declarations.annotations import written_type
 from meshc.types.declarations.bounds import declare_bounds, declare_generics
 from meshc.types.declarations.interfaces import trait_params
 from meshc.types.environment.functions import Overload
-from meshc.types.environment.scopes import Frame
+from meshc.types.environment.scopes import Frame, Mailbox
 from meshc.types.environment.traits import ImplInfo, TraitInfo
 from meshc.types.expressions.functions import FunctionState, parameter_types
 from meshc.types.terms.subtypes import is_subtype
@@ -40,6 +40,7 @@ class MethodChecking(FunctionState):
     ) -> None:
         self.subject: Overload = overload
         self.frame = frame
+        frame.mailbox = Mailbox("method", level=frame.level)
         self.type = signature
         self.name = name
         self.impl = impl

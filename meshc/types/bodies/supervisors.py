@@ -14,14 +14,25 @@ from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context, Generic
 from meshc.types.declarations.bounds import declare_generics
 from meshc.types.environment.declarations import SupervisorInfo
-from meshc.types.environment.scopes import Env, Frame
+from meshc.types.environment.scopes import Env, Frame, Mailbox
 from meshc.types.expressions.duplicate_bindings import check_bound_once
 from meshc.types.expressions.functions import parameter_types
 from meshc.types.expressions.patterns import check_pattern
 from meshc.types.expressions.type_parameters import check_type_parameters
 from meshc.types.mailboxes.uses import message_type
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ANYTHING, PID, UNINHABITED, UNIT, TCon, TFun, Type, pid_of, prune
+from meshc.types.terms.term import (
+    ANYTHING,
+    PID,
+    UNINHABITED,
+    UNIT,
+    USES_SELF,
+    TCon,
+    TFun,
+    Type,
+    pid_of,
+    prune,
+)
 
 STRATEGIES = ("one_for_one", "one_for_all", "rest_for_one", "simple_one_for_one")
 RESTARTS = ("permanent", "transient", "temporary")
@@ -37,7 +48,8 @@ class SupervisorChecking:
 
     def __init__(self, cx: Context, supervisor: SupervisorInfo) -> None:
         self.subject = supervisor
-        self._frame = Frame("module", UNIT, allows_self=True, level=cx.level)
+        self._frame = Frame("module", UNIT, level=cx.level)
+        self._frame.mailbox = Mailbox("supervisor", USES_SELF, level=cx.level)
         declare_generics(cx, self._frame, supervisor.definition)
         params = supervisor.definition.params
         self._type = supervisor.type = TFun(tuple(cx.fresh() for _ in params), pid_of(UNIT))

@@ -19,7 +19,7 @@ from meshc.syntax.walk import children
 from meshc.types.constraints.solver import Constraint, Context
 from meshc.types.environment.refs import VariantRef
 from meshc.types.terms.schemes import is_only_printed
-from meshc.types.terms.term import TTuple, TVar, Type, free_variables
+from meshc.types.terms.term import STATEFUL, TTuple, TVar, Type, free_variables
 from meshc.types.terms.unify import deeper, lower_level
 
 
@@ -27,6 +27,8 @@ class Stateful(Constraint):
     """Marker on a type whose values a process or a Python object may keep. Every type has it."""
 
     __slots__ = ()
+
+    trait = STATEFUL
 
     def general(self, source: Source | None) -> Stateful:
         return self

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from meshc.syntax import tree
-from meshc.syntax.walk import children, descendants
+from meshc.syntax.walk import children
 from meshc.types.declarations.declarations import pattern_names
 
 Binding = tree.Expr | tree.Param | list[tree.FunctionDef]
@@ -66,10 +66,3 @@ def local_definition(module: tree.Module, node: tree.Node) -> tree.Node:
             binding = local_bindings(item).get(node, node)
             node = binding[0] if isinstance(binding, list) else binding
     return node
-
-
-def is_receiving_function(module: tree.Module, node: tree.Node) -> bool:
-    """Return whether an expression denotes a closure or a local function with a `receive`."""
-    code = local_definition(module, node)
-    parts = descendants(code) if isinstance(code, tree.Closure | tree.FunctionDef) else ()
-    return any(isinstance(part, tree.Receive) for part in parts)

@@ -39,7 +39,6 @@ from meshc.types.constraints.traits import (
     require_bounds_of,
     text_impls,
 )
-from meshc.types.declarations.local_bindings import is_receiving_function
 from meshc.types.dictionaries.built_in_defaults import built_in_methods
 from meshc.types.dictionaries.passing import parameters, parameters_of
 from meshc.types.environment.builtin_traits import (
@@ -142,9 +141,9 @@ def elaborate(cx: Context) -> None:
 
 
 def _passes_receiver(cx: Context, callee: tree.Node) -> bool:
-    """Return whether a call passes a closure that receives, which needs a process of its own."""
+    """Return whether a call passes a function that receives, which needs a process of its own."""
     operands = filter(None, cx.operands.get(callee, ()))
-    return any(is_receiving_function(cx.scope.tree, n) for o in operands for n in descendants(o))
+    return any(cx.typed.receives(n) for o in operands for n in descendants(o))
 
 
 def _resolve(cx: Context, dictionary: Dictionary, span: Span) -> None:

@@ -19,6 +19,7 @@ from meshc.types.environment.refs import library_name
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.remote import names_library_function
 from meshc.types.resolution.arguments import Argument, check_argument
+from meshc.types.resolution.function_mailboxes import process_mailbox, process_message, with_mailbox
 from meshc.types.resolution.names import definition_named
 from meshc.types.terms.term import TCon, TFun, Type
 
@@ -63,7 +64,10 @@ def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:
                 "this is not the name of a top-level function that takes a request",
             )
         return _HANDLER
-    check_argument(cx, env, node.callee, len(before), Argument(handler.span, handler), _HANDLER)
+    mailbox = process_mailbox(cx)
+    inner = with_mailbox(env, handler, mailbox)
+    check_argument(cx, inner, node.callee, len(before), Argument(handler.span, handler), _HANDLER)
+    process_message(cx, handler, mailbox)
     chosen = functions.overloads[1]
     if not chosen.public:
         cx.error(

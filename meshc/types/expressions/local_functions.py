@@ -22,6 +22,11 @@ from meshc.types.expressions.functions import (
     infer_bodies,
 )
 from meshc.types.expressions.type_parameters import check_type_parameters
+from meshc.types.resolution.function_mailboxes import (
+    close_local_mailboxes,
+    generalise_function,
+    settle_references,
+)
 from meshc.types.resolution.names import global_value
 from meshc.types.terms.term import UNIT, Scheme, TFun, Type
 from meshc.types.typed import Function
@@ -74,6 +79,7 @@ def _infer_together(
     """Infer a group of mutually recursive functions in a run, and add their types to `types`."""
     level, outer, group = cx.level, cx.owner, cx.group
     cx.level += 1
+    start = len(cx.mailbox_references)
     frames: list[Frame] = []
     owners: list[Overload] = []
     signatures: list[TFun] = []
@@ -85,6 +91,7 @@ def _infer_together(
         owners.append(local_function(cx, run[at][0].name, signature, *run[at]))
         types[at] = recursive = Scheme((), signature)
         cx.local_functions[recursive] = owners[-1]
+        cx.open_mailboxes[owners[-1]] = frame.mailbox
         if frame.rigid and is_declared(signature, frame.type_params.values()):
             cx.signatures[owners[-1]] = level
         cx.generic_code += ((clause.span, owners[-1]) for clause in run[at])
@@ -94,16 +101,20 @@ def _infer_together(
         assert isinstance(owner.type, TFun)
         infer_bodies(cx, Env(_scope(env, run, at, types), frame), run[at], owner.type)
     cx.owner = outer
+    settle_references(cx, start)
     complete_uses(cx, level)
     cx.signatures = {other: at for other, at in cx.signatures.items() if other not in owners}
     cx.level = level
     cx.group_uses = [use for use in cx.group_uses if use[1] in group]
     cx.group = group
-    simplify_bounds(cx, signatures, run[members[0]][0].name_span)
+    mailboxes = [frame.mailbox for frame in frames]
+    close_local_mailboxes(cx, mailboxes, start)
+    messages = [message for mailbox in mailboxes for message in mailbox.with_message()]
+    simplify_bounds(cx, [*signatures, *messages], run[members[0]][0].name_span)
     for at, frame, signature, owner in zip(members, frames, signatures, owners, strict=True):
         first = run[at][0]
         check_type_parameters(cx, frame, first)
-        types[at] = owner.type = scheme = cx.generalise(signature)
+        types[at] = owner.type = scheme = generalise_function(cx, signature, frame.mailbox)
         closed = scheme if isinstance(scheme, Scheme) else Scheme((), scheme)
         cx.typed.nested[first] = Function(first.name, len(signature.params), False, run[at], closed)
 

@@ -19,6 +19,7 @@ from meshc.types.terms.term import (
     INT,
     KEY,
     PID,
+    STATEFUL,
     STRING,
     TCon,
     TTuple,
@@ -41,7 +42,7 @@ SYSTEM_TYPES: Final = {kind: TTuple((ATOM, *parts.values())) for kind, parts in 
 ALL_KINDS: Final = frozenset(SYSTEM_TYPES)
 
 # The traits that every system message and each of its parts implement.
-_UNIVERSAL_TRAITS: Final = (*FORMATTING, KEY, EQUALITY, "Eq", "Hash")
+_UNIVERSAL_TRAITS: Final = (*FORMATTING, KEY, EQUALITY, STATEFUL, "Eq", "Hash")
 
 
 def alternatives(pattern: tree.Pattern) -> list[tree.Pattern]:

@@ -13,7 +13,7 @@ conversions                   `into()` and `?`, resolved by the expected type
 derived_functions             `Type.from_json(text)`
 arguments                     checks of arguments against parameters
 json_arguments                String and Json arguments for parameters that declare neither
-process_callbacks             callbacks that run in another process and may receive messages
+function_mailboxes            the message types of functions, and the mailbox that code uses
 typed_monitors                monitors that deliver a message of the caller's message type
 duplicate_keys                warnings about duplicate keys in literals and keyword arguments
 schedules                     constant cron expressions and time zones

@@ -153,13 +153,29 @@ class Bound:
         return ""
 
 
+USES_SELF, MONITORS, RECEIVES = 1, 2, 3
+"""The degrees of access to a mailbox: `self()`, also typed monitors, and also `receive`."""
+
+
+@dataclass(frozen=True, slots=True)
+class MailboxNeed:
+    """The message type and the degree of access that a function needs of its caller's mailbox."""
+
+    message: Type
+    access: int
+
+
 @dataclass(frozen=True, slots=True, eq=False)
 class Scheme:
-    """A polymorphic type: `type` for all `variables` that satisfy the (variable, bound) pairs."""
+    """A polymorphic type: `type` for all `variables` that satisfy the (variable, bound) pairs.
+
+    `mailbox` is set for a function that has a message type. That type can contain `variables` too.
+    """
 
     variables: tuple[TVar, ...]
     type: Type
     bounds: tuple[tuple[TVar, Bound], ...] = ()
+    mailbox: MailboxNeed | None = None
 
 
 INT = TCon("Int")
@@ -216,6 +232,9 @@ SUM = "<sum>"
 
 STARTED = "<started>"
 """Pseudo-trait on the result type of a spawned value. Only a pid has a dictionary for it."""
+
+STATEFUL = "<stateful>"
+"""Pseudo-trait on a type whose values a process may keep. Every type satisfies it."""
 
 METHOD = "<method>"
 """The trait of a dictionary for a method that only standard library types have."""
@@ -349,6 +368,11 @@ def type_argument(type_: Type | None, name: str, at: int) -> Type | None:
 def monotype(scheme: Scheme | Type) -> Type:
     """Return the pruned type of a scheme, with its quantified variables."""
     return prune(scheme.type if isinstance(scheme, Scheme) else scheme)
+
+
+def message_of(scheme: Scheme | Type) -> Type | None:
+    """Return the message type of a function, or None if the function does not use a mailbox."""
+    return scheme.mailbox.message if isinstance(scheme, Scheme) and scheme.mailbox else None
 
 
 def arity_of(scheme: Scheme | Type | None) -> int | None:

@@ -35,8 +35,6 @@ _OTHER_SECONDS = 2.0
 # The documented ways in which a value escapes the type checker.
 _UNCHECKED_ESCAPE = re.compile(r"\bPid\b(?!<)|\bPtr\b|\bAny\b|\bProcess\.(whereis|self)\b")
 
-# `main` and spawned closures have untyped mailboxes, which accept a deliberately wrong message.
-_UNTYPED_MAILBOX = re.compile(r"\bspawn(_link)?\(\s*fn\b|^fn main\(.*\breceive\b", re.M | re.S)
 
 _INTERNAL_ERROR = re.compile(r"(?:internal error|a value of the wrong type): (.*)|^Traceback", re.M)
 _EXHAUSTED = ("stack overflow", "out of memory")
@@ -166,8 +164,7 @@ def _check_errors(run: Run, case: Case, when: str) -> None:
         signature = f"interpreter crash{when}"
     else:
         return
-    has_wrong_messages = not case.has_laws and _UNTYPED_MAILBOX.search(case.source)
-    if has_wrong_messages or _UNCHECKED_ESCAPE.search(case.source):
+    if _UNCHECKED_ESCAPE.search(case.source):
         raise _Decided("inconclusive")
     raise _Decided("finding", signature, run.errors)
 

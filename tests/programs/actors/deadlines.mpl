@@ -40,13 +40,13 @@ fn main() do
     text -> println(text)
   end
 
-  send(self(), :unwanted)
+  send(self(), "unwanted")
   receive do
-    :wanted_atom -> println("not reached")
+    "wanted" -> println("not reached")
     after pause(10) -> println("gave up")
   end
   receive do
-    :unwanted -> println("it stayed")
+    "unwanted" -> println("it stayed")
     after 0 -> println("not reached")
   end
   receive do

@@ -5,14 +5,14 @@ actor feeder(target :: Pid, n :: Int) do
     Timer.sleep(1)
     feeder(target, n + 1)
   else
-    send(target, :last)
+    send(target, (:last, n))
   end
 end
 
 fn main() do
   spawn(feeder, self(), 1)
   receive do
-    :last -> println("last")
+    (:last, _) -> println("last")
   end
   receive do
     (:item, n) when n > 4 && (n % 2) == 0 -> println("even ${n}")

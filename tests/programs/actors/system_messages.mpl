@@ -150,16 +150,20 @@ fn main() do
   receive do
     (_, _, _, reason) -> println("untyped: ${reason}")
   end
-  notify()
-  receive do
-    message -> println("printed: ${String.contains("${message}", "noproc")}")
-  end
-  let next = fn do
+  wait(spawn(fn do
+    notify()
     receive do
-      message -> message
+      message -> println("printed: ${String.contains("${message}", "noproc")}")
     end
-  end
-  notify()
-  send(self(), 1)
-  println("closure: ${next() + 1}")
+  end))
+  wait(spawn(fn do
+    let next = fn do
+      receive do
+        message -> message
+      end
+    end
+    notify()
+    send(self(), 1)
+    println("closure: ${next() + 1}")
+  end))
 end

@@ -56,7 +56,7 @@ fn main() do
   tell(spawn(pairs), (1, "b"))
   tell(spawn(texts), :atom)
   tell(spawn(pairs), (1, 2))
-  send(self(), "x")
+  send(Process.self(), "x")
   let doubled = receive do
     n -> n - 2
   end

@@ -33,8 +33,8 @@ end
 
 actor waiter(parent :: Pid) do
   receive do
-    _ -> send(parent, "unexpected")
-    after 10 -> send(parent, "timeout")
+    _ -> send(parent, ("unexpected", 0))
+    after 10 -> send(parent, ("timeout", 10))
   end
 end
 
@@ -59,7 +59,7 @@ fn main() do
   wait_for_exit(c)
   let w = spawn(waiter, self())
   receive do
-    text -> println(text)
+    (text, _) -> println(text)
   end
   let p = spawn(picky, [])
   send(p, 1)

@@ -3,7 +3,7 @@ actor flood(sink :: Pid, name :: String, count :: Int) do
   for n in 0..count do
     send(sink, (name, n))
   end
-  send(sink, :done)
+  send(sink, ("done", count))
 end
 
 actor gone() do
@@ -29,7 +29,7 @@ fn main() do
   end
   for _n in 0..2 do
     receive do
-      :done -> println("done")
+      ("done", _) -> println("done")
     end
   end
   ()

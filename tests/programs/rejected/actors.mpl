@@ -4,13 +4,11 @@ actor adder() do
   end
 end
 
-fn outside() do
-  receive do
-    n -> n
-  end
+let outside = receive do
+  n -> n
 end
 
-fn me() = self()
+let me = self()
 
 fn main() do
   let pid = spawn(adder)

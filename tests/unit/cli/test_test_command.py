@@ -397,8 +397,8 @@ fn limit() do
 end
 test("selective") do
   send(self(), "a")
-  send(self(), Some(7))
-  send(self(), (1, 2))
+  send(Process.self(), Some(7))
+  send(Process.self(), (1, 2))
   assert_receive (1, _)
   assert_receive Some(n)
   assert_receive "b", limit()
@@ -551,7 +551,7 @@ def test_assertions_are_unknown_outside_test_files(project: Path, call: str) -> 
     ("text", "code", "message"),
     [
         ('test("x") do\n  assert_eq(1, "1")\nend\n', "E0001", ""),
-        ('fn f() = self()\ntest("x") do\n  f()\nend\n', "E0015", ""),
+        ('let me = self()\ntest("x") do\n  me\nend\n', "E0015", ""),
         ('fn f() do\n  test("x") do\n  end\nend\n', "P0001", "`test` is not allowed inside"),
         ('test("x") do\n  setup do\n  end\nend\n', "P0001", "`setup` is not allowed inside"),
         ('test("x") do\nend\nfn main() do\nend\n', "E0023", "cannot define `main`"),

@@ -90,14 +90,14 @@ def test_a_function_that_hides_state_has_one_type(check: Check, start: str) -> N
     [
         ("actor a(p) do\nProcess.monitor(p, 1.5)\nreceive do 1 -> () end\nend", "E0001"),
         ('actor a() do\nreceive do 1 -> "n" |> Node.monitor(1.5) end\nend', "E0001"),
-        ("fn helper(p) = Process.monitor(p, 1)", "E0015"),
+        ("let ref = Process.monitor(Process.self(), 1)", "E0015"),
         ("service S do\ncast Watch(p) do |n| Process.monitor(p, 1) end\nend", "E0015"),
         ("let watch :: Fun(Pid, Int) -> Int = Process.monitor", "P0002"),
         (f"actor a() do\nNode.subscribe(String.trim, String.trim)\n{RECEIVES_INT}", "E0001"),
         (f"actor a() do\nNode.subscribe(String.length, String.trim)\n{RECEIVES_INT}", "E0001"),
         (f"actor a(g) do\ng |> Group.subscribe(Some, Some)\n{RECEIVES_INT}", "E0001"),
         (f"actor a(g :: Group<Int>) do\ng.subscribe(Some, Some)\n{RECEIVES_INT}", "E0001"),
-        ("fn helper(g) = Group.subscribe(g, Some, Some)", "E0015"),
+        ("let watch = fn g -> Group.subscribe(g, Some, Some) end", "E0015"),
         ("let subscribe = Node.subscribe", "P0002"),
         (
             "actor a() do\nNode.subscribe(String.length, fn _ -> receive do n -> n end end)\nend",
@@ -165,6 +165,9 @@ def test_a_closure_can_move_to_a_mailbox_that_fits(check: Check) -> None:
           spawn(task)
           receive do text -> println(text) end
         end
+        actor numbers() do
+          spawn(strings, fn -> receive do Number(n) -> println("${n}") end end)
+        end
         actor printer() do
           spawn(strings, fn -> println("${self()} ${Process.alive(self())}") end)
           receive do 1 -> () end
@@ -174,7 +177,6 @@ def test_a_closure_can_move_to_a_mailbox_that_fits(check: Check) -> None:
         let pid = spawn(any, task)
         send(pid, 1)
         spawn(starter, task)
-        spawn(strings, fn -> receive do Number(n) -> println("${n}") end end)
         send(Job.async(fn -> receive do n -> n + 1 end end), 1)
     """
     assert errors(check, RUNNERS + definitions, f"{NEEDS_INT}\n{body}") == []

@@ -14,7 +14,7 @@ fn tell(p, message) = send(p, message)
 fn outcome(f) = "${Job.await(Job.async(f))}"
 
 fn main() do
-  let me = self()
+  let me = Process.self()
   let it = Iter.from([1])
   println(outcome(fn -> tell(me, it) end))
   println(outcome(fn ->

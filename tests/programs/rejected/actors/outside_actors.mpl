@@ -1,6 +1,6 @@
-fn mine() = self()
+let mine = self()
 
-fn theirs() do
+let theirs = fn do
   receive do
     n -> n
   end

@@ -1,12 +1,14 @@
-# A job's function must not read the typed mailbox of an actor in another module.
+# The message type of a function holds in the modules that import it, also through another function.
 import Inbox
+import Relay
 
 actor printer() do
-  println("${Inbox.next()}")
-  println("${Job.await(Job.async(fn -> Inbox.next end)).map(fn f -> f() end)}")
   receive do
     text -> println(text <> "!")
   end
+  println("${Job.await(Inbox.start())} ${Job.await(Relay.start())}")
+  println("${Inbox.next()}")
+  println("${Relay.twice()}")
 end
 
 fn main() = send(spawn(printer), "text")
