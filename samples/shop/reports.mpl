@@ -6,7 +6,7 @@ from Sales import Till, announce
 pub struct Summary do
   due_ms :: Int
   revenue :: Int
-end deriving(Json, Eq)
+end deriving(Json)
 
 # The state is the latest 30 reports, newest first. A delayed run can finish after a later one.
 @entity service Archive do

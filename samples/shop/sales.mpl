@@ -42,7 +42,7 @@ end deriving(Json)
 pub struct Item do
   product :: String
   serial :: Int
-end deriving(Json, Eq)
+end deriving(Json)
 
 # `Paying` has the id of a run of `pay`. A `Declined` cart is open again.
 pub type Status do
@@ -50,7 +50,7 @@ pub type Status do
   Paying(String)
   Declined
   Ordered
-end deriving(Json, Eq)
+end deriving(Json)
 
 # `requested` lists the products for which the stock has not answered yet. Checkout sets
 # `cents`, so that a later change of the prices does not affect the order.
@@ -60,7 +60,7 @@ pub struct Contents do
   status :: Status = Open
   placed_ms :: Int = 0
   cents :: Int = 0
-end deriving(Json, Eq)
+end deriving(Json)
 
 # A row of the SQL relation `placed_order`, whose column `key` is the cart's id. `items` is JSON.
 pub struct PlacedOrder do

@@ -52,6 +52,11 @@ CASES = {
         "struct Item do\n  n :: Int\nend\n\nfn f(i :: Item) = Json.encode(¦i)",
         "end deriving(Json)",
     ),
+    "Derive `Hash` for `Shape`": (
+        "type Shape do\n  Dot\nend deriving(Json)\n\n"
+        "fn key<T>(x :: T) where T: Hash = x\n\nfn f() = key(D¦ot)",
+        "end deriving(Debug, Eq, Hash, Json, Ord)",
+    ),
     "Remove this arm": (
         "fn f(n :: Int) do\n  case n do\n    _ -> 1\n    ¦2 -> 3\n  end\nend",
         "    _ -> 1\n  end",

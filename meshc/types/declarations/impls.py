@@ -35,6 +35,7 @@ from meshc.types.environment.declarations import (
     TypeInfo,
     parameter_names,
 )
+from meshc.types.environment.deriving import default_traits
 from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import ImplInfo, TraitInfo, TraitMethod
@@ -309,7 +310,11 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
     is_foreign = isinstance(info, SumInfo) and info.python is not None
     if derives is not None and trait.key in derives and not is_foreign:
         assert isinstance(info, StructInfo | SumInfo) and info.definition is not None
-        how = "default" if info.definition.deriving is None else "the type's `deriving` clause"
+        how = (
+            "default"
+            if trait.key in default_traits(info.definition)
+            else "the type's `deriving` clause"
+        )
         labels = [Label(info.definition.name_span, "the type is defined here", info.source)]
         return report(f"already derived by {how}", labels, _deriving_help(cx, info, trait.key))
     if is_foreign and trait.key in (derives or ()):

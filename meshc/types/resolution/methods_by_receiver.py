@@ -25,7 +25,8 @@ from meshc.types.constraints.stdlib_signatures import (
 from meshc.types.constraints.traits import DERIVABLE, import_help
 from meshc.types.constraints.tuples import TUPLE_FUNCTIONS, tuple_function
 from meshc.types.dictionaries.passing import use_generic, use_library
-from meshc.types.environment.declarations import LibraryInfo, StructInfo
+from meshc.types.environment.declarations import LibraryInfo, StructInfo, SumInfo
+from meshc.types.environment.deriving import deriving_advice
 from meshc.types.environment.functions import Functions
 from meshc.types.environment.refs import ActorRef, LibraryRef, MethodRef, SupervisorRef
 from meshc.types.environment.scopes import Env
@@ -249,8 +250,8 @@ def _report_no_method(cx: Context, callee: tree.Field, receiver_type: Type) -> N
     )
     if advice := import_help(cx, receiver_type, name):
         helps = advice
-    elif library is not None and library[0] in DERIVABLE and info is not None:
-        helps = [f"add `{library[0]}` to the `deriving(…)` clause of `{info.name}`"]
+    elif library is not None and library[0] in DERIVABLE and isinstance(info, StructInfo | SumInfo):
+        helps = [deriving_advice(info, library[0])]
     elif isinstance(cx.refs.get(callee.object), ActorRef | SupervisorRef):
         receiver = cx.source.text[slice(*callee.object.span)]
         arguments = ", …" if isinstance(receiver_type, TFun) and receiver_type.params else ""

@@ -264,15 +264,17 @@ def _derive(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Offer to derive a missing trait for a type defined in this file."""
     full_text = " ".join([diagnostic.message, diagnostic.label, *diagnostic.helps])
     match = re.search(r"\b(Json|Eq|Ord|Display|Debug|Hash|Row|Schema)\b", full_text)
-    if match is None:
+    if match is None or "`deriving(" not in full_text:
         return
     trait = match[1]
+    # The help has the whole clause if the type's default traits must be listed too.
+    advised = re.search(r"`deriving\(([\w, ]+)\)`", full_text)
     for item in view.analysis.module.tree.items:
         if not isinstance(item, tree.StructDef | tree.SumDef):
             continue
         if item.name not in full_text or trait in (item.deriving or ()):
             continue
-        traits = [*(item.deriving or ()), trait]
+        traits = advised[1].split(", ") if advised else [*(item.deriving or ()), trait]
         if trait == "Ord" and "Eq" not in traits:
             traits.insert(0, "Eq")
         start = view.text.rfind("deriving", item.span.start, item.span.end)
