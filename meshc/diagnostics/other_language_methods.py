@@ -121,7 +121,7 @@ List.find_map: find_value pick
 List.repeat: duplicate replicate fill
 List.find_index: position
 List.enumerate: with_index indexed
-Option.unwrap_or: get_or get_or_else or_else with_default value_or unwrap_or_else
+Option.unwrap_or: get_or get_or_else with_default value_or unwrap_or_else
 Option.and_then: then bind try
 Result.map_err: map_error
 Option.ok_or: to_result ok_or_else

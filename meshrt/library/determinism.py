@@ -77,7 +77,7 @@ _DETERMINISTIC: Final = {
     "Name": "of",
     "Neg": "neg",
     "Not": "not",
-    "Option": "and_then expect filter is_none is_some map ok_or unwrap unwrap_or",
+    "Option": "and_then expect filter is_none is_some map ok_or or_else unwrap unwrap_or",
     "Ord": "compare lt",
     "Orm": "build_delete build_insert build_select build_update",
     "Path": "basename dirname extension join",
@@ -90,7 +90,7 @@ _DETERMINISTIC: Final = {
     "Queue": "is_empty new peek pop push size try_pop",
     "Range": "filter is_empty length map new step to_list",
     "Regex": "captures captures_all compile escape find_all is_match replace replace_with split",
-    "Result": "all and_then expect is_err is_ok map map_err ok unwrap unwrap_or",
+    "Result": "all and_then expect is_err is_ok map map_err ok or_else unwrap unwrap_or",
     "Set": """add collect contains difference from_list insert intersection is_empty is_subset new
         remove size to_list union""",
     "Signal": "of",

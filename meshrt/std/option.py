@@ -34,6 +34,15 @@ def and_then(option: Variant, function: Callable[[Any], Variant]) -> Variant:
     return function(option._0) if option.__class__ is Some else NONE
 
 
+@mesh("Option.or_else", "(Option<T>, () -> Option<T>) -> Option<T>")
+def or_else(option: Variant, function: Callable[[], Variant]) -> Variant:
+    """Return the option if it is a `Some`, and otherwise call `function` and return its result.
+
+    Example: Option.or_else(String.to_int("x"), fn -> Some(7) end) == Some(7)
+    """
+    return option if option.__class__ is Some else function()
+
+
 @mesh("Option.filter", "(Option<T>, (T) -> Bool) -> Option<T>")
 def filter_value(option: Variant, predicate: Callable[[Any], bool]) -> Variant:
     """Return the option if it is a `Some` whose value satisfies `predicate`, and otherwise `None`.

@@ -1,4 +1,9 @@
-"""`Range`: half-open ranges of Ints."""
+"""`Range`: half-open ranges of Ints.
+
+A range also has the functions of `Iter`, as in `(1..10).sum()` and `(1..10).skip(2)`. They read one
+number at a time. `Range.map` and `Range.filter` return lists, so write `numbers.iter().map(f)` for
+a lazy result.
+"""
 
 from __future__ import annotations
 

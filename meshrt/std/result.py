@@ -34,6 +34,17 @@ def and_then(result: Any, function: Callable[[Any], Variant]) -> Variant:
     return function(result._0) if result.__class__ is Ok else result
 
 
+@mesh("Result.or_else", "(Result<T, E>, (E) -> Result<T, F>) -> Result<T, F>")
+def or_else(result: Any, function: Callable[[Any], Variant]) -> Variant:
+    """Call a function that returns a Result on the error in an `Err`, and return its result.
+
+    An `Ok` is returned unchanged.
+
+    Example: Result.or_else(Err("abc"), fn e -> Ok(String.length(e)) end).unwrap_or(0) == 3
+    """
+    return result if result.__class__ is Ok else function(result._0)
+
+
 @mesh("Result.map_err", "(Result<T, E>, (E) -> F) -> Result<T, F>")
 def map_err(result: Any, function: Callable[[Any], Any]) -> Variant:
     """Apply `function` to the error in an `Err`. An `Ok` is returned unchanged.

@@ -10,11 +10,13 @@ from meshc.tools.ide.symbol_info import header_of, library_signature, signatures
 from meshc.tools.ide.symbols import Symbol
 from meshc.tools.ide.workspace import Analysis
 from meshc.tools.library_index import INTERNAL
+from meshc.types.constraints.stdlib_signatures import inherited_functions, library_function
 from meshc.types.declarations.declarations import public_functions
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.environment.traits import head_of
+from meshc.types.resolution.methods_by_receiver import takes
 from meshc.types.terms.print import show
-from meshc.types.terms.term import Scheme, TVar, Type, prune
+from meshc.types.terms.term import Scheme, TCon, TVar, Type, prune
 from meshrt.library.functions import LIBRARY
 
 
@@ -75,9 +77,10 @@ def _members(analysis: Analysis, symbol: Symbol, kind: str) -> Iterator[Member]:
 def library_members(module: str) -> list[Member]:
     """Return the functions of a standard library module."""
     members = []
+    inherited = {f"Iter.{name}" for name in inherited_functions(module)}
     for name, function in LIBRARY.items():
         owner, _, short = name.rpartition(".")
-        if owner == module and "/" not in short and name not in INTERNAL:
+        if (owner == module or name in inherited) and "/" not in short and name not in INTERNAL:
             doc = library_signature(function).doc
             members.append(Member(short, "function", function.heading, doc))
     return members
@@ -103,7 +106,7 @@ def members_of_value(analysis: Analysis, type_: Type | Scheme | None) -> list[Me
                         members += methods or [Member(name, "method", impl.trait.name)]
     if head is not None and head[0] is None:
         for member in library_members(head[1]):
-            function = LIBRARY[f"{head[1]}.{member.name}"]
-            if function.signature.startswith(f"({head[1]}"):
+            function = library_function(f"{head[1]}.{member.name}")
+            if function is not None and takes(function, TCon(head[1])):
                 members.append(member._replace(kind="method"))
     return members
