@@ -235,6 +235,13 @@ def test_completion_lists_members_of_modules_and_services(shared: Editor) -> Non
     assert labels(shared, f"{service}fn main() do\n  Till.¦\nend") == ["pay_out", "start"]
 
 
+@pytest.mark.parametrize("name", ["from", "from_date", "important"])
+def test_completion_lists_the_iterator_methods_of_a_range(shared: Editor, name: str) -> None:
+    found = set(labels(shared, f"fn main() do\n  let {name} = 1..3\n  {name}.¦\nend"))
+    assert {"map", "step", "sum", "take_while"} <= found
+    assert not {"new", "from", "iterate"} & found
+
+
 def test_completion_lists_local_names_first(shared: Editor) -> None:
     found = labels(shared, "fn total(n) = n\n\nfn main() do\n  let today = 1\n  println(to¦)\nend")
     assert found[:2] == ["today", "total"]

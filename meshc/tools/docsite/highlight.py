@@ -9,6 +9,7 @@ from typing import Final
 from meshc.source import Source
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import scan
+from meshc.syntax.soft_keywords import import_follows
 from meshc.syntax.token_kinds import KEYWORDS, NAME
 
 _CLASSES: Final = {
@@ -33,7 +34,7 @@ def highlight_code(code: str) -> str:
     tokens = scan(code, SyntaxErrors(Source("", code)))
     parts: list[str] = []
     at = 0
-    for kind, start, end in zip(*tokens, strict=True):
+    for index, (kind, start, end) in enumerate(zip(*tokens, strict=True)):
         if start < at:
             continue
         parts.append(_between(code[at:start]))
@@ -46,6 +47,8 @@ def highlight_code(code: str) -> str:
         cls = _CLASSES.get(NAME[kind], "")
         if NAME[kind] == "ID" and text[:1].isupper():
             cls = "t"
+        elif NAME[kind] == "FROM" and not import_follows(tokens.kinds, index):
+            cls = ""
         parts.append(f'<span class="{cls}">{escape(text)}</span>' if cls and text else escape(text))
         at = end
     return "".join(parts) + _between(code[at:])

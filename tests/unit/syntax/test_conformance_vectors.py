@@ -123,7 +123,7 @@ REJECTED = [
     "service S do call G() -> Int do |s| (s, s) end end",
     "supervisor S do strategy:one_for_one end",
     "from A import *",
-    "from(1)",
+    "from A",
     "import A, B",
     "fn f(x :: (Int, Int)??) = x",
     "fn f(x :: Fun(Int)) = x",

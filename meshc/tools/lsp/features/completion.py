@@ -6,6 +6,7 @@ preserves incomplete code in both.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator
 from typing import Any
 
@@ -33,6 +34,7 @@ from meshrt.library.functions import LIBRARY
 from meshrt.library.types import LIBRARY_TYPES
 
 _STRINGS = kind_set("STR STEXT REGEX")
+_IMPORT_LINE = re.compile(r"\s*(?:import\s|from\s+(?:[A-Z]|$))")
 _DOT, _NL = CODE["."], CODE["NL"]
 _METHOD, _FUNCTION, _FIELD, _VARIABLE, _MODULE, _VARIANT, _KEYWORD, _STRUCT = (
     2,
@@ -87,11 +89,8 @@ def _is_text(words: TokenIndex, offset: int) -> bool:
 def _items(view: View, words: TokenIndex, start: int) -> Iterator[dict[str, Any]]:
     before = words.index(start) - 1
     line = view.text[view.text.rfind("\n", 0, start) + 1 : start]
-    if (
-        before >= 0
-        and words.kinds[before] == _DOT
-        and not line.lstrip().startswith(("import", "from"))
-    ):
+    is_import = _IMPORT_LINE.match(line) is not None
+    if before >= 0 and words.kinds[before] == _DOT and not is_import:
         yield from map(_member, _members(view, words, before))
         return
     if line.strip() == "@":
@@ -108,7 +107,7 @@ def _items(view: View, words: TokenIndex, start: int) -> Iterator[dict[str, Any]
     if (indexed := indexed_before(words, start)) is not None:
         yield from _index_fields(view, start, indexed)
         return
-    if line.lstrip().startswith(("from ", "import ")):
+    if is_import:
         yield from _imports(view, line)
         return
     missing = _missing_fields(view, words, start, before)
