@@ -56,6 +56,7 @@ def whole_program_key(effects: Effects, entry: TypedModule) -> Hashable:
         effects.defers_imports,
         frozenset(effects.needing_process),
         frozenset(effects.using_processes),
+        effects.has_breakpoints,
         effects.uses_system_messages,
         effects.uses_typed_monitors,
         frozenset(effects.dispatched),

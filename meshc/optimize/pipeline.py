@@ -89,6 +89,9 @@ def generate(
     """
     if OMIT_ASSERTIONS in disabled:
         return lower(typed, effects, measured=measured, exports=exports, checked=True)
+    if effects.has_breakpoints:
+        # A debugger would show the values that the passes have unboxed or updated in place.
+        disabled = ALL_PASSES
     passes = [pass_ for pass_ in PASSES if pass_.name not in disabled]
     enabled = frozenset(pass_.name for pass_ in passes)
     runs = [pass_.run for pass_ in passes if pass_.run is not None]

@@ -8,6 +8,7 @@ pauses the whole program.
 
 from __future__ import annotations
 
+import atexit
 import cmd
 import pdb
 import sys
@@ -20,6 +21,7 @@ from meshrt.library.functions import PARKS, parks
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.observe.interception import disable_fast_send
+from meshrt.program.frames import MeshFrame, escape_keywords, mesh_frame, python_frame
 from meshrt.system.line_reader import STANDARD_INPUT, readable
 from meshrt.system.offload import OFFLOAD
 
@@ -62,6 +64,8 @@ class Debugger(pdb.Pdb):
         # From Python 3.15 on, pdb would otherwise bypass `input` on a terminal.
         self.pyrepl_input = None
         disable_fast_send()
+        # A remaining breakpoint keeps tracing on, which fails once the interpreter clears modules.
+        atexit.register(sys.settrace, None)
 
     # `cmdloop` has no hook for reading lines, so rebuild it with a different global `input`.
     cmdloop = FunctionType(
@@ -82,6 +86,63 @@ class Debugger(pdb.Pdb):
             if path.suffix == ".mpl" and path.is_file():
                 return str(path.absolute())
         return super().lookupmodule(filename)
+
+    def get_stack(self, f: FrameType | None, t: TracebackType | None) -> tuple[list[Any], int]:
+        """Return the stack, in which the frames of Mesh code have Mesh names for their locals."""
+        stack, index = super().get_stack(f, t)
+        return [(mesh_frame(frame), line) for frame, line in stack], index
+
+    def break_here(self, frame: FrameType) -> bool:
+        """Return whether a breakpoint applies. Its condition can use Mesh names."""
+        return super().break_here(mesh_frame(frame))
+
+    def precmd(self, line: str) -> str:
+        """Let a command's expression use the Mesh names that are keywords in Python."""
+        command, _, argument = super().precmd(line).partition(" ")
+        if hasattr(self, f"do_{command}"):
+            return f"{command} {escape_keywords(argument)}".rstrip()
+        return escape_keywords(f"{command} {argument}".rstrip())
+
+    def do_args(self, arg: str) -> bool | None:
+        """a(rgs)
+
+        Print the current value of each parameter's name.
+        """
+        frame: object = self.curframe
+        if not isinstance(frame, MeshFrame):
+            return super().do_args(arg)
+        variables = frame.f_locals
+        for name in variables.parameters:
+            self.message(f"{name} = {variables[name]!r}")
+        return None
+
+    do_a = do_args
+
+    def do_longlist(self, arg: str) -> bool | None:
+        """ll | longlist
+
+        List the source code of the current function.
+        """
+        shown, self.curframe = self.curframe, python_frame(self.curframe)
+        try:
+            return super().do_longlist(arg)
+        finally:
+            self.curframe = shown
+
+    do_ll = do_longlist
+
+    # bdb compares the frame in which to stop by identity.
+    def set_next(self, frame: FrameType) -> None:
+        """Stop at the next line of `frame`."""
+        super().set_next(python_frame(frame))
+
+    def set_return(self, frame: FrameType) -> None:
+        """Stop when `frame` returns."""
+        super().set_return(python_frame(frame))
+
+    def set_until(self, frame: FrameType, lineno: int | None = None) -> None:
+        """Stop at a later line of `frame`."""
+        super().set_until(python_frame(frame), lineno)
 
     def set_stepinstr(self) -> None:
         """Stop at the next line. From Python 3.13 on, `set_trace` calls this method."""
@@ -137,6 +198,43 @@ def install_debugpy_hook() -> None:
     PARKS.add(pydevd.PyDB.do_wait_suspend.__code__)
     set_inputhook(_park_stopped_process)
     debugger.gui_in_use = True
+    _show_mesh_names(debugger)
+
+
+def _show_mesh_names(debugger: Any) -> None:
+    """Make pydevd list variables and evaluate expressions in a `MeshFrame`.
+
+    pydevd has no extension point for this, so its two objects get subclasses.
+    """
+    manager = debugger.suspended_frames_manager
+
+    class MeshFrames(type(manager)):  # type: ignore[misc]
+        def get_variable(self, reference: int) -> Any:
+            variable = super().get_variable(reference)
+            if isinstance(variable.value, FrameType):
+                variable.frame = mesh_frame(variable.value)
+            return variable
+
+    class MeshDebugger(type(debugger)):  # type: ignore[misc]
+        def find_frame(self, thread: str, frame: int) -> Any:
+            return mesh_frame(super().find_frame(thread, frame), escapes=True)
+
+        def post_method_as_internal_command(
+            self, thread: str, method: Any, *args: Any, **options: Any
+        ) -> None:
+            if method.__name__ == "internal_evaluate_expression_json":
+                request = args[0].arguments
+                request.expression = escape_keywords(request.expression)
+            super().post_method_as_internal_command(thread, method, *args, **options)
+
+        def handle_breakpoint_condition(self, info: Any, point: Any, frame: FrameType) -> Any:
+            return super().handle_breakpoint_condition(info, point, mesh_frame(frame))
+
+        def handle_breakpoint_expression(self, point: Any, info: Any, frame: FrameType) -> Any:
+            return super().handle_breakpoint_expression(point, info, mesh_frame(frame))
+
+    manager.__class__ = MeshFrames
+    debugger.__class__ = MeshDebugger
 
 
 def _park_stopped_process() -> None:

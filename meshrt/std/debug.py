@@ -14,7 +14,8 @@ def break_() -> None:
     """Stop at a breakpoint in the attached debugger, or otherwise in Python's pdb.
 
     Other actors continue to run, and calls do not time out during the pause. Does nothing if the
-    environment variable `PYTHONBREAKPOINT` is `0`.
+    environment variable `PYTHONBREAKPOINT` is `0`. A program that uses this function is compiled
+    without the optimizer.
 
     Example: (if 1 > 2 do Debug.break() else () end) == ()
     """

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import sys
 
 from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes
 from meshc.cli.parser import Parser, UsageError, add_diagnostics
@@ -88,6 +89,12 @@ def execute(options: argparse.Namespace) -> int:
 
         if not instrument(options):
             return 1
+    # Either `--debug` imported debugpy, or an editor started meshc under it.
+    if options.pdb or "debugpy" in sys.modules:
+        from meshc.optimize.pipeline import ALL_PASSES
+
+        # Only unoptimized code has the names and values of all variables.
+        disabled |= ALL_PASSES
     from meshc.cli.commands.run import run
 
     return run(

@@ -17,8 +17,10 @@ from meshc.lower.core import (
 from meshc.lower.expressions.functions import alias, closure, nested_functions
 from meshc.lower.matching.sequential import destructure
 from meshc.lower.matching.unpacking import can_unpack, declare_targets
+from meshc.lower.pyast.global_names import bound_names
 from meshc.lower.pyast.queries import is_stable
 from meshc.syntax import tree
+from meshc.syntax.tree import Span
 
 
 def block(f: Lowerer, node: tree.Block, dest: Destination, out: Statements) -> None:
@@ -56,6 +58,7 @@ def _statements(f: Lowerer, node: tree.Block, dest: Destination, out: Statements
         before = f.py.at(statement.span)
         if isinstance(statement, tree.Let):
             let(f, statement, statement_dest, out)
+            f.note_scope(Span(statement.span.end, node.span.end), bound_names(statement.pattern))
         elif isinstance(statement, tree.Return):
             _return(f, statement, out)
             f.py.back(before)
@@ -66,6 +69,7 @@ def _statements(f: Lowerer, node: tree.Block, dest: Destination, out: Statements
                 lowered.update(run)
                 nested = f.module.typed.nested
                 nested_functions(f, [nested[s] for s in run if s in nested], out)
+                f.note_scope(Span(statement.span.end, node.span.end), [s.name for s in run])
             if statement is last:
                 f.finish_unit(dest, out)
         else:

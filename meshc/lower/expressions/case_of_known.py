@@ -112,7 +112,7 @@ def _body(f: Lowerer, arms: list[tree.Arm], variant: Variant, dest: Destination)
         f.block(arm.body, dest, out)
         f.env = saved
     else:
-        holds, body = f.value(arm.guard, out), f.block_statements(arm.body, dest)
+        holds, body = f.guard(arm.guard, out), f.block_statements(arm.body, dest)
         f.env = saved
         out.append(f.py.either(holds, body, _body(f, others, variant, dest)))
     return out

@@ -209,7 +209,7 @@ def for_(f: Lowerer, node: tree.For, dest: Destination, out: Statements) -> None
     body: Statements = []
     if node.pattern is not None:
         targets = _targets(f, node.pattern, body)
-    skip = f.value(node.guard, body) if node.guard is not None else None
+    skip = f.guard(node.guard, body) if node.guard is not None else None
     if acc is None:
         inner = f.block_statements(node.body, DISCARD)
     else:

@@ -44,6 +44,7 @@ from meshc.lower.pyast.rewriting import as_generator
 from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
+from meshc.syntax.tree import Span
 from meshc.types.dictionaries.passing import parameters
 from meshc.types.environment.refs import (
     ActorRef,
@@ -387,6 +388,9 @@ def name_params(f: Lowerer, clauses: Sequence[tree.Clause]) -> list[str]:
         if len(clauses) == 1 and is_binding(f, first.pattern):
             assert isinstance(first.pattern, tree.PName)
             f.env[first.pattern.name] = Local(f.py.name(name))
+            f.note_scope(Span(first.span.start, clauses[0].span.end), [first.pattern.name])
+        else:
+            f.module.scopes.append((Span(first.span.start, clauses[-1].span.end), name, name))
     return names
 
 

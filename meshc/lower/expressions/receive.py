@@ -283,7 +283,7 @@ class _MessageTree(Tree):
         """Lower a guard. A panic counts as false, since the message may have another type."""
         py = self.f.py
         inner: Statements = []
-        test = self.f.value(guard, inner)
+        test = self.f.guard(guard, inner)
         holds = self.f.temporary("holds")
         attempt = py.assign(holds, test)
         out += [*inner, py.try_except(attempt, py.assign(holds, py.constant(False)))]

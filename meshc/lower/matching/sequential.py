@@ -68,7 +68,7 @@ def _guard(f: Lowerer, choice: Branch, out: Statements) -> ast.expr:
     assert choice.guard is not None
     saved = f.env
     f.env = {**saved, **_aliases(choice)}
-    value = f.value(choice.guard, out)
+    value = f.guard(choice.guard, out)
     f.env = saved
     return value
 

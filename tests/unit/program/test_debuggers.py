@@ -66,6 +66,43 @@ def test_pdb_stops_at_debug_break_and_at_a_panic(program: Path) -> None:
     assert done.stderr == "Mesh panic at share.mpl:3: division by zero\n"
 
 
+SHADOWED = """\
+fn price(cents :: Int, from :: Int) -> Int do
+  let cents = cents * 2
+  let len = 1
+  cents + from + len
+end
+
+fn main() do
+  let cents = 5
+  let cents = cents * 20
+  println("${price(cents, 7)}")
+end
+"""
+
+
+def test_pdb_commands_use_the_current_binding_of_each_name(program: Path) -> None:
+    program.write_text(SHADOWED.replace("= 5", "= 5; Debug.break()"))
+    commands = [
+        *("b 4, cents == 200", "c", "args", "p cents + from + len", "from", "p locals()"),
+        *("up", "p cents", "down", "ll", "cents = 300", "r", "retval", "c"),
+    ]
+    done = run(program, "\n".join(commands) + "\n")
+    answers = [answer.strip() for answer in done.stdout.split("(pdb)")]
+    assert answers[3:7] == [
+        "cents = 200\nfrom = 7",
+        "208",
+        "7",
+        "{'cents': 200, 'from': 7, 'len': 1}",
+    ]
+    assert (answers[8], answers[13:], done.stderr) == ("100", ["308", "308"], "")
+
+
+def test_post_mortem_shows_the_current_binding(program: Path) -> None:
+    program.write_text(SHADOWED.replace("from + len", "from / (len - 1)"))
+    assert "(pdb) 200\n" in run(program, "p cents\nc\n", "--pdb").stdout
+
+
 def test_quitting_pdb_exits_without_a_crash_report(program: Path) -> None:
     done = run(program, "q\n")
     assert (done.stderr, done.returncode) == ("", 1)
@@ -283,6 +320,48 @@ def test_dap_client_stops_at_a_breakpoint_and_evaluates_variables(program: Path)
             client.send("disconnect")
             assert running.wait(30) == 0
             assert running.stdout.read() == "3\n"
+        finally:
+            running.kill()
+
+
+def test_dap_client_sees_the_current_binding_of_each_name(program: Path) -> None:
+    pytest.importorskip("debugpy")
+    port = free_ports(1)[0]
+    program.write_text(SHADOWED)
+    command = [sys.executable, "-m", "meshc", "run", "--debug", str(port), str(program)]
+    with subprocess.Popen(
+        command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+    ) as running:
+        assert running.stderr is not None and running.stdout is not None
+        try:
+            running.stderr.readline()
+            client = Client(port)
+            client.call("initialize", adapterID="test", pathFormat="path")
+            client.send("attach", justMyCode=True)
+            client.event("initialized")
+            point = {"line": 4, "condition": "cents == 200"}
+            client.call("setBreakpoints", source={"path": str(program)}, breakpoints=[point])
+            client.call("configurationDone")
+            thread = client.event("stopped")["threadId"]
+            frames = client.call("stackTrace", threadId=thread)["stackFrames"]
+            inner, outer = (frame["id"] for frame in frames[:2])
+            scope = client.call("scopes", frameId=inner)["scopes"][0]["variablesReference"]
+            listed = client.call("variables", variablesReference=scope)["variables"]
+            values = {variable["name"]: variable["value"] for variable in listed}
+            assert values == {"cents": "200", "from": "7", "len": "1"}
+            for frame, context, text, result in [
+                (inner, "hover", "from", "7"),
+                (inner, "watch", "cents + from + len", "208"),
+                (outer, "repl", "cents", "100"),
+            ]:
+                shown = client.call("evaluate", expression=text, frameId=frame, context=context)
+                assert shown["result"] == result
+            client.call("setVariable", variablesReference=scope, name="cents", value="300")
+            client.call("continue", threadId=thread)
+            client.event("terminated")
+            client.send("disconnect")
+            assert running.wait(30) == 0
+            assert running.stdout.read() == "308\n"
         finally:
             running.kill()
 

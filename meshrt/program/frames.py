@@ -1,0 +1,158 @@
+"""Python frames as a debugger shows them, with the Mesh variables that are in scope.
+
+Each Mesh binding has its own Python local, so a second `let cents` assigns `cents_2`. A module that
+is compiled without the optimizer lists its bindings in `__mesh_scopes__`. The position of a frame
+in the source selects the bindings that are in scope, and the latest one of each name wins.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import keyword
+import re
+import sys
+from collections import UserDict
+from contextlib import suppress
+from itertools import islice
+from types import FrameType
+from typing import Any, Final, NamedTuple
+
+_STRING_OR_WORD: Final = re.compile(r""""(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\w+""")
+_PYTHON_ONLY: Final = frozenset(keyword.kwlist).difference(
+    ("and", "or", "not", "if", "else", "for", "in", "None", "True", "False")
+)
+"""The Python keywords that an expression may use as Mesh names."""
+
+
+class Binding(NamedTuple):
+    """A row of `__mesh_scopes__`.
+
+    Attributes:
+        start: The line and the zero-based column at which the scope starts.
+        end: The position after the scope.
+        name: The Mesh name.
+        expression: The Python expression for the value, which is usually a local.
+    """
+
+    start: tuple[int, int]
+    end: tuple[int, int]
+    name: str
+    expression: str
+
+
+class Variables(UserDict[str, Any]):
+    """The variables in scope in a frame, by Mesh name. An assignment changes the frame.
+
+    `parameters` has the names of the function's parameters.
+    """
+
+    def __init__(self, frame: FrameType) -> None:
+        super().__init__()
+        self._frame = frame
+        self._expressions: dict[str, str] = {}
+        self.parameters: list[str] = []
+        code, values = frame.f_code, frame.f_locals
+        arguments = code.co_varnames[: code.co_argcount]
+        line, _, column, _ = next(islice(code.co_positions(), max(frame.f_lasti, 0) // 2, None))
+        position = (line or code.co_firstlineno, column or 0)
+        # A function's first instructions are positioned before its parameters.
+        entering = set(arguments if position[0] == code.co_firstlineno else ())
+        bindings = map(Binding._make, frame.f_globals["__mesh_scopes__"])
+        for binding in sorted(bindings, key=lambda binding: binding.start):
+            is_entry = binding.expression in entering and binding.start[0] >= position[0]
+            if is_entry or binding.start <= position < binding.end:
+                entering.discard(binding.expression)
+                # A closure has only the outer variables that it uses.
+                with suppress(NameError, AttributeError):
+                    self.data[binding.name] = eval(binding.expression, frame.f_globals, values)
+                    self._expressions[binding.name] = binding.expression
+                    if binding.expression in arguments and binding.name not in self.parameters:
+                        self.parameters.append(binding.name)
+        # Debuggers store results and the user's own variables in the frame.
+        compiled = {*code.co_varnames, *code.co_cellvars, *code.co_freevars}
+        self.data |= {name: value for name, value in values.items() if name not in compiled}
+
+    def __missing__(self, name: str) -> Any:
+        return self.data[_unescaped(name)]
+
+    def __setitem__(self, name: str, value: Any) -> None:
+        name = _unescaped(name)
+        if name in self.data and self.data[name] is value:
+            # From Python 3.13 on, pdb writes all variables back after a statement.
+            return
+        target = self._expressions.get(name, name)
+        if not target.isidentifier():
+            raise ValueError(f"`{name}` is a part of a matched value, and cannot be changed")
+        self.data[name] = self._frame.f_locals[target] = value
+        if sys.version_info < (3, 13):
+            # Before PEP 667, `f_locals` is a copy.
+            ctypes.pythonapi.PyFrame_LocalsToFast(ctypes.py_object(self._frame), 0)
+
+
+class MeshFrame:
+    """A proxy for a frame of Mesh code, whose `f_locals` has Mesh names. It equals the frame.
+
+    With `escapes`, a name such as `from` is also listed as `from_`. A debugger needs that if it
+    copies the variables before it evaluates an expression.
+    """
+
+    def __init__(self, frame: FrameType, *, escapes: bool) -> None:
+        self.frame = frame
+        self._escapes = escapes
+
+    @property
+    def f_locals(self) -> Variables:
+        """The variables in scope at the frame's current position."""
+        variables = Variables(self.frame)
+        if self._escapes:
+            variables.data |= {escape_keywords(name): value for name, value in variables.items()}
+        return variables
+
+    @property
+    def f_lineno(self) -> int:
+        """The current line. A debugger sets it to jump."""
+        return self.frame.f_lineno
+
+    @f_lineno.setter
+    def f_lineno(self, line: int) -> None:
+        self.frame.f_lineno = line  # type: ignore[misc]
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self.frame, name)
+
+    def __eq__(self, other: object) -> bool:
+        return self.frame is python_frame(other)
+
+    def __hash__(self) -> int:
+        return hash(self.frame)
+
+
+def mesh_frame(frame: Any, *, escapes: bool = False) -> Any:
+    """Return a `MeshFrame` if `frame` runs code that lists its bindings, and otherwise `frame`."""
+    has_scopes = isinstance(frame, FrameType) and "__mesh_scopes__" in frame.f_globals
+    return MeshFrame(frame, escapes=escapes) if has_scopes else frame
+
+
+def python_frame(frame: Any) -> Any:
+    """Reverse `mesh_frame`."""
+    return frame.frame if isinstance(frame, MeshFrame) else frame
+
+
+def escape_keywords(expression: str) -> str:
+    """Return `from_ + 1` for `from + 1`, if only that makes the text a Python expression."""
+    escaped = _STRING_OR_WORD.sub(
+        lambda word: word[0] + "_" if word[0] in _PYTHON_ONLY else word[0], expression
+    )
+    return escaped if _is_expression(escaped) and not _is_expression(expression) else expression
+
+
+def _unescaped(name: str) -> str:
+    return name[:-1] if name.endswith("_") and name[:-1] in _PYTHON_ONLY else name
+
+
+def _is_expression(text: str) -> bool:
+    try:
+        compile(text.strip(), "<debugger>", "eval")
+    except (SyntaxError, ValueError):
+        return False
+    return True

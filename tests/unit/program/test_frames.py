@@ -1,0 +1,139 @@
+"""The variables that a debugger shows for a frame of Mesh code."""
+
+from __future__ import annotations
+
+import ast
+import re
+import sys
+from pathlib import Path
+
+import pytest
+
+from meshrt.program.frames import escape_keywords
+from tests.support import forking
+
+# Each comment has the variables that are in scope when the program first reaches its line.
+PROGRAM = """\
+fn blocks(x :: Int, from :: Int) -> Int do
+  let x = x * 2 # x=1, from=7
+  if x > 0 do # x=2, from=7
+    let x = x + 1
+    println("${x}") # x=3, from=7
+  end
+  let (x, len) = (x + from, 0) # x=2, from=7
+  case Some(x + 1) do # x=9, from=7, len=0
+    Some(x) when x > len ->
+      println("${x}") # x=10, from=7, len=0
+    _ -> ()
+  end
+  for x in 5..6 do # x=9, from=7, len=0
+    println("${x}") # x=5, from=7, len=0
+  end
+  let f = fn x ->
+    let x = x + from # x=9, from=7
+    x # x=16, from=7
+  end
+  f(x)
+end
+
+fn count(n, x) do
+  let x = x + n
+  if n == 0 do
+    x # n=0, x=11
+  else
+    count(n - 1, x) # n=1, x=11
+  end
+end
+
+fn ping(n) = if n == 0 do 0 else pong(n - 1, 5) end
+
+fn pong(k, n) do
+  let n = n + k + 1
+  ping(n - 6) # k=0, n=6
+end
+
+actor listener(x :: Int) do
+  receive do
+    (x, 1) ->
+      println("${x}") # x=4
+    _ -> ()
+  end
+  println("${x}") # x=3
+end
+
+service Till do
+  fn init(x :: Int) = x
+
+  call Add(n :: Int) :: Int do |x|
+    let x = x + n # n=4, x=3
+    (x, x) # n=4, x=7
+  end
+end
+
+fn main() do
+  println("${blocks(1, 7)} ${count(1, 10)} ${ping(1)} ${Till.add(Till.start(3), 4)}")
+  send(spawn(listener, 3), (4, 1))
+end
+
+fn unused() = Debug.break()
+"""
+
+TRACER = """\
+import sys
+from meshc.cli import main
+from meshc.cli.commands.run import AROUND
+from meshrt.program.frames import mesh_frame
+
+seen = {}
+
+def trace(frame, event, _):
+    if frame.f_code.co_filename.endswith(".mpl"):
+        if event == "line" and frame.f_code.co_name != "<module>":
+            variables = mesh_frame(frame).f_locals.items()
+            seen.setdefault(frame.f_lineno, {k: v for k, v in variables if type(v) is int})
+        return trace
+
+def traced(start):
+    def run(*arguments, **options):
+        sys.settrace(trace)
+        status = start(*arguments, **options)
+        sys.settrace(None)
+        print(seen, flush=True)
+        return status
+    return run
+
+AROUND.append(traced)
+main(["run", "scopes.mpl"])
+"""
+
+
+def test_frame_has_the_bindings_that_are_in_scope(tmp_path: Path) -> None:
+    (tmp_path / "scopes.mpl").write_text(PROGRAM)
+    done = forking.run(
+        [sys.executable, "-c", TRACER],
+        cwd=tmp_path,
+        capture_output=True,
+        text=True,
+        timeout=60,
+        check=True,
+    )
+    seen = ast.literal_eval(done.stdout.splitlines()[-1])
+    expected = {
+        number: {name: int(value) for name, value in re.findall(r"(\w+)=(\d+)", line)}
+        for number, line in enumerate(PROGRAM.splitlines(), 1)
+        if "#" in line
+    }
+    assert {number: seen[number] for number in expected} == expected
+
+
+@pytest.mark.parametrize(
+    ("text", "escaped"),
+    [
+        ("from", "from_"),
+        ('(trip.from, "from") if class else 0', '(trip.from_, "from") if class_ else 0'),
+        ("x is None", "x is None"),
+        ("from os import sep", "from os import sep"),
+    ],
+)
+def test_keyword_is_escaped_only_if_it_is_used_as_a_name(text: str, escaped: str) -> None:
+    assert escape_keywords(text) == escaped
