@@ -137,7 +137,11 @@ class Connection:
         """Process the result of a read. Empty `data` means EOF."""
         if self._discard:
             self._discard -= len(data)
-            if not data or self._discard <= 0:
+            if not data and self.unsent:
+                # A peer that has only shut down its side still reads the pending output.
+                self.at_eof = True
+                self.watch(False)
+            elif not data or self._discard <= 0:
                 self.close()
         elif data:
             self.buffer = self.buffer + data if self.buffer else data
