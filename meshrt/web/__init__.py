@@ -1,7 +1,8 @@
-"""Web servers and clients.
+"""Network servers and clients.
 
 http       the HTTP/1.1 server
 websocket  the WebSocket server and client
+tcp        the TCP server and client
 client     the HTTP client
 headers    the header map of a response
 """

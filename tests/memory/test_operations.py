@@ -64,6 +64,7 @@ WITHOUT_PAYLOAD = {
     "Service": "",
     "Singleton": "",
     "Supervisor": "child count",
+    "Tcp": "",
     "Timer": "now_ms now_us",
     "Workflow": "accept_arguments accept_duration commit deprecate_patch handle id "
     "idempotency_key now patched schedules try_cancel",

@@ -126,5 +126,5 @@ def phase() -> str:
     """Return `starting` or `stopping`, or "" between the two."""
     if scheduler.draining:
         return "stopping"
-    is_serving = scheduler.holds("HTTP server") or scheduler.holds("WebSocket server")
+    is_serving = any(map(scheduler.holds, ("HTTP server", "TCP server", "WebSocket server")))
     return "starting" if scheduler.main and scheduler.main.maybe_alive and not is_serving else ""

@@ -37,10 +37,10 @@ BEFORE_SEND: Final[list[Callable[[Connection, bytes], None]]] = []
 _NOTHING: Final = bytearray()
 
 
-def format_address(host: str, *port: int) -> str:
-    """Return `host:port`, with brackets around an IPv6 address. A simulated peer has no port."""
+def format_address(host: str, port: int) -> str:
+    """Return `host:port`, with brackets around an IPv6 address."""
     host = host.removeprefix("::ffff:")
-    return f"{f'[{host}]' if ':' in host else host}:{port[0]}" if port else host
+    return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
 
 
 class Connection:
@@ -102,6 +102,10 @@ class Connection:
     def on_flushed(self) -> None:
         """React to the output buffer becoming empty."""
 
+    def on_lost(self, error: OSError | None) -> None:
+        """Close the broken connection. `error` is None if no read or write has revealed it."""
+        self.close()
+
     def on_closed(self) -> None:
         """Clean up after the socket has been closed."""
 
@@ -117,15 +121,15 @@ class Connection:
             if not self._events & READ:
                 # Reading is paused, so only the event mask reveals a broken connection.
                 if events & BROKEN:
-                    self.close()
+                    self.on_lost(None)
                 return
         receive = self.receive
         try:
             data = receive(CHUNK)
         except BlockingIOError:
             return
-        except OSError:
-            self.close()
+        except OSError as error:
+            self.on_lost(error)
             return
         if data and not self._discard:
             self.buffer = self.buffer + data if self.buffer else data
@@ -164,7 +168,7 @@ class Connection:
     def label(self, protocol: str) -> str:
         """Return the name of the connection's process, such as "HTTP 10.0.0.7:51234"."""
         try:
-            return f"{protocol} {format_address(*self.socket.getpeername())}"
+            return f"{protocol} {format_address(*self.socket.getpeername()[:2])}"
         except OSError:
             return protocol
 
@@ -206,8 +210,8 @@ class Connection:
             sent = transmit(data)
         except BlockingIOError:
             sent = 0
-        except OSError:
-            self.close()
+        except OSError as error:
+            self.on_lost(error)
             return
         if sent < len(data):
             self.unsent = bytearray(memoryview(data)[sent:])
@@ -218,8 +222,8 @@ class Connection:
             sent = self.transmit(self.unsent)
         except BlockingIOError:
             return
-        except OSError:
-            self.close()
+        except OSError as error:
+            self.on_lost(error)
             return
         if self.due != NEVER:
             self.due = max(self.due, monotonic() + self.stalled)

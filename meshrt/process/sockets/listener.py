@@ -92,8 +92,8 @@ def announce(
         text = f"Failed to start {kind} server on {address}:{port}: {listen_error(failure)}"
         log.report("error", "mesh.crash", text, prefix=log.PREFIX)
         raise StartupFailure from None
-    port = stream.getsockname()[1]
     listener = Listener(reactor, stream, connected, tls)
+    port = listener.port
     log.report(
         "info", "mesh.http", f"{kind} server listening on {address}:{port}", prefix=log.PREFIX
     )
@@ -116,6 +116,7 @@ class Listener:
         tls: Renewable[ssl.SSLContext] | None = None,
     ) -> None:
         self.due = NEVER
+        self.port: int = stream.getsockname()[1]
         self.extra_connections = 0
         self.handshakes: dict[Handshake, None] = {}
         # The maximum number of further connections, once the listener is closing.

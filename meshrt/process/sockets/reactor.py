@@ -11,7 +11,7 @@ On systems without `epoll`, each socket has its own Trio task. This is slower bu
 from __future__ import annotations
 
 import select
-from collections.abc import Collection, Iterable
+from collections.abc import Awaitable, Callable, Collection, Iterable
 from math import inf
 from time import monotonic
 from typing import Any, Final, Protocol
@@ -58,9 +58,14 @@ class Handler(Protocol):
 
 
 class Reactor:
-    """The event dispatcher for the sockets of one program run, keyed by file descriptor."""
+    """The event dispatcher for the sockets of one program run, keyed by file descriptor.
+
+    Attributes:
+        before_close: The hooks that `close` awaits first, so that connections can flush.
+    """
 
     def __init__(self) -> None:
+        self.before_close: dict[Callable[[], Awaitable[None]], None] = {}
         self._watched: dict[int, Handler] = {}
         self._waiting: _Epoll | _Tasks = _Epoll(self) if hasattr(select, "epoll") else _Tasks(self)
         self._sweeping: Timer | None = None
@@ -126,8 +131,12 @@ class Reactor:
 
     async def close(self) -> None:
         """Close all registered sockets at shutdown."""
-        for handler in list(self._watched.values()):
-            handler.close()
+        try:
+            for hook in list(self.before_close):
+                await hook()
+        finally:
+            for handler in list(self._watched.values()):
+                handler.close()
 
 
 def _fail(handler: Handler, failure: Exception) -> None:

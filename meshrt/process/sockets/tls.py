@@ -23,17 +23,21 @@ if TYPE_CHECKING:
 HANDSHAKE: Final = 10.0
 """The TLS handshake timeout, in seconds."""
 
+HALF_CLOSE: Final[int] = getattr(ssl, "OP_IGNORE_UNEXPECTED_EOF", 0)
+"""The option with which OpenSSL 3 can still send after an EOF without `close_notify`."""
 
-def context(certificate: str, key: str) -> Renewable[ssl.SSLContext]:
+
+def context(certificate: str, key: str, *, is_http: bool = True) -> Renewable[ssl.SSLContext]:
     """Return a server context that follows the PEM files of a certificate chain and its key.
 
-    If they cannot be loaded, report the reason on standard error and raise `StartupFailure`.
+    With `is_http`, it announces HTTP/1.1 (ALPN). Otherwise it lets clients half-close. If the files
+    cannot be loaded, report the reason on standard error and raise `StartupFailure`.
     """
     # Servers without TLS should not pay for importing `cryptography`.
     from meshrt.process.sockets.renewal import Renewable
 
     try:
-        return Renewable(partial(_load, certificate, key), (certificate,), key, _report)
+        return Renewable(partial(_load, certificate, key, is_http), (certificate,), key, _report)
     except (OSError, ValueError) as failure:
         reason = str(failure) if isinstance(failure, ssl.SSLError) else system_text(failure)
         log.report(
@@ -46,10 +50,13 @@ def _report(text: str) -> None:
     log.report("warning", "mesh.http", text, prefix=log.PREFIX)
 
 
-def _load(certificate: str, key: str) -> ssl.SSLContext:
+def _load(certificate: str, key: str, is_http: bool) -> ssl.SSLContext:
     server_context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     server_context.minimum_version = ssl.TLSVersion.TLSv1_2
-    server_context.set_alpn_protocols(["http/1.1"])
+    if is_http:
+        server_context.set_alpn_protocols(["http/1.1"])
+    else:
+        server_context.options |= HALF_CLOSE
     # Prevent OpenSSL from prompting for the password of an encrypted key.
     server_context.load_cert_chain(certificate, key, password=_no_password)
     return server_context
@@ -64,14 +71,32 @@ class EncryptedSocket:
     socket.
     """
 
-    __slots__ = ("_stream", "close", "fileno", "getpeername", "shutdown")
+    __slots__ = ("_stream", "close", "fileno", "getpeername", "setsockopt", "shutdown")
 
     def __init__(self, stream: ssl.SSLSocket) -> None:
+        # With this option, `SSLEOFError` means a reset, which must not look like EOF.
+        if stream.context.options & HALF_CLOSE:
+            stream.suppress_ragged_eofs = False  # type: ignore[attr-defined]
         self._stream = stream
         self.close = stream.close
         self.fileno = stream.fileno
         self.getpeername = stream.getpeername
+        self.setsockopt = stream.setsockopt
         self.shutdown = stream.shutdown
+
+    def notify_close(self, data: Any) -> int:
+        """Behave like `send`, but send `close_notify` instead of `data`.
+
+        The peer can then tell the end of the data from a truncation (RFC 8446, section 6.1).
+        """
+        try:
+            self._stream.unwrap()
+        except ssl.SSLWantWriteError:
+            raise BlockingIOError from None
+        except OSError:
+            # The record is sent or the connection is lost. The peer's answer is not needed.
+            pass
+        return len(data)
 
     def recv(self, size: int) -> bytes:
         """Return the available data, or `b""` at EOF. The result may be longer than `size`."""
@@ -82,7 +107,7 @@ class EncryptedSocket:
                 data += stream.recv(size)
         except (ssl.SSLWantReadError, ssl.SSLWantWriteError):
             raise BlockingIOError from None
-        except (ssl.SSLZeroReturnError, ssl.SSLEOFError):
+        except ssl.SSLZeroReturnError:
             return b""
         return data
 

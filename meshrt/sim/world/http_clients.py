@@ -1,4 +1,4 @@
-"""The HTTP and WebSocket clients on the in-memory network.
+"""The HTTP, WebSocket and TCP clients on the in-memory network.
 
 Only the stream below `httpcore2` and `websockets` is replaced, so pools, redirects, timeouts and
 the wire format are the real ones.
@@ -220,3 +220,18 @@ def _connect_websockets_in_memory(client: Any) -> None:
 
     patches.replace(client.connect, "open_tcp_stream", open_tcp_stream)
     patches.replace(client.connect, "enable_tls", enable_tls)
+
+
+@patches.each_copy("meshrt.web.tcp.client")
+def _connect_tcp_in_memory(client: Any) -> None:
+    async def open_socket(host: str, port: int, has_tls: bool) -> network.Socket:
+        stream = await _Stream.connect(host, port)
+        try:
+            if has_tls:
+                await stream.start_tls()
+        except BaseException:
+            stream.socket.close()
+            raise
+        return stream.socket
+
+    patches.replace(client, "open_socket", open_socket)

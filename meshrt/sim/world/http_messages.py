@@ -81,9 +81,9 @@ def take_drop(sender: Incarnation) -> int | None:
 
 
 class HttpSocket(network.Socket):
-    """One end of a connection that an HTTP or WebSocket client has opened.
+    """One end of a connection that an HTTP, WebSocket or TCP client has opened.
 
-    The client does not pipeline, so each end has at most one message in flight.
+    The HTTP client does not pipeline, so each end has at most one message in flight.
 
     Attributes:
         host: On the client, the host that the program has named.

@@ -31,6 +31,7 @@ BUFFER_SIZE: Final = 256 * 1024
 
 _SYN_RETRY: Final = 1.0
 _FIRST_EPHEMERAL_PORT: Final = 32768
+_EPHEMERAL_PORTS: Final = 28000
 # The listener checks that a connection starts with this TLS record type.
 _HELLO: Final = b"\x16"
 _CERTIFICATE: Final = b"simulated"
@@ -135,7 +136,7 @@ class _Descriptor:
     def fileno(self) -> int:
         return -1 if self.closed else self._number
 
-    def setsockopt(self, *_option: int) -> None:
+    def setsockopt(self, *_option: object) -> None:
         """Do nothing. The socket never blocks and never delays a write."""
 
     setblocking = setsockopt
@@ -168,8 +169,9 @@ class Socket(_Descriptor):
     def __init__(self, owner: Incarnation, *, is_client: bool) -> None:
         super().__init__(owner)
         self.room = BUFFER_SIZE
+        self.port = _FIRST_EPHEMERAL_PORT + self._number % _EPHEMERAL_PORTS
         # The outgoing segments: data, b"" for FIN and None for RST.
-        self._in_flight: deque[bytes | None] = deque()
+        self.in_flight: deque[bytes | None] = deque()
         self._last_arrival = 0.0
         self._unread = bytearray()
         self._must_greet = self._is_client = is_client
@@ -178,7 +180,7 @@ class Socket(_Descriptor):
 
     def _transmit(self, segment: bytes | None) -> None:
         if not self._is_silent:
-            self._in_flight.append(segment)
+            self.in_flight.append(segment)
             self.schedule_arrival()
 
     def silence(self, seconds: float) -> None:
@@ -198,12 +200,12 @@ class Socket(_Descriptor):
 
     def _arrive(self) -> None:
         peer = self.peer
-        if not self._in_flight:
+        if not self.in_flight:
             return
         if _is_cut(self.owner.name, peer.owner.name, type(self)):
             _held[self] = _held.get(self, 0) + 1
             return
-        segment = self._in_flight.popleft()
+        segment = self.in_flight.popleft()
         if segment is None:
             peer.break_connection()
         elif peer.closed or peer._is_reset:
@@ -216,7 +218,7 @@ class Socket(_Descriptor):
 
     def break_connection(self) -> None:
         self._is_reset = self._sent_fin = True
-        self._in_flight.clear()
+        self.in_flight.clear()
         self.wake(self.readers)
         self.wake(self.writers)
 
@@ -262,9 +264,10 @@ class Socket(_Descriptor):
     def getpeercert(self, binary_form: bool) -> bytes:
         return _CERTIFICATE
 
-    def getpeername(self) -> tuple[str]:
-        is_local = self.peer.owner.name == self.owner.name
-        return (addresses.LOOPBACK if is_local else addresses.address_of(self.peer.owner.name),)
+    def getpeername(self) -> tuple[str, int]:
+        name = self.peer.owner.name
+        address = addresses.LOOPBACK if name == self.owner.name else addresses.address_of(name)
+        return address, self.peer.port
 
     def shutdown(self, _how: int) -> None:
         if not self._sent_fin:
@@ -344,7 +347,7 @@ def listen(host: str, port: int) -> Listener:
         raise _error(errno.EADDRINUSE)
     while not port or find_listener(name, address, port):
         # A restarted program rarely gets the same port again.
-        port = _FIRST_EPHEMERAL_PORT + sim.running.random.randrange(28000)
+        port = _FIRST_EPHEMERAL_PORT + sim.running.random.randrange(_EPHEMERAL_PORTS)
     return Listener(address, port)
 
 
@@ -365,6 +368,7 @@ def establish(listener: Listener | None, kind: type[_S]) -> _S:
         raise _error(errno.ECONNREFUSED)
     client, server = kind(sim.running, is_client=True), kind(listener.owner, is_client=False)
     client.peer, server.peer = server, client
+    server.port = listener.port
     listener.backlog.append(server)
     listener.wake(listener.readers)
     return client

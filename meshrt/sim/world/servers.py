@@ -1,4 +1,4 @@
-"""HTTP and WebSocket servers on the in-memory network."""
+"""HTTP, WebSocket and TCP servers on the in-memory network."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def _listen_in_memory(module: Any) -> None:
 @patches.each_copy("meshrt.process.sockets.tls")
 def _load_no_certificate(module: Any) -> None:
     context = SimpleNamespace(current=lambda: network.NoTls, watch=trio.lowlevel.checkpoint)
-    patches.replace(module, "context", lambda _certificate, _key: context)
+    patches.replace(module, "context", lambda _certificate, _key, **_options: context)
     patches.replace(module, "EncryptedSocket", lambda sock: sock)
 
 
@@ -63,6 +63,11 @@ def _observe_responses(_module: object) -> None:
             sock.before_response(data)
 
     BEFORE_SEND.append(observe)
+
+
+@patches.each_copy("meshrt.web.tcp.connection")
+def _ask_no_kernel(module: Any) -> None:
+    patches.replace(module, "is_sending", lambda sock: bool(sock.in_flight))
 
 
 @patches.each_copy("meshrt.web.http.connection")

@@ -22,6 +22,9 @@ INVALID_PROXY = "invalid proxy URL in an environment variable such as HTTPS_PROX
 MAX_URL = 65536
 """The maximum length of a URL, in characters."""
 
+MAX_HOST = 255
+"""The longest DNS name (RFC 1035). The IDNA encoding of a longer one would stall the node."""
+
 
 class RequestError(Exception):
     """A request has failed. The argument is the error message for the program."""

@@ -23,7 +23,7 @@ class ClientInstrument(Protocol):
 
 
 class ClientObserver(Protocol):
-    """A listener for the operations of the HTTP and WebSocket clients, such as the simulator."""
+    """A listener for the operations of the network clients, such as the simulator."""
 
     def stream_requested(self) -> None:
         """Handle a call of the running process for which another task will connect."""

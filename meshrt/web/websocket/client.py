@@ -68,9 +68,6 @@ _HOLD: Final = "WebSocket connection"
 # `websockets` parses all frames of one read without a checkpoint, and a frame may have 2 bytes.
 _READ_SIZE: Final = 4096
 
-# The longest DNS name (RFC 1035). The IDNA encoding of a longer one would stall the node.
-_MAX_HOST: Final = 255
-
 # `websockets` logs lost connections. Disable that, because `on_close` already reports them.
 _silent: Final = logging.Logger("mesh")
 _silent.disabled = True
@@ -343,7 +340,7 @@ def _closing(closed: ConnectionClosed) -> CloseFrame:
 def _check_url(url: str) -> None:
     """Reject an invalid URL or proxy before `websockets` quotes its password in an error."""
     try:
-        if len(url) > errors.MAX_URL or len(urlsplit(url).hostname or "") > _MAX_HOST:
+        if len(url) > errors.MAX_URL or len(urlsplit(url).hostname or "") > errors.MAX_HOST:
             raise InvalidURI(url, "too long")
         parsed = parse_uri(url)
     except (InvalidURI, ValueError):

@@ -24,7 +24,7 @@ _MAX_CORPUS_BYTES = 1500
 
 # A mutant must be deterministic, and must have no effect outside of its OS process.
 _IMPURE = re.compile(
-    r"@|\b(File|Path|Env|IO|Node|Global|Name|Group|HTTP|Http|Ws|Sqlite|Pg|Pool|Repo|Sql|Job|Random"
+    r"@|\b(File|Path|Env|IO|Node|Global|Name|Group|HTTP|Http|Ws|Tcp|Sqlite|Pg|Pool|Repo|Sql|Job|Random"
     r"|DateTime|Crypto|Log|Metric|Trace|Debug|Continuity|Entity|Lease|Sim|Singleton|Health)\."
     r"|import |now_[mu]s|Process\.(info|list)|hash\("
 )

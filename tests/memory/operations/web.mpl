@@ -102,6 +102,21 @@ fn socket(address :: String) = Ws.connect(
   Ws.on_bytes(Ws.options(), fn _, _ -> confirm() end)
 ).unwrap()
 
+fn tcp_echo(socket :: Pid<Frame>) do
+  receive do
+    frame -> send(socket, frame)
+  end
+end
+
+fn tcp_echoes(line :: String) -> Bool do
+  let start = fn socket -> spawn(tcp_echo, socket) end
+  let port = Tcp.serve(0, fn frame -> frame end, start, lines: true)
+  send(Tcp.connect("127.0.0.1", port, fn frame -> frame end, lines: true).unwrap(), Text(line))
+  receive do
+    frame -> frame == Text(line)
+  end
+end
+
 pub fn evict_requests() = Http.send(Http.build(:get, "")).is_err()
 
 pub fn run(name :: String, payload :: String) -> Bool do
@@ -171,6 +186,7 @@ pub fn run(name :: String, payload :: String) -> Bool do
     "WebSocket handler crashes" -> Ws.send(socket(ws_url()), "c" <> payload) == 0 and confirmed()
     "WebSocket is refused" -> Ws.connect("ws://127.0.0.1:1", fn _, _ -> payload end, fn _ -> () end)
       .is_err()
+    "TCP" -> Job.await(Job.async(fn -> tcp_echoes(payload) end)) == Ok(true)
     "broadcast" -> Ws.send(socket(ws_url()), "r" <> payload) == 0 and confirmed()
     "broadcast of bytes" -> Ws.send(socket(ws_url()), "b" <> payload) == 0 and confirmed()
     _ -> false

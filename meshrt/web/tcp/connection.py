@@ -1,0 +1,251 @@
+"""TCP connections: the transport of a socket's `Session`, for servers and clients.
+
+Input goes from the reactor to the session, through a `LineSplitter` if the program asked for lines.
+One read can hold 65,536 lines, so they are split only while the session accepts more.
+
+The two directions close separately. EOF, a bad line and a shutdown close only the input, so that
+the owner can still reply. The output closes when the socket's process exits, after a flush.
+"""
+
+from __future__ import annotations
+
+import socket
+import ssl
+import struct
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from time import monotonic
+from typing import Any, Final
+
+import trio
+
+from meshrt.process.core.run_state import per_run
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.observe.runtime_metrics import TCP_CONNECTIONS, Sample, collector
+from meshrt.process.sockets.connection import CHUNK, STALLED, Connection
+from meshrt.process.sockets.reactor import NEVER, current_reactor
+from meshrt.process.sockets.session import Session
+from meshrt.system import log
+from meshrt.web.client import errors
+from meshrt.web.tcp.lines import LineError, LineSplitter
+
+if sys.platform == "linux":
+    import fcntl
+    import termios
+
+_HOLD: Final = "TCP connection"
+
+# Keepalive detects a dead peer after 30 + 3 * 10 seconds. `TCP_KEEPALIVE` is for macOS.
+_OPTIONS: Final = {
+    "TCP_NODELAY": 1,
+    "TCP_KEEPIDLE": 30,
+    "TCP_KEEPALIVE": 30,
+    "TCP_KEEPINTVL": 10,
+    "TCP_KEEPCNT": 3,
+}
+
+# The value of `SO_LINGER` with which a close resets the connection.
+_RESET: Final = struct.pack("ii", 1, 0)
+
+# The maximum seconds for which a closing connection waits until the kernel has sent its output.
+_MAX_LINGER: Final = 60.0
+
+_open: Final[dict[TcpConnection, None]] = per_run({})
+
+
+class TcpConnection(Connection):
+    """A connection that keeps the program alive until it closes. It implements `Transport`.
+
+    Args:
+        stream: A connected, non-blocking socket.
+        wrap: The program's function from a `Frame` to a message of the owner.
+        has_lines: Whether `Text` frames are lines, in both directions.
+        on_release: Is called with the connection when its owner needs no more time.
+
+    Attributes:
+        session: The socket's session, to which the creator must give an owner.
+        has_closed: Is set when the connection closes.
+    """
+
+    __slots__ = (
+        *("_is_paused", "_lines", "_linger_until", "_notify_close", "_on_release", "_reason"),
+        *("has_closed", "session"),
+    )
+
+    stalled = STALLED
+
+    def __init__(
+        self,
+        stream: Any,
+        wrap: Callable[..., Any],
+        *,
+        has_lines: bool,
+        on_release: Callable[[TcpConnection], object] = lambda _connection: None,
+    ) -> None:
+        reactor = current_reactor()
+        super().__init__(reactor, stream, NEVER)
+        _configure(stream)
+        self._lines = LineSplitter() if has_lines else None
+        self._is_paused = False
+        # The reason for `Close`, which follows the buffered lines. It is "" after EOF.
+        self._reason: str | None = None
+        self._notify_close = getattr(stream, "notify_close", None)
+        self._linger_until = 0.0
+        self._on_release = on_release
+        self.session = Session(self, self.label("TCP"), wrap)
+        self.has_closed = trio.Event()
+        _open[self] = None
+        scheduler.hold(_HOLD)
+        reactor.before_close[_wait_until_closed] = None
+
+    # Input.
+
+    def on_data(self) -> None:
+        data, self.buffer = self.buffer, b""
+        if self._lines is None:
+            self.session.receive(data)
+        else:
+            self._lines.feed(data)
+            self._deliver()
+
+    def on_eof(self) -> None:
+        self._end_input("")
+
+    def on_lost(self, error: OSError | None) -> None:
+        # The kernel keeps the input that arrived before a reset.
+        try:
+            while self._reason is None and (data := self.receive(CHUNK)):
+                self.handle_read(data)
+        except OSError as failure:
+            error = error or failure
+        # A peer that has closed normally resets the connection when it gets more output.
+        if error is None or isinstance(error, BrokenPipeError):
+            self._end_input("")
+        elif isinstance(error, ssl.SSLEOFError):
+            self._end_input("connection lost")
+        else:
+            self._end_input(f"connection lost: {errors.text_of(error)}")
+        self.close()
+
+    def set_reading(self, is_reading: bool) -> None:
+        self._is_paused = not is_reading
+        self._deliver()
+
+    def _end_input(self, reason: str) -> None:
+        """Deliver the buffered lines, and then `Close(reason)`. The first reason counts."""
+        if self._reason is None:
+            self._reason = reason
+        self._deliver()
+
+    def abandon_input(self, reason: str) -> None:
+        """Deliver `Close(reason)` instead of any further input. The owner can still reply."""
+        if self._lines is not None:
+            self._lines = LineSplitter()
+        self._reason = reason
+        self._deliver()
+
+    def _deliver(self) -> None:
+        """Pass on the input that the session accepts, and read again if it accepts more."""
+        lines = self._lines
+        while lines and not self._is_paused:
+            try:
+                line = lines.next_line(at_eof=self._reason == "")
+            except LineError as error:
+                self.abandon_input(str(error))
+                return
+            if line is None:
+                break
+            self.session.receive(line)
+        if self._reason is not None and not (lines and self._is_paused):
+            self.session.end(self._reason, is_half_open=True)
+        if not self.finishing:
+            self.watch(self._reason is None and not self._is_paused)
+
+    # Output.
+
+    @property
+    def behind(self) -> int:
+        return len(self.unsent)
+
+    def send_message(self, message: str | bytes) -> None:
+        if self.finishing:
+            return
+        if isinstance(message, str):
+            message = (message if self._lines is None else message + "\n").encode()
+        if message:
+            self.send(message)
+        if self.unsent and self.due == NEVER:
+            self.due = monotonic() + self.stalled
+
+    def on_flushed(self) -> None:
+        self.due = NEVER
+
+    def overdue(self, now: float) -> None:
+        if self.unsent:
+            self.drop_slow_peer()
+        elif now >= self._linger_until or not is_sending(self.socket):
+            # Input after the close causes a reset, which discards the kernel's pending output.
+            self.close()
+
+    def drop_slow_peer(self) -> None:
+        text = f"{self.session.socket.label} dropped: the peer is not reading"
+        log.report("warning", "mesh.http", text, prefix=log.PREFIX)
+        self.abandon_input("does not read")
+        # After a normal close, the peer would take the truncated output for complete.
+        with suppress(OSError):
+            self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, _RESET)
+        self.close()
+
+    # Closing.
+
+    def leave(self, _code: int, reason: str) -> None:
+        self.abandon_input(reason)
+        if not self.finishing:
+            self.finish()
+
+    def disconnect(self, code: int, _reason: str) -> None:
+        self.leave(code, "closed")
+
+    def finish(self, lingering: bool = True) -> None:
+        if self._notify_close is not None and not self.unsent:
+            # One byte stands for TLS's last record, which thus waits for room like other output.
+            self.transmit, self._notify_close = self._notify_close, None
+            self.send(b"\0")
+        self._linger_until = monotonic() + _MAX_LINGER
+        super().finish(lingering)
+
+    def on_closed(self) -> None:
+        del _open[self]
+        self.has_closed.set()
+        scheduler.release(_HOLD)
+        self._end_input("closed")
+
+    def release(self) -> None:
+        self._on_release(self)
+
+
+def _configure(stream: Any) -> None:
+    # A system may lack an option, or reject it for a connection that is already reset.
+    with suppress(OSError):
+        stream.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+        for name, value in _OPTIONS.items():
+            if hasattr(socket, name):
+                stream.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), value)
+
+
+def is_sending(stream: Any) -> bool:
+    """Return whether the peer has not acknowledged all output. Only Linux reveals this."""
+    if sys.platform != "linux":
+        return False
+    return any(fcntl.ioctl(stream.fileno(), termios.TIOCOUTQ, bytes(4)))
+
+
+async def _wait_until_closed() -> None:
+    while _open:
+        await next(iter(_open)).has_closed.wait()
+
+
+@collector
+def _samples() -> Iterator[Sample]:
+    yield TCP_CONNECTIONS, (), len(_open)
