@@ -13,8 +13,8 @@ from tests.fuzz.differential.generator import generate_program, indent
 from tests.fuzz.generators.random_recursion import random_recursion
 from tests.fuzz.generators.random_state import random_state
 from tests.fuzz.soundness.layout import BOUNDARY
+from tests.fuzz.soundness.mailboxes import MailboxGenerator
 from tests.fuzz.soundness.mutations import mutate
-from tests.fuzz.soundness.processes import ProcessGenerator
 
 CORPUS_MUTANT = "corpus mutant"
 """The origin of a mutant of a test program."""
@@ -33,14 +33,18 @@ _IMPURE = re.compile(
 _LARGE_COUNT = re.compile(r"\b[1-9]_?0[0_]{3,8}\b")
 
 _SCENES = {
-    "functions": (2, ProcessGenerator.functions_scene),
-    "json": (2, ProcessGenerator.json_scene),
-    "deriving": (3, ProcessGenerator.deriving_scene),
-    "generics": (4, ProcessGenerator.generics_scene),
-    "interface": (6, ProcessGenerator.interface_scene),
-    "actor": (4, ProcessGenerator.actor_scene),
-    "service": (1, ProcessGenerator.service_scene),
-    "generic service": (3, ProcessGenerator.generic_service_scene),
+    "functions": (2, MailboxGenerator.functions_scene),
+    "json": (2, MailboxGenerator.json_scene),
+    "deriving": (3, MailboxGenerator.deriving_scene),
+    "generics": (4, MailboxGenerator.generics_scene),
+    "interface": (6, MailboxGenerator.interface_scene),
+    "actor": (4, MailboxGenerator.actor_scene),
+    "service": (1, MailboxGenerator.service_scene),
+    "generic service": (3, MailboxGenerator.generic_service_scene),
+    "state functions": (3, MailboxGenerator.state_functions_scene),
+    "mailbox value": (4, MailboxGenerator.mailbox_value_scene),
+    "ask": (1, MailboxGenerator.ask_scene),
+    "later reply": (1, MailboxGenerator.later_reply_scene),
 }
 
 
@@ -84,7 +88,7 @@ def case_for(seed: int) -> Case:
 
 
 def _generated(rng: Random, *, in_modules: bool) -> Case:
-    generator = ProcessGenerator(rng, faults=0 if in_modules else rng.choice([0, 0, 0, 1, 2]))
+    generator = MailboxGenerator(rng, faults=0 if in_modules else rng.choice([0, 0, 0, 1, 2]))
     weights = [weight for weight, _ in _SCENES.values()]
     names = rng.choices([*_SCENES], weights, k=2 if rng.random() < 0.1 else 1)
     for name in names:
