@@ -88,7 +88,8 @@ def compare(
     for number in range(rounds):
         for workload in workloads:
             rows = [workload, LONGEST] if WORKLOADS[workload].kind == TIME else [workload]
-            for side in sides if number % 2 == 0 else sides[::-1]:
+            measured = sides if WORKLOADS[workload].has_peers else [MESH]
+            for side in measured if number % 2 == 0 else measured[::-1]:
                 if side != MESH and workload in PEERS[side].unsupported:
                     continue
                 try:
@@ -150,12 +151,26 @@ def tables(results: Results, sides: list[str]) -> list[list[list[str]]]:
         amounts.append(
             [label(row), *(amount(statistics.median(cell)) if cell else "–" for cell in cells)]
         )
+        if row != LONGEST and not WORKLOADS[row].has_peers:
+            continue
         line = [row]
         for peer in peers:
             each = ratios(results, row, peer)
             line.append(with_spread(each) if each else "–")
         shares.append([*line, goals(row)])
     return [amounts, shares]
+
+
+def costs(results: Results) -> list[str]:
+    """Return a line with the cost of each workload that has no peers, relative to a queued call."""
+    baseline = results.get("queued-calls", {}).get(MESH)
+    lines = []
+    for name, workload in WORKLOADS.items():
+        if baseline and name in results and not workload.has_peers:
+            each = [a / b for a, b in zip(baseline, results[name][MESH], strict=True)]
+            goal = f" (goal: ≤ {workload.max_cost:g})" if workload.max_cost else ""
+            lines.append(f"{name}: {with_spread(each)} times the cost of a queued call{goal}.")
+    return lines
 
 
 def chart(by_workload: Mapping[str, Sequence[float]]) -> str:
@@ -211,7 +226,9 @@ def main(arguments: list[str]) -> int:
     wanted = [name for name in PEERS if name in only] or list(PEERS)
     found = {name: PEERS[name].found() for name in wanted}
     versions = [f"{PEERS[name].title} {version}" for name, version in found.items() if version]
-    rates = [name for name in workloads if WORKLOADS[name].kind == RATE]
+    rates = [
+        name for name in workloads if WORKLOADS[name].kind == RATE and WORKLOADS[name].has_peers
+    ]
     if options.chart and not (rates and found.get("beam")):
         parser.error("--chart needs the peer `beam` (Elixir), and a workload that measures a rate")
     print(setting(rounds, versions), flush=True)
@@ -220,6 +237,7 @@ def main(arguments: list[str]) -> int:
     show = markdown if options.markdown else text
     for table in tables(results, sides):
         print("\n" + show(table))
+    notes += costs(results)
     notes += [f"{PEERS[name].title} is not installed." for name in wanted if name not in sides]
     if notes:
         print("\n" + "\n".join(notes))

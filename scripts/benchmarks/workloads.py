@@ -23,12 +23,16 @@ class Workload:
         kind: The unit: operations per CPU second, bytes per actor, or microseconds (99th percentile
             and maximum).
         goals: The minimum ratio of Mesh's result to a peer's, by peer name.
+        has_peers: Whether the peers implement it. Otherwise its baseline is `queued-calls`.
+        max_cost: The maximum cost of an operation, as a multiple of that baseline.
     """
 
     metric: str
     size: int
     kind: str = RATE
     goals: Mapping[str, float] = field(default_factory=dict)
+    has_peers: bool = True
+    max_cost: float | None = None
 
 
 _MESSAGE_GOALS = {"trio": 15, "beam": 0.9}
@@ -39,6 +43,10 @@ WORKLOADS: Mapping[str, Workload] = {
     "fan-in": Workload("messages/s from 100 senders to one", 4_000, goals=_MESSAGE_GOALS),
     "calls": Workload("service calls/s, run in the caller", 400_000, goals=_MESSAGE_GOALS),
     "queued-calls": Workload("service calls/s, through the mailbox", 200_000, goals=_MESSAGE_GOALS),
+    "later-replies": Workload(
+        "service calls/s, with a reply address", 100_000, has_peers=False, max_cost=3
+    ),
+    "asks": Workload("requests/s with Process.ask", 50_000, has_peers=False),
     "spawn": Workload("actors spawned and exited/s", 200, goals={"beam": 0.65}),
     "idle": Workload("bytes per idle actor", 100_000, BYTES),
     "latency": Workload("µs per round trip next to a CPU-bound actor", 40_000, TIME),

@@ -21,7 +21,7 @@ def _parts() -> Iterator[tuple[str, str]]:
     for workload in WORKLOADS:
         yield local.MESH, workload
         for name, peer in PEERS.items():
-            if workload not in peer.unsupported:
+            if workload not in peer.unsupported and WORKLOADS[workload].has_peers:
                 yield name, workload
 
 
@@ -49,6 +49,13 @@ RESULTS: Mapping[str, Mapping[str, list[float]]] = {
     "ping-pong": {"mesh": [3e6, 2e6, 1e6], "trio": [1.5e5, 1e5, 1e5], "beam": [2e6, 2e6, 2e6]},
     "idle": {"mesh": [2000.0], "trio": [4000.0]},
 }
+
+
+def test_workload_without_peers_is_compared_with_a_queued_call() -> None:
+    results = {"queued-calls": {"mesh": [6e5]}, "later-replies": {"mesh": [3e5]}}
+    assert local.costs(results) == [
+        "later-replies: 2.00 times the cost of a queued call (goal: ≤ 3)."
+    ]
 
 
 def test_tables_show_medians_ratios_and_goals() -> None:
