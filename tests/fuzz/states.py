@@ -108,6 +108,9 @@ class World:
     def serve(self, connection: Connection, request: Request) -> None:
         return
 
+    def cancel_call(self, connection: Connection, request: int) -> None:
+        return
+
     def receive_group_message(self, connection: Connection, message: object) -> None:
         return
 

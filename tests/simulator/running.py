@@ -76,3 +76,13 @@ def outcomes(file: str, *options: str, **environment: str) -> dict[str, Outcome]
         for event in events
         if "test" in event and event["action"] != "run"
     }
+
+
+def traces(file: str, *options: str, **environment: str) -> dict[str, str]:
+    """Assert that all tests of a file pass, and return their output by test name."""
+    # The limit only stops a run that hangs, also on a slow machine.
+    found = outcomes(file, "-j", "1", "--sim-limit", "100", *options, **environment)
+    assert found
+    failures = [f"{name}: {each.failure}" for name, each in found.items() if each.failure]
+    assert not failures, "\n".join(failures)
+    return {name: each.output for name, each in found.items()}

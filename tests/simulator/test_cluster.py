@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.simulator.running import PROGRAMS, outcomes
+from tests.simulator.running import PROGRAMS, traces
 
 pytestmark = pytest.mark.slow
 
@@ -53,16 +53,6 @@ test("nodes meet through the store, and calls resume after a partial partition")
   end)
 end
 """
-
-
-def traces(file: str, *options: str, **environment: str) -> dict[str, str]:
-    """Assert that all tests of a file pass, and return their output by test name."""
-    # The limit only stops a run that hangs, also on a slow machine.
-    found = outcomes(file, "-j", "1", "--sim-limit", "100", *options, **environment)
-    assert found
-    failures = [f"{name}: {each.failure}" for name, each in found.items() if each.failure]
-    assert not failures, "\n".join(failures)
-    return {name: each.output for name, each in found.items()}
 
 
 def test_nodes_detect_failures_and_recover() -> None:

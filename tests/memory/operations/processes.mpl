@@ -71,6 +71,24 @@ actor watcher(target :: Pid, document :: String) do
   sink("")
 end
 
+actor mirror() do
+  receive do
+    (text, reply) -> send(reply, text)
+  end
+  mirror()
+end
+
+service Later do
+  call Repeat(text :: String) :: String do |state, reply|
+    send(reply, text)
+    state
+  end
+
+  call Ignore(_text :: String) :: String do |state, _reply|
+    state
+  end
+end
+
 service Keeper do
   fn init(text :: String, fails :: Bool) do
     Timer.sleep(1)
@@ -163,6 +181,13 @@ pub fn run(name :: String, payload :: String) -> Bool do
       Echo.late(Echo.start(""), payload)
     end).is_err()
       and release()
+    "later reply" -> Later.repeat(Later.start(), payload) == payload
+    "later reply times out" -> fails(fn -> Later.ignore(Later.start(), payload, timeout: 1) end)
+    "ask" -> Process.ask(spawn(mirror), fn reply -> (payload, reply) end, timeout: long())
+      == payload
+    "ask fails" -> fails(fn ->
+      Process.ask(Process.whereis("none"), fn reply -> (payload, reply) end) == payload
+    end)
     "call crashes" -> Service.attempt(fn -> Echo.crash(Echo.start(""), payload) end).is_err()
     "inline call crashes" ->
       let pid = Echo.start("")

@@ -95,6 +95,9 @@ class Lab:
     def serve(self, connection: Connection, request: Request) -> None:
         self.served.append((connection, request))
 
+    def cancel_call(self, connection: Connection, request: int) -> None:
+        return
+
     def receive_group_message(self, connection: Connection, message: object) -> None:
         return
 

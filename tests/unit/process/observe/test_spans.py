@@ -14,9 +14,12 @@ import pytest
 import trio
 
 from meshrt.process.behaviours import job
+from meshrt.process.behaviours.ask import start_ask
 from meshrt.process.behaviours.call_failure import CallFailed
-from meshrt.process.behaviours.service import Service, call_within, requester
+from meshrt.process.behaviours.service import CALLER_LEFT, Service, call_within, requester
+from meshrt.process.core.reason import SHUTDOWN
 from meshrt.process.core.run_state import clear_run_state
+from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.observe.runtime_metrics import SPANS_DROPPED
 from meshrt.process.observe.tracing import services, spans
@@ -153,6 +156,33 @@ def test_call_that_times_out_is_exported_once_as_an_error(service: Service) -> N
 
     assert run(main) == 0
     assert seen == [["timeout: Till.add timed out after 1 ms"]] * 2
+
+
+def test_spans_of_a_later_reply_and_of_an_ask_end_at_the_outcome(service: Service) -> None:
+    hold = service.call("hold", lambda _me, held, reply: [*held, reply], defers=True)
+    seen: list[Any] = []
+
+    def finished() -> list[tuple[str, str | None]]:
+        return [(span.name, span.error) for span in FINISHED if span.name != "test"]
+
+    def main(me: Any) -> Generator[Any, Any, None]:
+        services.install()
+        till = service.start([])
+        callers = [spawn(lambda me: run_in(new_span(), hold, me, till)) for _ in range(2)]
+        server: Any = till.role
+        while len(server.state) < 2:
+            yield from me.sleep(1)
+        seen.append(finished())
+        server.state[0].send(1)
+        for caller in callers:
+            caller.interrupt(SHUTDOWN)
+        with pytest.raises(CallFailed):
+            yield from run_in(new_span(), lambda: start_ask(me, spawn(lambda _me: None), id, 9000))
+        seen.append(finished())
+
+    assert run(main) == 0
+    ask = "Process.ask", "service call failed: normal"
+    assert seen == [[], [("Till.hold", None), ("Till.hold", CALLER_LEFT), ask]]
 
 
 def test_trace_follows_casts_jobs_trio_calls_and_sql_but_not_a_stop(
