@@ -95,6 +95,11 @@ class Guest(Peer):
             if found := json.loads(self.receive_text()).get(key):
                 return list(found)
 
+    def wait_for_people(self, *names: str) -> None:
+        """Skip updates until the room has exactly these people, who are announced one by one."""
+        while self.next_update("people") != list(names):
+            pass
+
 
 def test_invalid_and_hostile_messages_do_not_disturb_the_room(
     nodes: list[tuple[Program, int]],
@@ -133,14 +138,12 @@ def test_guest_leaves_the_old_room_when_entering_another(nodes: list[tuple[Progr
         assert ada.next_update("people") == ["Ada"]
         eve.send_command("Enter", "garden", "Eve")
         assert ada.next_update("people") == ["Ada", "Eve"]
+        eve.wait_for_people("Ada", "Eve")
         eve.send_command("Enter", "kitchen", "Eve")
-        while eve.next_update("people") != ["Eve"]:
-            pass
+        assert ada.next_update("people") == ["Ada"]
+        assert eve.next_update("people") == ["Eve"]
         ada.send_command("Say", "for the garden")
-        updates = [json.loads(ada.receive_text())]
-        while not updates[-1].get("lines"):
-            updates.append(json.loads(ada.receive_text()))
-        assert {"people": ["Ada"]} in updates
+        assert ada.next_update("lines")
         eve.send_command("Say", "for the kitchen")
         (line,) = eve.next_update("lines")
         assert isinstance(line, dict)
