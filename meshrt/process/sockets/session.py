@@ -9,7 +9,7 @@ The *socket* is an ordinary process, so links, monitors, groups, timers and othe
 special case. Its mailbox queues nothing, but passes each frame to the transport. The process itself
 only calls `wrap`, which is user code and may wait or panic.
 
-A transport creates a session, and gives it an owner with `start` on a server, or with `own` on a
+A transport creates a session, and sets its owner with `start` on a server, or with `own` on a
 client. It then calls `receive` for each message, and `end` when no more can arrive. The owner gets
 the frames in order, and then exactly one `Close`. Reading pauses while `WINDOW` frames are unread.
 
