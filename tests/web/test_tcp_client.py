@@ -14,7 +14,7 @@ from tests.cluster.mesh_programs import TIMEOUT, Program, killing_programs
 from tests.support import forking
 from tests.support.certificates import TestAuthority
 from tests.support.free_ports import reserved_ports
-from tests.web.test_tcp_server import LARGE, read_to_end
+from tests.web.tcp_peer import LARGE, read_to_end
 
 CLIENT = Path(__file__).parent / "programs" / "tcp_client.mpl"
 

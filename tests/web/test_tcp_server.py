@@ -22,11 +22,9 @@ from tests.cluster.mesh_programs import TIMEOUT, Program, killing_programs
 from tests.support.certificates import TestAuthority
 from tests.support.tiers import slow
 from tests.web.http_client import port_of
+from tests.web.tcp_peer import LARGE, read_to_end
 
 PROGRAM = Path(__file__).parent / "programs" / "tcp.mpl"
-
-# This is more than the kernel buffers, and less than the limit on pending output.
-LARGE = 12 << 20
 
 with_and_without_tls = pytest.mark.parametrize("kind", ["lines", "tls"])
 
@@ -60,10 +58,6 @@ class Server:
 def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
     with killing_programs():
         yield Server(tmp_path_factory.mktemp("tcp"))
-
-
-def read_to_end(client: socket.socket) -> bytes:
-    return b"".join(iter(lambda: client.recv(1 << 20), b""))
 
 
 def ask(client: socket.socket, line: bytes) -> bytes:

@@ -163,7 +163,7 @@ HTTP_DURATION = _register(
     )
 )
 HTTP_ACTIVE = _gauge("http_server_active_requests", "HTTP requests in progress.")
-TCP_CONNECTIONS = _gauge("mesh_tcp_connections", "Open connections of the module `Tcp`.")
+TCP_CONNECTIONS = _gauge("mesh_tcp_connections", "Open connections of TCP servers and clients.")
 WEBSOCKETS = _gauge("mesh_websocket_connections", "Open WebSocket connections.")
 
 _POOL: Final = "db_client_connection_pool_name"

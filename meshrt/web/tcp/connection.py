@@ -64,7 +64,7 @@ class TcpConnection(Connection):
         on_release: Is called with the connection when its owner needs no more time.
 
     Attributes:
-        session: The socket's session, to which the creator must give an owner.
+        session: The socket's session, whose owner the creator must set.
         has_closed: Is set when the connection closes.
     """
 
@@ -209,7 +209,7 @@ class TcpConnection(Connection):
 
     def finish(self, lingering: bool = True) -> None:
         if self._notify_close is not None and not self.unsent:
-            # One byte stands for TLS's last record, which thus waits for room like other output.
+            # A placeholder byte makes TLS's last record wait for room like any other output.
             self.transmit, self._notify_close = self._notify_close, None
             self.send(b"\0")
         self._linger_until = monotonic() + _MAX_LINGER
