@@ -98,11 +98,12 @@ def test_binary_input_is_unchanged(server: Server) -> None:
 @pytest.mark.parametrize("last", [b"close", b"exit", b"crash"])
 def test_pending_output_is_flushed_before_the_close(server: Server, kind: str, last: bytes) -> None:
     with server.connect(kind) as client:
-        client.sendall(b"big %d\n%s\n" % (LARGE, last))
-        # The server is closing by the time it sees the EOF.
-        assert client.recv(1) == b"x"
+        client.sendall(b"I am flushing\nbig %d\n%s\n" % (LARGE, last))
+        if last == b"close":
+            # The server is then already closing when it sees the EOF.
+            server.program.expect("flushing closed: asked")
         half_close(client)
-        assert len(read_to_end(client)) == LARGE
+        assert len(read_to_end(client)) == LARGE + 1
 
 
 @pytest.mark.parametrize(
