@@ -29,7 +29,7 @@ fn next() -> Frame? do
   receive do
     Text(text) -> Some(Text(text))
     frame -> Some(frame)
-  after 10000 -> None
+    after 10000 -> None
   end
 end
 
