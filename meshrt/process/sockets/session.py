@@ -44,7 +44,10 @@ from meshrt.values.frame import Binary, Close, Text
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 WINDOW: Final = 32
-"""The number of unread frames of one socket at which it stops reading."""
+"""The number of unread frames of one socket at which it stops reading.
+
+A frame that is handed to a waiting owner counts as read. If it is skipped, there can be one more.
+"""
 
 GRACE: Final = 5.0
 """The seconds that an owner has after `Close`. Each frame that it reads restarts them."""
@@ -225,7 +228,7 @@ class Session:
         if self._pending is not None:
             self._pending.append(frame)
         elif self._is_trivial and owner is not None and owner.waiting and not owner.skipped:
-            # The owner has no unread message. If it skips this one, the window is larger by one.
+            # The owner has no unread message, so there is nothing to count.
             owner.send(self._wrap(frame))
             if scheduler.parked is not None:
                 scheduler.wake()

@@ -153,6 +153,7 @@ def main(me):
     busy, quiet = connect(me), connect(me)
     me.send_all(tuple(range(100)))
     busy.feed(50)
+    yield from settle(me)
     quiet.session.receive(b"")
     log.append((yield from select(me, lambda message: isinstance(message, Binary))))
     yield from settle(me)
