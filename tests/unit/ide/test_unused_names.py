@@ -26,6 +26,11 @@ OTHER = "pub type Colour do\n  Red\n  Blue\nend\n\npub fn one() = 1\n\npub fn tw
         ('import Other\n\nfn main() = println("${Other.one()}")', []),
         ('import Other\n\nfn main() = println("")', ["Other"]),
         ('from Other import Colour\n\nfn main() = println("${Red == Blue}")', []),
+        (
+            "service S do\n  call Get() :: Int do |n, reply|\n    n\n  end\nend\n\n"
+            'fn main() = println("${S.get(S.start())}")',
+            ["reply"],
+        ),
         # The code lost to a syntax error might have used the name.
         ("fn main() do\n  let a = 1\n  println(\nend", []),
     ],

@@ -234,3 +234,21 @@ def test_pid_in_a_variant_with_other_fields_has_one_type(check: Check) -> None:
     body = "let tagged = Tag(1, spawn(keep, []))\nsend(untag(tagged), 1)\n"
     assert errors(check, definitions, body + "send(untag(tagged), 2)") == []
     assert errors(check, definitions, body + "send(untag(tagged), 1.5)") == ["E0014"]
+
+
+def test_function_that_uses_a_mailbox_cannot_be_a_reply(check: Check) -> None:
+    definitions = """
+type Work do
+  Run(Fun() -> ())
+  Fetch(Pid<Work>)
+end
+actor giver() do
+  receive do
+    Fetch(reply) -> send(TARGET, Run(fn -> send(self(), Fetch(reply)) end))
+    Run(_) -> ()
+  end
+end
+"""
+    body = "Process.ask(spawn(giver), Fetch)"
+    assert errors(check, definitions.replace("TARGET", "reply"), body) == ["E0063"]
+    assert errors(check, definitions.replace("TARGET", "self()"), body) == []
