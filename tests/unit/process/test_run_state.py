@@ -48,9 +48,9 @@ PROCESS_WIDE = {
     "web.http.connection": {"ON_HEAD"},
     "web.http.test_client": {"INSTRUMENTS"},
     "process.core.scheduler": {"ON_FINISH"},
-    # `restart_numbers` resets the counter.
     "process.core.named_dictionaries": {"DICTIONARIES"},
-    "process.core.spawning": {"FUNCTIONS", "TERMINATING", "_numbers"},
+    # `restart_numbers` resets the counters.
+    "process.core.spawning": {"FUNCTIONS", "TERMINATING", "_numbers", "_reserved_count"},
     "process.core.run_state": {"REGISTERED"},
     # Python code may create a client before the run that uses it.
     "web.client.pool": {"POOLS", "_contexts"},
