@@ -313,8 +313,9 @@ class _Walk:
             inner = dict(scope)
             self.visit_all(handler.params, inner)
             self.visit(handler.result, inner)
-            for pattern in handler.bound:
-                self.parameter(tree.Param(pattern.span, pattern, None), inner)
+            self.state(handler, inner)
+            # Unlike a parameter, an unused reply address gets a hint, because its call hangs.
+            self.visit(handler.reply, inner)
             self.scopes.append((handler.span, inner))
             self.visit(handler.body, inner)
         if node.messages is not None:
@@ -334,7 +335,7 @@ class _Walk:
             if row is not None and row.module is not None and name in row.fields:
                 self.add(span, Symbol("field", row.module, name, row.name))
 
-    def state(self, node: tree.Messages | tree.Terminate, scope: Scope) -> None:
+    def state(self, node: tree.Handler | tree.Messages | tree.Terminate, scope: Scope) -> None:
         if node.state is not None:
             self.parameter(tree.Param(node.state.span, node.state, None), scope)
 
