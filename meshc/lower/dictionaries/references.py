@@ -113,7 +113,7 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
         value = method_of(f, node, ref)
         return suspending(f, value) if suspends(f, ref) else value
     value = target(f, ref)
-    if isinstance(ref, LibraryRef) and not suspends(f, ref):
+    if isinstance(ref, LibraryRef):
         value = sender_value(f, ref.function.name, f.type_of(node), value)
     if node in f.module.typed.durable_names:
         return value

@@ -61,7 +61,10 @@ def sender_value(f: Lowerer, name: str, signature: Type | None, function: ast.ex
     names = [f.names.claim("argument") for _ in signature.params]
     values: list[ast.expr] = [*map(f.py.name, names)]
     prepare_receiver(f, name, signature, values, [])
-    return f.py.lambda_(f.py.arguments(names), f.py.call(function, values))
+    # Only `Process.ask` suspends, and therefore takes the process first.
+    process = [f.names.claim("process")] if name == ASK else []
+    call = f.py.call(function, [*map(f.py.name, process), *values])
+    return f.py.lambda_(f.py.arguments([*process, *names]), call)
 
 
 def allow_forwarding(f: Lowerer, clauses: Sequence[tree.Clause]) -> Statements:
