@@ -59,6 +59,7 @@ def whole_program_key(effects: Effects, entry: TypedModule) -> Hashable:
         effects.has_breakpoints,
         effects.uses_system_messages,
         effects.uses_typed_monitors,
+        effects.serves_http,
         frozenset(effects.dispatched),
         frozenset(effects.implemented),
         effects.passes_optional,

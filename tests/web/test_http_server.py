@@ -18,6 +18,15 @@ def test_connections_are_persistent(http: int) -> None:
         assert client.request("/after").body == "after"
 
 
+@pytest.mark.parametrize("target", ["/leave/number", "/leave/monitor"])
+def test_message_for_one_handler_never_reaches_the_next(http: int, target: str) -> None:
+    with Client(http) as client:
+        assert client.request(target).body == "left"
+        assert client.request("/read").body == "empty"
+        client.send((request(target) + request("/read")) * 2)
+        assert [client.read_response().body for _ in range(4)] == ["left", "empty"] * 2
+
+
 @pytest.mark.parametrize(
     ("target", "fields", "body"),
     [

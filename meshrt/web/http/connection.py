@@ -2,6 +2,9 @@
 
 The process is spawned when the first complete request arrives, so an idle client costs only a
 socket and a small object. The process handles requests sequentially and waits between them.
+
+Each handler has its own message type. After one has used `self()`, a late message could reach the
+next handler, so the process exits and the next request starts another.
 """
 
 from __future__ import annotations
@@ -90,7 +93,7 @@ class HttpConnection(Connection):
     """The server's side of an HTTP connection.
 
     Attributes:
-        process: The process that handles the requests, or None before the first request.
+        process: The process that handles the requests, or None until a request needs one.
         streaming: Whether a streamed response, which may last indefinitely, is being written.
     """
 
@@ -134,10 +137,14 @@ class HttpConnection(Connection):
             return
         self.due = NEVER
         if process is None:
-            self.process = spawn(handle_requests, self, request)
-            self.process.label = self.label("HTTP")
+            self.start_process(request)
         else:
             process.resume(self, request)
+
+    def start_process(self, request: Request) -> None:
+        """Start a process that handles `request` and the following requests."""
+        self.process = spawn(handle_requests, self, request)
+        self.process.label = self.label("HTTP")
 
     def on_eof(self) -> None:
         """Handle EOF from the client.
@@ -375,6 +382,7 @@ def handle_requests(
 ) -> Generator[Any, Any, None]:
     """Run the process of a connection: handle `request` and all subsequent requests."""
     ahead = 0
+    me.is_exposed = False
     server = connection.server
     try:
         while True:
@@ -418,6 +426,11 @@ def handle_requests(
                 connection.finish(lingering=connection.expecting or server.all_closed is not None)
                 return
             next_request = connection.next_request()
+            if me.is_exposed:
+                connection.process = None
+                if next_request is not None:
+                    connection.start_process(next_request)
+                return
             if next_request is not None:
                 ahead += 1
                 if ahead % _PIPELINE_BATCH == 0:

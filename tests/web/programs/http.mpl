@@ -70,6 +70,24 @@ fn big(request) do
   HTTP.response(200, doubled("0123456789", 20))
 end
 
+# The message stays in the mailbox, as a reply that comes too late would.
+fn leave_number(_request) do
+  send(self(), 1)
+  HTTP.response(200, "left")
+end
+
+fn leave_monitor(_request) do
+  Process.monitor(Process.whereis("absent"), 1)
+  HTTP.response(200, "left")
+end
+
+fn read_text(_request) do
+  receive do
+    text -> HTTP.response(200, "found " <> text)
+    after 0 -> HTTP.response(200, "empty")
+  end
+end
+
 fn main() do
   let own = "captured"
   let router = HTTP.router()
@@ -83,6 +101,9 @@ fn main() do
     |> HTTP.on_get("/split", split)
     |> HTTP.on_get("/plain", plain)
     |> HTTP.on_get("/big", big)
+    |> HTTP.on_get("/leave/number", leave_number)
+    |> HTTP.on_get("/leave/monitor", leave_monitor)
+    |> HTTP.on_get("/read", read_text)
     |> HTTP.on_get("/captured", fn request -> HTTP.response(200, own) end)
     |> HTTP.on_get("/after", fn request -> HTTP.response(200, "after") end)
   HTTP.serve(router, 0)
