@@ -33,6 +33,10 @@ end
         ('fn half(n) = n / 2\n\nfn main() = println("${ha¦lf(4)}")', "half(n :: Int) -> Int"),
         ('fn main() do\n  let li¦st = [1]\n  println("${list}")\nend', "list :: List<Int>"),
         ('fn main() do\n  let a = [1]\n  println("${¦a}")\n  a.\nend', "a :: List<Int>"),
+        (
+            "fn ne¦xt(n) = receive do m -> n + m + 1 > 0 end\n\nfn main() = ()",
+            "next(n :: Int) -> Bool  # message type: Int",
+        ),
         ('fn main() = println(St¦ring.trim(""))', "module String"),
         ('fn main() = println(String.tr¦im(""))', "String.trim(text :: String) -> String"),
         ('type T do\n  A(Int)\nend\n\nfn f(A¦(n)) = n\n\nfn main() = println("")', "A(Int) :: T"),
@@ -424,6 +428,12 @@ def test_unhandled_message_gets_a_hint(shared: Editor) -> None:
     (found,) = shared.diagnostics()
     assert (found.code, found.severity, found.range.start.line) == ("H0002", 4, 16)
     assert "`Ask`" in found.message
+
+
+def test_message_that_a_function_receives_gets_no_hint(shared: Editor) -> None:
+    text = ACTORS.replace('println("${sum}")', "paused()")
+    shared.open(f"{text}\nfn paused() = receive do Ask -> () end\n")
+    assert not shared.diagnostics()
 
 
 def test_code_lenses_show_senders_and_receivers(shared: Editor) -> None:

@@ -16,7 +16,7 @@ from meshc.syntax.walk import children
 from meshc.tools.ide.symbols import Symbol
 from meshc.tools.ide.workspace import Analysis
 from meshc.types.environment.refs import Ref, VariantRef
-from meshc.types.terms.term import Scheme, TCon, TFun, Type, prune
+from meshc.types.terms.term import Scheme, TCon, TFun, Type, message_of, prune
 from meshc.types.typed import TypedModule
 
 LOST = "H0002"
@@ -25,14 +25,14 @@ LOST = "H0002"
 
 @dataclass(frozen=True, slots=True)
 class Mailbox:
-    """The messages that an actor, or the `receive` block of a service, handles.
+    """The messages that an actor, a function or the `receive` block of a service handles.
 
     Attributes:
         takes: The variants that its arms match.
         takes_all: Whether it has a catch-all arm, or no `receive` of its own.
     """
 
-    definition: tree.ActorDef | tree.ServiceDef
+    definition: tree.ActorDef | tree.ServiceDef | tree.FunctionDef
     typed: TypedModule
     message: Type
     takes: frozenset[str]
@@ -52,7 +52,7 @@ class SendSite:
 
 
 def mailboxes(typed: TypedModule) -> Iterator[Mailbox]:
-    """Yield the mailboxes of a module's actors and services."""
+    """Yield the mailboxes of a module's actors, services and functions with a `receive`."""
     for actor in typed.interface.actors.values():
         message = _messages_of(actor.type)
         if message is not None:
@@ -62,6 +62,11 @@ def mailboxes(typed: TypedModule) -> Iterator[Mailbox]:
         message = None if service.entity else _messages_of(service.clients["start"].type)
         if messages is not None and message is not None:
             yield _mailbox(service.definition, typed, message, (messages,))
+    for function in typed.functions:
+        if (message := message_of(function.scheme)) is not None:
+            mailbox = _mailbox(function.clauses[0], typed, message, function.clauses)
+            if mailbox.receives:
+                yield mailbox
 
 
 def _messages_of(starting: Scheme | Type) -> Type | None:
@@ -72,7 +77,7 @@ def _messages_of(starting: Scheme | Type) -> Type | None:
 
 
 def _mailbox(
-    definition: tree.ActorDef | tree.ServiceDef,
+    definition: tree.ActorDef | tree.ServiceDef | tree.FunctionDef,
     typed: TypedModule,
     message: Type,
     roots: tuple[tree.Node, ...],

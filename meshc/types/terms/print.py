@@ -20,6 +20,7 @@ from meshc.types.terms.term import (
     Type,
     free_variables,
     instance_of,
+    message_of,
     monotype,
     prune,
     without_instance,
@@ -75,7 +76,7 @@ def show_scheme(scheme: Scheme | Type, *, qualified: bool = False) -> str:
         return _Printer(name, {}).text(scheme)
     names = _letters(scheme.type, scheme.variables)
     printer = _Printer(name, names)
-    return printer.text(scheme.type) + _where_clause(scheme, printer.text)
+    return printer.text(scheme.type) + _requirements(scheme, printer.text)
 
 
 def bound_kinds(scheme: Scheme | Type) -> list[str]:
@@ -99,13 +100,16 @@ def show_header(names: Sequence[str], scheme: Scheme | Type) -> str:
     listing = ", ".join(
         f"{name} :: {text(part)}" for name, part in zip(names, type_.params, strict=True)
     )
-    return f"({listing}) -> {text(type_.result)}{_where_clause(scheme, text)}"
+    return f"({listing}) -> {text(type_.result)}{_requirements(scheme, text)}"
 
 
-def _where_clause(scheme: Scheme | Type, text: Callable[[Type], str]) -> str:
+def _requirements(scheme: Scheme | Type, text: Callable[[Type], str]) -> str:
+    """Format the bounds of a scheme, and its message type as a comment, which has no syntax."""
     bounds = scheme.bounds if isinstance(scheme, Scheme) else ()
     required = ", ".join(filter(None, [bound.text(text(part), text) for part, bound in bounds]))
-    return f" where {required}" if required else ""
+    message = message_of(scheme)
+    comment = "" if message is None else f"  # message type: {text(message)}"
+    return (f" where {required}" if required else "") + comment
 
 
 def show_signature(scheme: Scheme | Type) -> str:

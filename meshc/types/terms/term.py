@@ -159,7 +159,10 @@ USES_SELF, MONITORS, RECEIVES = 1, 2, 3
 
 @dataclass(frozen=True, slots=True)
 class MailboxNeed:
-    """The message type and the degree of access that a function needs of its caller's mailbox."""
+    """The message type and the degree of access that a function needs of its caller's mailbox.
+
+    `message` is `NEVER` if the function works with every message type, and never exposes it.
+    """
 
     message: Type
     access: int
@@ -371,8 +374,9 @@ def monotype(scheme: Scheme | Type) -> Type:
 
 
 def message_of(scheme: Scheme | Type) -> Type | None:
-    """Return the message type of a function, or None if the function does not use a mailbox."""
-    return scheme.mailbox.message if isinstance(scheme, Scheme) and scheme.mailbox else None
+    """Return the message type of a function, or None if it works with every mailbox."""
+    need = scheme.mailbox if isinstance(scheme, Scheme) else None
+    return None if need is None or need.message is NEVER else need.message
 
 
 def arity_of(scheme: Scheme | Type | None) -> int | None:

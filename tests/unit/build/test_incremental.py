@@ -182,6 +182,18 @@ def test_new_effect_lowers_the_callers_again() -> None:
 
 
 @pytest.mark.slow
+def test_new_message_type_checks_the_indirect_callers_again() -> None:
+    sources = {
+        "base": "pub fn wait() = receive do 1 -> () end\n",
+        "left": "import Base\npub fn run() = Base.wait()\n",
+        "main": "import Left\nfn main() = send(spawn(Left.run), 1)\n",
+    }
+    built(sources)
+    with pytest.raises(pipeline.CompilationFailed) as failure:
+        built(edited(sources, "base", "1 ->", "true ->"))
+    assert [report.code for report in failure.value.diagnostics] == ["E0014"]
+
+
 def test_options_select_the_code_but_share_the_check() -> None:
     inputs = inputs_of(SOURCES)
     Build(inputs, ModuleStore()).check()

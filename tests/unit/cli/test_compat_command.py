@@ -249,6 +249,14 @@ def test_optional_field_of_a_key_is_not_safe(type_: str, is_key: bool) -> None:
     assert classes == (["staged", "breaking"] if is_key else ["safe", "safe"])
 
 
+def test_message_type_of_a_spawned_function_is_compared() -> None:
+    old = edited(REMOTE, "actor worker", "fn worker")
+    assert compare(old, edited(old, "n + 1", "n + 1.0")) == [
+        "breaking: function worker/1 changed from (Int) -> () in a Pid<Int> "
+        "to (Int) -> () in a Pid<Float>"
+    ]
+
+
 def test_changed_actor_is_safe_only_if_neither_build_starts_it_remotely() -> None:
     local = edited(REMOTE, 'Node.spawn("a@b", worker', "spawn(worker")
     found = [

@@ -27,6 +27,16 @@ def test_only_the_edited_function_is_inferred_again(workspace: WorkspaceFactory)
     assert after["other.mpl"].typed is before["other.mpl"].typed
 
 
+def test_users_of_a_function_are_inferred_again_if_only_its_message_type_changes(
+    workspace: WorkspaceFactory,
+) -> None:
+    other = "pub fn run() = wait()\n\nfn wait() = receive do 1 -> () end\n"
+    project = workspace("import Other\n\nfn main() = send(spawn(Other.run), 1)\n", other=other)
+    for pattern, codes in [("1", []), ("true", ["E0014"]), ("2", [])]:
+        project.change("other.mpl", "other.mpl", other.replace("1", pattern))
+        assert [report.code for report in project.analyses()["main.mpl"].diagnostics] == codes
+
+
 TYPES = """\
 struct Price do
   cents :: Int
