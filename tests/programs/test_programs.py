@@ -276,6 +276,7 @@ DISTURBED_BY_ASSERTIONS = {
     "recursion/cycles.mpl": "it takes over 10 seconds",
     "recursion/deep_values.mpl": "it takes over 10 seconds",
     "recursion/methods.mpl": "it takes over 10 seconds",
+    "recursion/state_functions": "it takes about 10 seconds",
     "recursion/suspending.mpl": "the stack overflows in an assertion on another line",
     "semantics/functions/tail_calls.mpl": "it takes over 10 seconds",
 }

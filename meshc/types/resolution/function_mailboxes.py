@@ -25,20 +25,25 @@ from meshc.types.constraints.solver import Context, MailboxReference
 from meshc.types.constraints.value_restriction import mark_stateful
 from meshc.types.environment.scopes import Env, Frame, Mailbox
 from meshc.types.terms.print import show_pair
+from meshc.types.terms.schemes import requires_only
 from meshc.types.terms.subtypes import with_json
 from meshc.types.terms.term import (
     JSON,
     MONITORS,
+    NEVER,
     RECEIVES,
+    STATEFUL,
     USES_SELF,
     MailboxNeed,
     Scheme,
     TTuple,
     TVar,
     Type,
+    free_variables,
+    prune,
     substitute,
 )
-from meshc.types.terms.unify import lower_level
+from meshc.types.terms.unify import deeper, lower_level
 
 ONE_TYPE_HELP: Final = (
     "a process has one message type; define a sum type with a variant for each kind of message, "
@@ -51,9 +56,41 @@ _STARTING: Final = frozenset(
     | {"Health.check", "Lease.hold", "Pg.listen", "Test.mock_actor", "Test.run"}
 )
 # The functions of these modules that use the caller's process instead.
-_IN_CALLER: Final = frozenset({"HTTP.stream", "HTTP.stream_bytes", "Sim.always", "Sim.eventually"})
+_IN_CALLER: Final = frozenset(
+    {"HTTP.stream", "HTTP.stream_bytes", "Sim.always", "Sim.eventually", "Ws.upgrade"}
+)
 # The library functions whose function argument runs in a supervisor.
 _SUPERVISING: Final = frozenset({"Singleton.start", "Supervisor.start_child"})
+
+BORROWING: Final = frozenset({"HTTP.use", "Tcp.serve", "Ws.upgrade"})
+"""The library functions whose second argument runs in a process with another message type."""
+
+# For each kind of code that lacks some access to a mailbox: its description, and the help.
+_RESTRICTED: Final = {
+    "actor": ("in `terminate`", "receive the message in the body of the actor"),
+    "service": ("in a service", "handle messages in a `receive` block next to the handlers"),
+    "init": (
+        "in the `init` of a service without `receive`",
+        "add a `receive` block to the service, so that `init` runs in its process",
+    ),
+    "supervisor": ("in a supervisor", "move it into the child"),
+    "callback": (
+        "in middleware, or in the function that wraps frames",
+        "this function shares its process with other code; wait for a reply with `Process.ask`",
+    ),
+    "entity": (
+        "in an entity",
+        "an entity is not a process; use a `cast` handler, with `after:` for a timer",
+    ),
+    "workflow": ("in a workflow or step", "wait for a signal with `Workflow.receive`"),
+    "method": ("in a method", "move it into an ordinary function"),
+    "module": ("at the top level", "move it into a function"),
+}
+_ACTIONS: Final = {
+    USES_SELF: "get a typed pid",
+    MONITORS: "request messages",
+    RECEIVES: "wait for messages",
+}
 
 
 def runs_elsewhere(library: str) -> bool:
@@ -64,18 +101,16 @@ def runs_elsewhere(library: str) -> bool:
     return name in _SUPERVISING or not _STARTING.isdisjoint((name, name.partition(".")[0]))
 
 
-def callback_mailbox(cx: Context, library: str) -> Mailbox | None:
-    """Return the mailbox that the function arguments of a library call share.
-
-    Return None if they use the caller's mailbox.
-    """
-    if not runs_elsewhere(library):
-        return None
+def argument_mailboxes(cx: Context, library: str, count: int) -> list[Mailbox | None]:
+    """Return the mailbox for each argument of a library function, or None for the caller's."""
+    shared = process_mailbox(cx) if runs_elsewhere(library) else None
     if library.partition("/")[0] in _SUPERVISING:
-        return Mailbox("supervisor", USES_SELF, level=cx.level)
-    if library == "Test.run":
-        return replace(process_mailbox(cx), postponed=[])
-    return process_mailbox(cx)
+        shared = Mailbox("supervisor", USES_SELF, level=cx.level)
+    elif library == "Test.run":
+        shared = replace(process_mailbox(cx), postponed=[])
+    return [
+        Mailbox("callback") if at == 1 and library in BORROWING else shared for at in range(count)
+    ]
 
 
 def process_mailbox(cx: Context) -> Mailbox:
@@ -120,7 +155,14 @@ def use_mailbox(cx: Context, frame: Frame, access: int, subject: str, span: Span
     """
     mailbox = frame.mailbox
     if access > mailbox.allowed:
-        _report_access(cx, mailbox, access, subject, span)
+        place, help_ = _RESTRICTED[mailbox.kind]
+        cx.error(
+            "E0017" if access == RECEIVES else "E0015",
+            f"{subject} cannot {_ACTIONS[access]} {place}",
+            span,
+            label="this uses the mailbox of the current process",
+            helps=[help_],
+        )
         return None
     mailbox.used = max(mailbox.used, access)
     if mailbox.postponed is not None and access < RECEIVES:
@@ -153,9 +195,9 @@ def _link(cx: Context, frame: Frame, node: tree.Expr, need: MailboxNeed) -> None
     subject = f"`{cx.source.text[slice(*node.span)]}`"
     message = use_mailbox(cx, frame, need.access, subject, node.span)
     _expect_message(cx, message or TVar(frame.mailbox.level), need.message, subject, node.span)
-    if need.access == RECEIVES:
+    if need.access == RECEIVES and message is not None:
         # The function may keep its messages, so a pid of this process must have a single type.
-        mark_stateful(cx, need.message)
+        mark_stateful(cx, message)
 
 
 def _expect_message(cx: Context, own: Type | None, needed: Type, subject: str, span: Span) -> None:
@@ -174,43 +216,6 @@ def _expect_message(cx: Context, own: Type | None, needed: Type, subject: str, s
         label=f"this needs a mailbox of {wanted}",
         labels=cx.origins.labels(failure, span, []),
         helps=[ONE_TYPE_HELP],
-    )
-
-
-def _report_access(cx: Context, mailbox: Mailbox, access: int, subject: str, span: Span) -> None:
-    if mailbox.kind == "service":
-        place, help_ = "in a service", "handle the message in a `receive` next to the handlers"
-        if not mailbox.allowed:
-            place = "in the `init` of a service without `receive`"
-            help_ = "add a `receive` to the service, so that `init` runs in its process"
-        elif access == MONITORS:
-            place = "in a service without `receive`"
-    elif mailbox.kind == "actor":
-        place, help_ = "in `terminate`", "receive the message in the body of the actor"
-    elif mailbox.kind == "supervisor":
-        place, help_ = "in a supervisor", "move it into the child"
-    elif mailbox.kind == "entity":
-        place = "in an entity"
-        help_ = "an entity is not a process; use a `cast` handler, with `after:` for a timer"
-    elif mailbox.kind == "workflow":
-        place, help_ = "in a workflow or step", "wait for a signal with `Workflow.receive`"
-    elif mailbox.kind == "method":
-        place, help_ = "in a method", "move it into an ordinary function"
-    else:
-        place, help_ = "at the top level", "move it into a function"
-    verb = {
-        USES_SELF: "get a typed pid",
-        MONITORS: "request messages",
-        RECEIVES: "wait for messages",
-    }
-    if access == USES_SELF and mailbox.kind == "method":
-        help_ += ", or call `Process.self()`"
-    cx.error(
-        "E0017" if access == RECEIVES else "E0015",
-        f"{subject} cannot {verb[access]} {place}",
-        span,
-        label="this uses the mailbox of the current process",
-        helps=[help_],
     )
 
 
@@ -238,10 +243,13 @@ def settle_references(cx: Context, start: int = 0) -> None:
     while sum(_link_open(cx, reference) for reference in references):
         pass
     for reference in references:
-        if reference.mapping and (need := cx.typed.mailbox_needs.get(reference.node)):
-            # A recursive call can change the type arguments, but it has the same mailbox.
-            instance = substitute(need.message, reference.mapping)
-            _expect_message(cx, need.message, instance, "this call", reference.node.span)
+        need = cx.typed.mailbox_needs.get(reference.node)
+        in_message = set(free_variables([need.message] if need else []))
+        for variable, instance in list(reference.mapping.items()):
+            # A recursive call can change the type arguments, but not those of its mailbox.
+            if not in_message.isdisjoint(free_variables([variable])):
+                label = "this call has {found} for the message type {expected}"
+                cx.expect(variable, instance, reference.node.span, label)
 
 
 def close_local_mailboxes(cx: Context, mailboxes: Sequence[Mailbox], start: int) -> None:
@@ -270,6 +278,9 @@ def generalise_function(cx: Context, type_: Type, mailbox: Mailbox) -> Scheme | 
     if not mailbox.used or mailbox.message is None:
         return cx.generalise(type_)
     need = MailboxNeed(with_json(mailbox.message, JSON), mailbox.used)
+    is_own = deeper(need.message, cx.level) and prune(need.message) not in deeper(type_, cx.level)
+    if is_own and requires_only(need.message, (STATEFUL,)):
+        need = replace(need, message=NEVER)
     both = _as_scheme(cx.generalise(TTuple((type_, need.message))))
     return replace(both, type=type_, mailbox=need)
 

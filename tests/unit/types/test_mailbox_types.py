@@ -244,11 +244,14 @@ type Work do
 end
 actor giver() do
   receive do
-    Fetch(reply) -> send(TARGET, Run(fn -> send(self(), Fetch(reply)) end))
+    Fetch(reply) -> do
+      let me = self()
+      send(reply, Run(fn -> send(TARGET, Fetch(reply)) end))
+    end
     Run(_) -> ()
   end
 end
 """
     body = "Process.ask(spawn(giver), Fetch)"
-    assert errors(check, definitions.replace("TARGET", "reply"), body) == ["E0063"]
-    assert errors(check, definitions.replace("TARGET", "self()"), body) == []
+    assert errors(check, definitions.replace("TARGET", "self()"), body) == ["E0063"]
+    assert errors(check, definitions.replace("TARGET", "me"), body) == []
