@@ -84,6 +84,7 @@ _RESTRICTED: Final = {
     ),
     "workflow": ("in a workflow or step", "wait for a signal with `Workflow.receive`"),
     "method": ("in a method", "move it into an ordinary function"),
+    "generalized": ("while the type of its receiver is unknown", "annotate the receiver"),
     "module": ("at the top level", "move it into a function"),
 }
 _ACTIONS: Final = {
@@ -119,7 +120,7 @@ def process_mailbox(cx: Context) -> Mailbox:
 
 
 def function_mailbox(cx: Context) -> Mailbox:
-    """Return the mailbox of a function, which stands for that of each caller."""
+    """Return the mailbox of a function, which represents that of each caller."""
     return Mailbox("function", RECEIVES, cx.fresh(), cx.level)
 
 
@@ -275,6 +276,8 @@ def generalise_function(cx: Context, type_: Type, mailbox: Mailbox) -> Scheme | 
         scheme = _as_scheme(cx.generalise(type_))
         cx.open_mailboxes[scheme] = mailbox
         return scheme
+    # A method call that is resolved later can no longer add to the function's needs.
+    mailbox.kind, mailbox.allowed = "generalized", 0
     if not mailbox.used or mailbox.message is None:
         return cx.generalise(type_)
     need = MailboxNeed(with_json(mailbox.message, JSON), mailbox.used)

@@ -91,7 +91,8 @@ def test_untyped_values_do_not_explain_a_name_error(tmp_path: Path) -> None:
         ("fn f(row :: Map<String, Any>) = row", True),
         ('fn f() = Process.whereis("a")', True),
         ('fn f() = Node.start("a@127.0.0.1:0", "cookie")', True),
-        ("fn main() = send(self(), 1)", True),
+        ("fn main() = send(self(), 1)", False),
+        ("fn main() = send(Process.self(), 1)", True),
     ],
 )
 def test_untyped_values_are_detected(tmp_path: Path, source: str, expected: bool) -> None:
