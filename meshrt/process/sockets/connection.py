@@ -168,9 +168,11 @@ class Connection:
     def label(self, protocol: str) -> str:
         """Return the name of the connection's process, such as "HTTP 10.0.0.7:51234"."""
         try:
-            return f"{protocol} {format_address(*self.socket.getpeername()[:2])}"
-        except OSError:
+            host, port, *_ = self.socket.getpeername()
+        except (OSError, ValueError):
+            # The peer has disconnected, or the socket is not an IP socket.
             return protocol
+        return f"{protocol} {format_address(host, port)}"
 
     @property
     def reading(self) -> bool:
