@@ -55,8 +55,6 @@ GRACE: Final = 5.0
 NORMAL_CLOSURE: Final = 1000
 INTERNAL_ERROR: Final = 1011
 
-_new: Final = object.__new__
-
 
 class Transport(Protocol):
     """The connection of a session. No method waits, and each must accept a closed connection."""
@@ -221,9 +219,7 @@ class Session:
         """Pass a message to the owner, as `Text` or `Binary`. Does nothing after `end`."""
         if self._reason is not None:
             return
-        # Calling the class would be slower, because it reaches `__init__` through C code.
-        frame: Any = _new(Text if data.__class__ is str else Binary)
-        frame._0 = data
+        frame = Text(data) if data.__class__ is str else Binary(data)  # type: ignore[arg-type]
         owner = self._owner
         if self._pending is not None:
             self._pending.append(frame)

@@ -279,3 +279,17 @@ def main(me):
     log.append(frame())
 """)
     assert ran.log == [Text("0"), None]
+
+
+def test_frames_arrive_after_python_code_has_made_values_read_only(
+    in_own_process: Callable[..., Any],
+) -> None:
+    child = in_own_process(f"""{SOCKET}
+from meshrt.python.conversion.immutability import protect_values
+
+def main(me):
+    protect_values()
+    connect(me).feed(1)
+    print((yield from receive(me)) == Text("0"))
+""")
+    assert child.communicate(timeout=60) == ("True\n", "")
