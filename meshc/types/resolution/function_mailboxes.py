@@ -25,7 +25,7 @@ from meshc.types.constraints.solver import Context, MailboxReference
 from meshc.types.constraints.value_restriction import mark_stateful
 from meshc.types.environment.scopes import Env, Frame, Mailbox
 from meshc.types.terms.print import show_pair
-from meshc.types.terms.schemes import requires_only
+from meshc.types.terms.schemes import lower_blocked, requires_only
 from meshc.types.terms.subtypes import with_json
 from meshc.types.terms.term import (
     JSON,
@@ -281,6 +281,8 @@ def generalise_function(cx: Context, type_: Type, mailbox: Mailbox) -> Scheme | 
     if not mailbox.used or mailbox.message is None:
         return cx.generalise(type_)
     need = MailboxNeed(with_json(mailbox.message, JSON), mailbox.used)
+    # A pending constraint, such as the message of a monitor, will still determine the type.
+    lower_blocked(deeper(need.message, cx.level), cx.level)
     is_own = deeper(need.message, cx.level) and prune(need.message) not in deeper(type_, cx.level)
     if is_own and requires_only(need.message, (STATEFUL,)):
         need = replace(need, message=NEVER)
