@@ -61,8 +61,10 @@ _IN_CALLER: Final = frozenset(
 )
 # The library functions whose function argument runs in a supervisor.
 _SUPERVISING: Final = frozenset({"Singleton.start", "Supervisor.start_child"})
+# The library functions whose third argument starts the owner of a socket.
+_ACCEPTING: Final = frozenset({"Tcp.serve", "Ws.upgrade"})
 
-BORROWING: Final = frozenset({"HTTP.use", "Tcp.serve", "Ws.upgrade"})
+BORROWING: Final = _ACCEPTING | {"HTTP.use"}
 """The library functions whose second argument runs in a process with another message type."""
 
 # For each kind of code that lacks some access to a mailbox: its description, and the help.
@@ -77,6 +79,10 @@ _RESTRICTED: Final = {
     "callback": (
         "in middleware, or in the function that wraps frames",
         "this function shares its process with other code; wait for a reply with `Process.ask`",
+    ),
+    "start": (
+        "in the function that starts the owner of a socket",
+        "its process exits at once; move this into the owner: `fn socket -> spawn(f, socket) end`",
     ),
     "entity": (
         "in an entity",
@@ -109,9 +115,10 @@ def argument_mailboxes(cx: Context, library: str, count: int) -> list[Mailbox | 
         shared = Mailbox("supervisor", USES_SELF, level=cx.level)
     elif library == "Test.run":
         shared = replace(process_mailbox(cx), postponed=[])
-    return [
-        Mailbox("callback") if at == 1 and library in BORROWING else shared for at in range(count)
-    ]
+    special = {1: Mailbox("callback")} if library in BORROWING else {}
+    if library in _ACCEPTING:
+        special[2] = Mailbox("start", USES_SELF, level=cx.level)
+    return [special.get(at, shared) for at in range(count)]
 
 
 def process_mailbox(cx: Context) -> Mailbox:
