@@ -91,6 +91,10 @@ _ELSEWHERE: dict[tuple[str, str], str] = {
     ("Process", "send"): "call `send(pid, message)` without a module name",
     ("Process", "spawn"): "call `spawn(actor, …)` without a module name",
     ("Pid", "send"): "`send` is not a method: call `send(pid, message)`",
+    ("Process", "reply"): "call `send(reply, value)` with the reply address",
+    ("Service", "reply"): "call `send(reply, value)` with the reply address",
+    ("Tcp", "send"): "a socket is a pid: call `send(socket, Text(text))`",
+    ("Tcp", "close"): 'a socket is a pid: call `send(socket, Close(""))`',
     ("Process", "sleep"): "use `Timer.sleep`",
     ("Http", "put"): "build the request with `Http.build(:put, url)` and send it with `Http.send`",
     (

@@ -218,6 +218,8 @@ def _help_lines(expected: Type, actual: Type) -> list[str]:
         inner = prune(value.args[0])
         if isinstance(inner, TCon) and isinstance(pattern, TCon) and inner.name == pattern.name:
             return [f"match it inside `{'Some' if value.name == 'Option' else 'Ok'}(…)`"]
+    if isinstance(pattern, TCon) and pattern.built_in == "Frame" and not sums[0]:
+        return ["match the frame inside the variant that wraps it, as in `Socket(Text(text))`"]
     if isinstance(pattern, TCon) and pattern.built_in in LIBRARY_SUMS - {"CallError"}:
         return ["this name is a built-in variant; to bind a variable, write it in lowercase"]
     return []

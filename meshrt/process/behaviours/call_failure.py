@@ -78,7 +78,8 @@ class CallFailed(CallPanic):
         self.crash_site = getattr(reason, "crash_site", "")
         self.error = Crashed(self.text) if self.kind == "exit" else _ERRORS[self.kind]
         self.by_shutdown = scheduler.stopping and self.text in ("noproc", "shutdown")
-        super().__init__(f"service call failed: {self.text}")
+        detail = " (the process exited without replying)" if reason == "exit: normal" else ""
+        super().__init__(f"service call failed: {self.text}{detail}")
 
 
 @preemptible_in_callback

@@ -64,7 +64,8 @@ def main(me):
     log.append(len(ADDRESSES))
 """
     )
-    assert ran.log == ["service call failed: normal", "service call failed: noproc", 0]
+    exited = "service call failed: normal (the process exited without replying)"
+    assert ran.log == [exited, "service call failed: noproc", 0]
 
 
 def test_peer_that_repeats_a_request_number_abandons_the_earlier_call() -> None:

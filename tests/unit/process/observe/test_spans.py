@@ -181,7 +181,7 @@ def test_spans_of_a_later_reply_and_of_an_ask_end_at_the_outcome(service: Servic
         seen.append(finished())
 
     assert run(main) == 0
-    ask = "Process.ask", "service call failed: normal"
+    ask = "Process.ask", "service call failed: normal (the process exited without replying)"
     assert seen == [[], [("Till.hold", None), ("Till.hold", CALLER_LEFT), ask]]
 
 
