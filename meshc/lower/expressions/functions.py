@@ -83,7 +83,11 @@ def function(module: ModuleContext, definition: Function) -> ast.stmt:
     dictionary_params = declare_dictionaries(f, parameters(definition.scheme))
     if definition.kind == "workflow":
         f.workflow = ref
+    receives = len(module.receives)
     result = _define(f, name, clauses, None if f.workflow else ref, title)
+    if suspends and len(module.receives) > receives:
+        span = tree.Span(definition.clauses[0].span.start, definition.clauses[-1].span.end)
+        module.actors.append((*module.lines(span), "", _state(clauses[-1].params, result)))
     add_dictionaries(f, result.args, dictionary_params)
     _record_portable(module, unit, result)
     f.py.back(before)
@@ -173,14 +177,18 @@ def actor(module: ModuleContext, definition: Actor) -> ast.stmt:
         # The `terminate` clause of the calling actor applies only to that actor.
         forget = f.py.assign_attribute(f.py.name("me"), "on_terminate", f.py.constant(None))
         result.body.insert(0, forget)
-    names = tuple(
-        (param.pattern.name if isinstance(param.pattern, tree.PName) else arg.arg, arg.arg)
-        for param, arg in zip(node.params, result.args.args[1:], strict=True)
-    )
-    module.actors.append((*module.lines(node.span), node.name, names))
+    module.actors.append((*module.lines(node.span), node.name, _state(node.params, result)))
     add_dictionaries(f, result.args, taken)
     f.py.back(before)
     return result
+
+
+def _state(params: Sequence[tree.Param], function: ast.FunctionDef) -> tuple[tuple[str, str], ...]:
+    """Return the Mesh name and the Python name of each parameter that follows `me`."""
+    return tuple(
+        (param.pattern.name if isinstance(param.pattern, tree.PName) else arg.arg, arg.arg)
+        for param, arg in zip(params, function.args.args[1:], strict=True)
+    )
 
 
 # ---------------------------------------------------------------- nested

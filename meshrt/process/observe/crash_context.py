@@ -139,19 +139,26 @@ def _service(failure: BaseException) -> _Activity | None:
 
 
 def _actor(failure: BaseException) -> _Activity:
-    """Describe the innermost actor on the stack, or otherwise the outermost function."""
+    """Describe the innermost actor on the stack, or otherwise the outermost function.
+
+    The message and the state are those of the innermost actor or function that receives.
+    """
     steps = mesh_steps(failure)
+    if not steps:
+        return _Activity("")
+    innermost: _Activity | None = None
     for step in reversed(steps):
         frame = step.tb_frame
         for first, last, name, parameters in frame.f_globals.get("__mesh_actors__", ()):
             if first <= step.tb_lineno <= last and "<" not in frame.f_code.co_qualname:
                 values = frame.f_locals
                 state = [(f"{label} = ", values.get(key, UNAVAILABLE)) for label, key in parameters]
-                return _Activity(f"actor {name}", "", _last_message(step, first, last), state)
-    if not steps:
-        return _Activity("")
+                innermost = innermost or _Activity("", "", _last_message(step, first, last), state)
+                if name:
+                    return innermost._replace(definition=f"actor {name}")
     code, line = steps[0].tb_frame.f_code, steps[0].tb_lineno
-    return _Activity(title(code, line), "", _last_message(steps[0], code.co_firstlineno, line))
+    innermost = innermost or _Activity("", "", _last_message(steps[0], code.co_firstlineno, line))
+    return innermost._replace(definition=title(code, line))
 
 
 def _last_message(step: TracebackType, start: int, stop: int) -> list[Any]:

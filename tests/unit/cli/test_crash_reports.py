@@ -156,3 +156,28 @@ def test_report_names_the_supervisor(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text(SUPERVISED)
     done = forking.meshc(["run", "main.mpl"], tmp_path, {**os.environ, "MESH_CRASH": "stack"})
     assert f"  supervisor: Shop {done.stdout}" in done.stderr
+
+
+STATES = """\
+fn closed(visits :: Int) do
+  receive do
+    n -> opened(visits + 1, n)
+  end
+end
+fn opened(visits :: Int, size :: Int) do
+  receive do
+    n -> closed(visits + size / n)
+  end
+end
+fn main() do
+  let door = spawn(closed, 41)
+  send(door, 7)
+  send(door, 0)
+end
+"""
+
+
+def test_report_shows_the_state_of_a_function_that_receives(tmp_path: Path) -> None:
+    (tmp_path / "main.mpl").write_text(STATES)
+    done = forking.meshc(["run", "main.mpl"], tmp_path, {**os.environ, "MESH_CRASH": "full"})
+    assert "  message: 0\n  state: visits = 42, size = 7\n" in done.stderr
