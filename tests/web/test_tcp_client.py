@@ -63,6 +63,15 @@ def test_program_flushes_its_output_before_it_exits(listener: socket.socket, cas
     assert program.end() == (0, [], "")
 
 
+def test_flush_waits_for_a_slow_peer_and_reports_its_loss(listener: socket.socket) -> None:
+    program = start("stream", listener, SIZE=str(LARGE))
+    with accept(listener) as peer, peer.makefile("rb") as stream:
+        assert len(stream.read(4 * LARGE)) == 4 * LARGE
+    for line in ["true"] * 4 + ["false"] * 2:
+        program.expect(line)
+    assert program.end() == (0, [], "")
+
+
 @pytest.mark.parametrize("is_trusted", [True, pytest.param(False, marks=pytest.mark.slow)])
 def test_tls_verifies_the_certificate_and_the_host_name(
     listener: socket.socket, tmp_path: Path, is_trusted: bool

@@ -268,3 +268,11 @@ def test_close_waits_for_the_output_in_the_kernel(impatient: Server) -> None:
             assert silent.recv(1) == b""
         slow_reader.sendall(b"more\n")
         assert len(read_to_end(slow_reader)) == 20001
+
+
+def test_owner_that_skips_its_frames_gets_close_after_a_reset(impatient: Server) -> None:
+    with impatient.connect() as client:
+        client.sendall(b"I am deaf\nonly close\n" + b"skipped\n" * 100)
+        # A close with unread input resets the connection.
+        assert client.recv(1) == b"i"
+    impatient.program.expect("deaf closed: connection lost")

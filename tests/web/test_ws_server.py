@@ -4,18 +4,24 @@ from __future__ import annotations
 
 import signal
 import socket
+import sys
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
+from queue import SimpleQueue
+from threading import Thread
 from typing import NamedTuple
 
 import pytest
+from websockets.exceptions import ConnectionClosed
 from websockets.sync.client import connect
+from websockets.sync.server import ServerConnection, serve
 from websockets.typing import Origin, Subprotocol
 
 from tests.cluster.mesh_programs import Program, killing_programs
 from tests.support.websocket_frames import client_frame
 from tests.web.http_client import TIMEOUT, Client, port_of
+from tests.web.tcp_peer import read_to_end
 from tests.web.websocket_client import Peer, handshake
 
 PROGRAM = Path(__file__).parent / "programs" / "ws.mpl"
@@ -350,3 +356,50 @@ def test_shutdown_sends_close_to_the_owner_and_1001_to_the_client() -> None:
             program.process.send_signal(signal.SIGTERM)
             assert peer.wait_for_close() == b"\x03\xe9"
         assert program.end()[:2] == (143, ["left 1001 [] -1"])
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux reveals unacknowledged output")
+def test_close_waits_for_the_output_in_the_kernel() -> None:
+    constants = {
+        "meshrt.web.websocket.connection.PING_INTERVAL": 0.1,
+        "meshrt.process.sockets.connection._LINGER": 0.0,
+    }
+    with killing_programs(), socket.socket() as slow_reader:
+        program = Program(PROGRAM.with_name("sockets.mpl"), constants=constants)
+        port = port_of(program)
+        slow_reader.settimeout(TIMEOUT)
+        slow_reader.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+        slow_reader.connect(("127.0.0.1", port))
+        slow_reader.sendall(handshake() + client_frame(1, b"tail"))
+        program.expect("sent")
+        # The check of deadlines that sends this ping has also seen the other connection.
+        with Peer(port, "/rooms/actor") as peer:
+            assert peer.frame()[0] == 9
+        slow_reader.sendall(client_frame(1, b"more"))
+        assert b"~" * 20000 in read_to_end(slow_reader)
+
+
+def test_client_writes_its_frames_before_the_program_exits(tmp_path: Path) -> None:
+    received: SimpleQueue[int] = SimpleQueue()
+
+    def count(connection: ServerConnection) -> None:
+        frames = 0
+        with suppress(ConnectionClosed):
+            for _ in connection:
+                frames += 1
+        received.put(frames)
+
+    with killing_programs(), serve(count, "127.0.0.1", 0) as listener:
+        Thread(target=listener.serve_forever, daemon=True).start()
+        url = f"ws://127.0.0.1:{listener.socket.getsockname()[1]}"
+        (tmp_path / "main.mpl").write_text(f"""
+fn main() do
+  let socket = Ws.connect("{url}", fn frame -> frame end).unwrap()
+  for _ in 0..200 do
+    send(socket, Text("x".repeat(60000)))
+  end
+  exit(0)
+end
+""")
+        assert Program(tmp_path / "main.mpl").end() == (0, [], "")
+        assert received.get(timeout=TIMEOUT) == 200

@@ -8,10 +8,15 @@ writable again.
 from __future__ import annotations
 
 import socket
+import sys
 from time import monotonic
 from typing import TYPE_CHECKING, Any, ClassVar, Final
 
 from meshrt.process.sockets.reactor import BROKEN, NEVER, READ, WRITE, Reactor
+
+if sys.platform == "linux":
+    import fcntl
+    import termios
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -22,6 +27,9 @@ CHUNK: Final = 65536
 # Limits for a lingering close: how long, in seconds, and how many bytes of input are discarded.
 _LINGER: Final = 2.0
 _LINGER_BYTES: Final = 64 << 20
+
+# The maximum seconds for which a closing connection waits until the kernel has sent its output.
+_MAX_LINGER: Final = 60.0
 
 STALLED: Final = 60.0
 """The write timeout: seconds for which a client may leave pending output unread."""
@@ -43,6 +51,13 @@ def format_address(host: str, port: int) -> str:
     return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
 
 
+def is_sending(stream: Any) -> bool:
+    """Return whether the peer has not acknowledged all output. Only Linux reveals this."""
+    if sys.platform != "linux":
+        return False
+    return any(fcntl.ioctl(stream.fileno(), termios.TIOCOUTQ, bytes(4)))
+
+
 class Connection:
     """A buffered connection that is registered with the reactor.
 
@@ -59,6 +74,7 @@ class Connection:
     __slots__ = (
         "_discard",
         "_events",
+        "_linger_until",
         "_number",
         "_reactor",
         "at_eof",
@@ -86,6 +102,7 @@ class Connection:
         self.at_eof = False
         self.due = monotonic() + seconds
         self._discard = 0
+        self._linger_until = 0.0
         self._reactor = reactor
         self._number = number = stream.fileno()
         self._events = READ
@@ -266,6 +283,16 @@ class Connection:
         self._discard = _LINGER_BYTES
         self.due = monotonic() + _LINGER
         self.watch(True)
+
+    def close_when_sent(self, now: float) -> None:
+        """Close an overdue connection, unless the kernel is still sending its last output.
+
+        Input after the close would cause a reset, which discards that output. The connection stays
+        overdue, so the reactor tries again.
+        """
+        self._linger_until = self._linger_until or now + _MAX_LINGER
+        if self.unsent or now >= self._linger_until or not is_sending(self.socket):
+            self.close()
 
     def detach(self) -> Any:
         """Unregister the socket from the reactor and return it, still open."""

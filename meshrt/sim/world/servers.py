@@ -65,7 +65,7 @@ def _observe_responses(_module: object) -> None:
     BEFORE_SEND.append(observe)
 
 
-@patches.each_copy("meshrt.web.tcp.connection")
+@patches.each_copy("meshrt.process.sockets.connection")
 def _ask_no_kernel(module: Any) -> None:
     patches.replace(module, "is_sending", lambda sock: bool(sock.in_flight))
 

@@ -12,16 +12,17 @@ from __future__ import annotations
 import socket
 import ssl
 import struct
-import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Generator, Iterator
 from contextlib import suppress
 from time import monotonic
 from typing import Any, Final
 
 import trio
 
+from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.timers import Timer
 from meshrt.process.observe.runtime_metrics import TCP_CONNECTIONS, Sample, collector
 from meshrt.process.sockets.connection import CHUNK, STALLED, Connection
 from meshrt.process.sockets.reactor import NEVER, current_reactor
@@ -29,10 +30,6 @@ from meshrt.process.sockets.session import Session
 from meshrt.system import log
 from meshrt.web.client import errors
 from meshrt.web.tcp.lines import LineError, LineSplitter
-
-if sys.platform == "linux":
-    import fcntl
-    import termios
 
 _HOLD: Final = "TCP connection"
 
@@ -47,9 +44,6 @@ _OPTIONS: Final = {
 
 # The value of `SO_LINGER` with which a close resets the connection.
 _RESET: Final = struct.pack("ii", 1, 0)
-
-# The maximum seconds for which a closing connection waits until the kernel has sent its output.
-_MAX_LINGER: Final = 60.0
 
 _open: Final[dict[TcpConnection, None]] = per_run({})
 
@@ -69,8 +63,8 @@ class TcpConnection(Connection):
     """
 
     __slots__ = (
-        *("_is_paused", "_lines", "_linger_until", "_notify_close", "_on_release", "_reason"),
-        *("has_closed", "session"),
+        *("_is_paused", "_lines", "_notify_close", "_on_release", "_reason"),
+        *("_flushers", "_read_deadline", "has_closed", "session"),
     )
 
     stalled = STALLED
@@ -91,7 +85,9 @@ class TcpConnection(Connection):
         # The reason for `Close`, which follows the buffered lines. It is "" after EOF.
         self._reason: str | None = None
         self._notify_close = getattr(stream, "notify_close", None)
-        self._linger_until = 0.0
+        # The deadline for the owner's next read, if lines remain after the connection has closed.
+        self._read_deadline: Timer | None = None
+        self._flushers: dict[Process, None] = {}
         self._on_release = on_release
         self.session = Session(self, self.label("TCP"), wrap)
         self.has_closed = trio.Event()
@@ -157,8 +153,16 @@ class TcpConnection(Connection):
             if line is None:
                 break
             self.session.receive(line)
+        if self._read_deadline is not None:
+            scheduler.timers.cancel(self._read_deadline)
+            self._read_deadline = None
         if self._reason is not None and not (lines and self._is_paused):
             self.session.end(self._reason, is_half_open=True)
+        elif self._reason is not None and self.closed:
+            # An owner that skips its frames would wait for `Close` forever.
+            self._read_deadline = scheduler.timers.start(
+                monotonic() + self.stalled, lambda _: self.abandon_input("connection lost")
+            )
         if not self.finishing:
             self.watch(self._reason is None and not self._is_paused)
 
@@ -178,18 +182,32 @@ class TcpConnection(Connection):
         if self.unsent and self.due == NEVER:
             self.due = monotonic() + self.stalled
 
+    def flush(self, me: Process) -> Generator[Any, Any, None]:
+        """Wait until the pending output is written, or the connection closes as in `overdue`."""
+        if self.unsent:
+            self._flushers[me] = None
+            me.awaiting = self
+            try:
+                yield
+            finally:
+                del self._flushers[me]
+
     def on_flushed(self) -> None:
         self.due = NEVER
+        self._resume_flushers()
+
+    def _resume_flushers(self) -> None:
+        for process in self._flushers:
+            process.resume(self, None)
 
     def overdue(self, now: float) -> None:
         if self.unsent:
             self.drop_slow_peer()
-        elif now >= self._linger_until or not is_sending(self.socket):
-            # Input after the close causes a reset, which discards the kernel's pending output.
-            self.close()
+        else:
+            self.close_when_sent(now)
 
     def drop_slow_peer(self) -> None:
-        text = f"{self.session.socket.label} dropped: the peer is not reading"
+        text = f"{self.session.socket.label} dropped: the peer reads too slowly"
         log.report("warning", "mesh.http", text, prefix=log.PREFIX)
         self.abandon_input("does not read")
         # After a normal close, the peer would take the truncated output for complete.
@@ -212,12 +230,12 @@ class TcpConnection(Connection):
             # A placeholder byte makes TLS's last record wait for room like any other output.
             self.transmit, self._notify_close = self._notify_close, None
             self.send(b"\0")
-        self._linger_until = monotonic() + _MAX_LINGER
         super().finish(lingering)
 
     def on_closed(self) -> None:
         del _open[self]
         self.has_closed.set()
+        self._resume_flushers()
         scheduler.release(_HOLD)
         self._end_input("closed")
 
@@ -232,13 +250,6 @@ def _configure(stream: Any) -> None:
         for name, value in _OPTIONS.items():
             if hasattr(socket, name):
                 stream.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), value)
-
-
-def is_sending(stream: Any) -> bool:
-    """Return whether the peer has not acknowledged all output. Only Linux reveals this."""
-    if sys.platform != "linux":
-        return False
-    return any(fcntl.ioctl(stream.fileno(), termios.TIOCOUTQ, bytes(4)))
 
 
 async def _wait_until_closed() -> None:

@@ -31,6 +31,7 @@ from websockets.typing import Subprotocol
 from websockets.uri import parse_uri
 
 from meshrt.process.core.process import Process
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import call
@@ -64,6 +65,9 @@ HANDSHAKE: Final = 30.0
 """The timeout for the opening handshake, in seconds."""
 
 _HOLD: Final = "WebSocket connection"
+
+# The connections whose tasks are running, each with the event of its close.
+_open: Final[dict[OutboundConnection, trio.Event]] = per_run({})
 
 # `websockets` parses all frames of one read without a checkpoint, and a frame may have 2 bytes.
 _READ_SIZE: Final = 4096
@@ -140,6 +144,7 @@ class OutboundConnection:
             self._outbox.clear()
             self.unsent = 0
             self.backlog.clear()
+            _open.pop(self).set()
             scheduler.release(_HOLD)
 
     def _begin(self, url: str) -> object:
@@ -281,7 +286,6 @@ class OwnedOutboundConnection(OutboundConnection):
     """A connection that is a pid. Its only callback is `wrap`, and `starter` is its owner."""
 
     _session: Session
-    _is_released = False
 
     def _begin(self, url: str) -> object:
         self._session = open_session(self, _label(url), *self._callbacks)
@@ -293,8 +297,6 @@ class OwnedOutboundConnection(OutboundConnection):
     def _deliver(self, message: str | bytes | CloseFrame) -> None:
         if isinstance(message, CloseFrame):
             self._session.end(message.text)
-            if self._is_released:
-                shutdown.over(self)
         else:
             self._session.receive(message)
 
@@ -309,10 +311,8 @@ class OwnedOutboundConnection(OutboundConnection):
         self.end(closing.code, closing.reason)
 
     def release(self) -> None:
-        """Let a shutdown continue, but not before the output is flushed."""
-        self._is_released = True
-        if self.closed or not self.unsent:
-            shutdown.over(self)
+        """Let a shutdown continue. Its last step waits for the pending output."""
+        shutdown.over(self)
 
 
 def _label(url: str) -> str:
@@ -395,6 +395,9 @@ def start(me: Process, url: str, link: OutboundConnection) -> Generator[Any, Any
         observer.stream_requested()
     # The task releases this. Until it starts, the program would seem to have finished.
     scheduler.hold(_HOLD)
+    _open[link] = trio.Event()
+    if _wait_until_closed not in scheduler.shutdown_hooks:
+        scheduler.at_shutdown(_wait_until_closed)
     scheduler.nursery.start_soon(link.run, url)
     me.awaiting = link
     try:
@@ -403,6 +406,12 @@ def start(me: Process, url: str, link: OutboundConnection) -> Generator[Any, Any
         link.scope.cancel()
         raise
     return outcome
+
+
+async def _wait_until_closed() -> None:
+    """Let the connections write their last messages, also after `exit`."""
+    while _open:
+        await next(iter(_open.values())).wait()
 
 
 @preemptible_in_callback
@@ -421,9 +430,6 @@ def _run_callbacks(
             yield from call(me, on_close, number)
         else:
             yield from call(me, on_close, number, close_frame.code, close_frame.reason)
-        if link.departing and link.unsent:
-            # Flush the output, or the program could exit before it is sent.
-            yield from link.backlog.wait(me)
     except BaseException as end:
         link.end(*close_reason(end))
         raise

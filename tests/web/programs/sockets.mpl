@@ -35,6 +35,9 @@ end
 actor guest(socket :: Pid<Frame>) do
   receive do
     Socket(Text("quit")) -> send(socket, Text("last"))
+    Socket(Text("tail")) ->
+      send(socket, Text("~".repeat(20000)))
+      println("sent")
     Socket(Text(text)) ->
       answer(socket, text)
       guest(socket)

@@ -22,6 +22,11 @@ end
 actor session(socket :: Pid<Frame>, name :: String) do
   receive do
     Text("exit") -> ()
+    Text("only close") ->
+      send(socket, Text("ignoring"))
+      receive do
+        Close(reason) -> println("${name} closed: ${reason}")
+      end
     Text(line) when line.starts_with("I am ") -> session(socket, line.slice(5, 100))
     Text(line) ->
       reply(socket, line)

@@ -45,9 +45,20 @@ fn send_much() do
   println("sent")
 end
 
+# This sends more than the limit on pending output without yielding, unless `Tcp.flush` waits.
+fn stream() do
+  let socket = Tcp.connect("127.0.0.1", port, same).unwrap()
+  let part = Text("x".repeat(Env.get_int("SIZE", 0)))
+  for _ in 0..6 do
+    send(socket, part)
+    println("${Tcp.flush(socket)}")
+  end
+end
+
 fn main() do
   case Env.args() do
     ["failures"] -> failures()
+    ["stream"] -> stream()
     ["return"] -> send_much()
     ["exit"] ->
       send_much()
