@@ -108,3 +108,35 @@ test("a peer that stops reading is dropped") do
     assert_eq(next(), Some(Close("does not read")))
   end)
 end
+
+fn greet(socket :: Pid<Frame>) do
+  Process.monitor(socket)
+  send(socket, Text("from ${Node.self()}"))
+  send(socket, Close(""))
+  receive do
+    (:down, _, _, reason) -> Sim.note("down", reason)
+  end
+end
+
+fn hand_over(socket :: Pid<Frame>) do
+  Node.spawn("b@b:4370", greet, socket)
+  receive do
+    Close(_) -> ()
+  end
+end
+
+test("another node writes to a socket, closes it and sees its exit") do
+  Sim.run(3, fn ->
+    Sim.start("b", fn -> Node.start("b@b:4370", "a cookie for tests") end)
+    Timer.sleep(1000)
+    Sim.start("a", fn ->
+      Node.start("a@a:4370", "a cookie for tests")
+      Node.connect("b@b:4370")
+      Tcp.serve(4000, same, fn socket -> spawn(hand_over, socket) end, lines: true)
+    end)
+    Timer.sleep(1000)
+    connect()
+    assert_eq([next(), next()], [Some(Text("from b@b:4370")), Some(Close(""))])
+    Sim.eventually("the monitor fires", 1000, fn -> Sim.history("down") == [("b", "normal")] end)
+  end)
+end
