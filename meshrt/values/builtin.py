@@ -14,14 +14,9 @@ __mesh_preemptible__ = True
 _DERIVES = frozenset({"Display", "Debug", "Eq", "Ord", "Hash"})
 
 
-class Some(Variant):
+class Some(Variant, of="Option", tag=0, derives=_DERIVES):
     __slots__ = ("_0",)
     __match_args__ = ("_0",)  # for type checkers
-    mesh_type = "Option"
-    mesh_name = "Some"
-    mesh_derives = _DERIVES
-    mesh_tag = 0
-    mesh_arity = 1
 
     def __init__(self, _0: Any) -> None:
         self._0 = _0
@@ -31,67 +26,37 @@ class Some(Variant):
         raise TypeError("the truth of a `Some` is ambiguous; match it, or compare it with None")
 
 
-class NoneVariant(Variant):
+class NoneVariant(Variant, of="Option", tag=1, derives=_DERIVES):
     __slots__ = ()
-    mesh_type = "Option"
-    mesh_name = "None"
-    mesh_derives = _DERIVES
-    mesh_tag = 1
-    mesh_arity = 0
 
     def __bool__(self) -> bool:
         return False
 
 
-class Ok(Variant):
+class Ok(Variant, of="Result", tag=0, derives=_DERIVES):
     __slots__ = ("_0",)
-    mesh_type = "Result"
-    mesh_name = "Ok"
-    mesh_derives = _DERIVES
-    mesh_tag = 0
-    mesh_arity = 1
 
     def __init__(self, _0: Any) -> None:
         self._0 = _0
 
 
-class Err(Variant):
+class Err(Variant, of="Result", tag=1, derives=_DERIVES):
     __slots__ = ("_0",)
-    mesh_type = "Result"
-    mesh_name = "Err"
-    mesh_derives = _DERIVES
-    mesh_tag = 1
-    mesh_arity = 1
 
     def __init__(self, _0: Any) -> None:
         self._0 = _0
 
 
-class LessVariant(Variant):
+class LessVariant(Variant, of="Ordering", tag=0, derives=_DERIVES):
     __slots__ = ()
-    mesh_type = "Ordering"
-    mesh_name = "Less"
-    mesh_derives = _DERIVES
-    mesh_tag = 0
-    mesh_arity = 0
 
 
-class EqualVariant(Variant):
+class EqualVariant(Variant, of="Ordering", tag=1, derives=_DERIVES):
     __slots__ = ()
-    mesh_type = "Ordering"
-    mesh_name = "Equal"
-    mesh_derives = _DERIVES
-    mesh_tag = 1
-    mesh_arity = 0
 
 
-class GreaterVariant(Variant):
+class GreaterVariant(Variant, of="Ordering", tag=2, derives=_DERIVES):
     __slots__ = ()
-    mesh_type = "Ordering"
-    mesh_name = "Greater"
-    mesh_derives = _DERIVES
-    mesh_tag = 2
-    mesh_arity = 0
 
 
 NONE = NoneVariant()

@@ -4,52 +4,25 @@ from __future__ import annotations
 
 from meshrt.values.adt import Variant
 
-_DERIVES = frozenset({"Display", "Debug", "Eq", "Hash"})
 
-
-class TimeoutVariant(Variant):
+class TimeoutVariant(Variant, of="CallError", tag=0):
     __slots__ = ()
-    mesh_type = "CallError"
-    mesh_name = "Timeout"
-    mesh_derives = _DERIVES
-    mesh_tag = 0
-    mesh_arity = 0
 
 
-class NoProcessVariant(Variant):
+class NoProcessVariant(Variant, of="CallError", tag=1):
     __slots__ = ()
-    mesh_type = "CallError"
-    mesh_name = "NoProcess"
-    mesh_derives = _DERIVES
-    mesh_tag = 1
-    mesh_arity = 0
 
 
-class NoConnectionVariant(Variant):
+class NoConnectionVariant(Variant, of="CallError", tag=2):
     __slots__ = ()
-    mesh_type = "CallError"
-    mesh_name = "NoConnection"
-    mesh_derives = _DERIVES
-    mesh_tag = 2
-    mesh_arity = 0
 
 
-class OverloadedVariant(Variant):
+class OverloadedVariant(Variant, of="CallError", tag=3):
     __slots__ = ()
-    mesh_type = "CallError"
-    mesh_name = "Overloaded"
-    mesh_derives = _DERIVES
-    mesh_tag = 3
-    mesh_arity = 0
 
 
-class Crashed(Variant):
+class Crashed(Variant, of="CallError", tag=4):
     __slots__ = ("_0",)
-    mesh_type = "CallError"
-    mesh_name = "Crashed"
-    mesh_derives = _DERIVES
-    mesh_tag = 4
-    mesh_arity = 1
 
     def __init__(self, _0: str) -> None:
         self._0 = _0

@@ -4,58 +4,31 @@ from __future__ import annotations
 
 from meshrt.values.adt import Variant
 
-_DERIVES = frozenset({"Display", "Debug", "Eq", "Hash"})
 
-
-class Panicked(Variant):
+class Panicked(Variant, of="EntityError", tag=0):
     __slots__ = ("_0",)
-    mesh_type = "EntityError"
-    mesh_name = "Panicked"
-    mesh_derives = _DERIVES
-    mesh_tag = 0
-    mesh_arity = 1
 
     def __init__(self, _0: str) -> None:
         self._0 = _0
 
 
-class Refused(Variant):
+class Refused(Variant, of="EntityError", tag=1):
     __slots__ = ("_0",)
-    mesh_type = "EntityError"
-    mesh_name = "Refused"
-    mesh_derives = _DERIVES
-    mesh_tag = 1
-    mesh_arity = 1
 
     def __init__(self, _0: str) -> None:
         self._0 = _0
 
 
-class OverloadedVariant(Variant):
+class OverloadedVariant(Variant, of="EntityError", tag=2):
     __slots__ = ()
-    mesh_type = "EntityError"
-    mesh_name = "Overloaded"
-    mesh_derives = _DERIVES
-    mesh_tag = 2
-    mesh_arity = 0
 
 
-class UnavailableVariant(Variant):
+class UnavailableVariant(Variant, of="EntityError", tag=3):
     __slots__ = ()
-    mesh_type = "EntityError"
-    mesh_name = "Unavailable"
-    mesh_derives = _DERIVES
-    mesh_tag = 3
-    mesh_arity = 0
 
 
-class UnknownVariant(Variant):
+class UnknownVariant(Variant, of="EntityError", tag=4):
     __slots__ = ()
-    mesh_type = "EntityError"
-    mesh_name = "Unknown"
-    mesh_derives = _DERIVES
-    mesh_tag = 4
-    mesh_arity = 0
 
 
 # As in generated code, the only value of a variant without a payload has the variant's name.

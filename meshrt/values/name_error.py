@@ -4,25 +4,13 @@ from __future__ import annotations
 
 from meshrt.values.adt import Variant
 
-_DERIVES = frozenset({"Display", "Debug", "Eq", "Hash"})
 
-
-class TakenVariant(Variant):
+class TakenVariant(Variant, of="NameError", tag=0):
     __slots__ = ()
-    mesh_type = "NameError"
-    mesh_name = "Taken"
-    mesh_derives = _DERIVES
-    mesh_tag = 0
-    mesh_arity = 0
 
 
-class UndecidedVariant(Variant):
+class UndecidedVariant(Variant, of="NameError", tag=1):
     __slots__ = ()
-    mesh_type = "NameError"
-    mesh_name = "Undecided"
-    mesh_derives = _DERIVES
-    mesh_tag = 1
-    mesh_arity = 0
 
 
 Taken = TakenVariant()

@@ -4,43 +4,21 @@ from __future__ import annotations
 
 from meshrt.values.adt import Variant
 
-_DERIVES = frozenset({"Display", "Debug", "Eq", "Hash"})
 
-
-class TimeoutVariant(Variant):
+class TimeoutVariant(Variant, of="WorkflowError", tag=0):
     __slots__ = ()
-    mesh_type = "WorkflowError"
-    mesh_name = "Timeout"
-    mesh_derives = _DERIVES
-    mesh_tag = 0
-    mesh_arity = 0
 
 
-class NotFoundVariant(Variant):
+class NotFoundVariant(Variant, of="WorkflowError", tag=1):
     __slots__ = ()
-    mesh_type = "WorkflowError"
-    mesh_name = "NotFound"
-    mesh_derives = _DERIVES
-    mesh_tag = 1
-    mesh_arity = 0
 
 
-class CancelledVariant(Variant):
+class CancelledVariant(Variant, of="WorkflowError", tag=2):
     __slots__ = ()
-    mesh_type = "WorkflowError"
-    mesh_name = "Cancelled"
-    mesh_derives = _DERIVES
-    mesh_tag = 2
-    mesh_arity = 0
 
 
-class Blocked(Variant):
+class Blocked(Variant, of="WorkflowError", tag=3):
     __slots__ = ("_0",)
-    mesh_type = "WorkflowError"
-    mesh_name = "Blocked"
-    mesh_derives = _DERIVES
-    mesh_tag = 3
-    mesh_arity = 1
 
     def __init__(self, _0: str) -> None:
         self._0 = _0

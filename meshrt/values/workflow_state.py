@@ -4,61 +4,29 @@ from __future__ import annotations
 
 from meshrt.values.adt import Variant
 
-_DERIVES = frozenset({"Display", "Debug", "Eq", "Hash"})
 
-
-class QueuedVariant(Variant):
+class QueuedVariant(Variant, of="RunState", tag=0):
     __slots__ = ()
-    mesh_type = "RunState"
-    mesh_name = "Queued"
-    mesh_derives = _DERIVES
-    mesh_tag = 0
-    mesh_arity = 0
 
 
-class RunningVariant(Variant):
+class RunningVariant(Variant, of="RunState", tag=1):
     __slots__ = ()
-    mesh_type = "RunState"
-    mesh_name = "Running"
-    mesh_derives = _DERIVES
-    mesh_tag = 1
-    mesh_arity = 0
 
 
-class WaitingVariant(Variant):
+class WaitingVariant(Variant, of="RunState", tag=2):
     __slots__ = ()
-    mesh_type = "RunState"
-    mesh_name = "Waiting"
-    mesh_derives = _DERIVES
-    mesh_tag = 2
-    mesh_arity = 0
 
 
-class BlockedVariant(Variant):
+class BlockedVariant(Variant, of="RunState", tag=3):
     __slots__ = ()
-    mesh_type = "RunState"
-    mesh_name = "Blocked"
-    mesh_derives = _DERIVES
-    mesh_tag = 3
-    mesh_arity = 0
 
 
-class CompletedVariant(Variant):
+class CompletedVariant(Variant, of="RunState", tag=4):
     __slots__ = ()
-    mesh_type = "RunState"
-    mesh_name = "Completed"
-    mesh_derives = _DERIVES
-    mesh_tag = 4
-    mesh_arity = 0
 
 
-class CancelledVariant(Variant):
+class CancelledVariant(Variant, of="RunState", tag=5):
     __slots__ = ()
-    mesh_type = "RunState"
-    mesh_name = "Cancelled"
-    mesh_derives = _DERIVES
-    mesh_tag = 5
-    mesh_arity = 0
 
 
 # As in generated code, the only value of a variant without a payload has the variant's name.
