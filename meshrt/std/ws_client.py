@@ -8,7 +8,6 @@ from meshrt.values import Err
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
-    from types import ModuleType
     from typing import Any
 
     from meshrt.process.api import Process
@@ -40,12 +39,7 @@ def connect(
     """
     from meshrt.web.websocket.options import for_owner
 
-    options = for_owner("Ws.connect", options)
-    if (client := _client()) is None:
-        return Err(_NOT_INSTALLED)
-    link = client.OwnedOutboundConnection(me, (wrap,), options)
-    outcome: Variant = yield from client.start(me, url, link)
-    return outcome
+    return (yield from _start(me, url, (wrap,), for_owner("Ws.connect", options), is_owned=True))
 
 
 @mesh(
@@ -90,19 +84,18 @@ def connect_with(
     Example: Ws.connect("file.txt", fn conn, text -> 1 end, fn conn -> 1 end, Ws.options())
         == Err("invalid URL: file.txt")
     """
-    if (client := _client()) is None:
-        return Err(_NOT_INSTALLED)
-    link = client.OutboundConnection(me, (on_message, on_close), options)
-    outcome: Variant = yield from client.start(me, url, link)
-    return outcome
+    return (yield from _start(me, url, (on_message, on_close), options, is_owned=False))
 
 
-def _client() -> ModuleType | None:
-    """Import the client, or return None if the package that it needs is not installed."""
+def _start(
+    me: Process, url: str, callbacks: tuple[Any, ...], options: Options, *, is_owned: bool
+) -> Generator[Any, Any, Variant]:
+    """Connect, or return an `Err` if the package that the client needs is not installed."""
     try:
-        import meshrt.web.websocket.client as client
+        from meshrt.web.websocket.client import OutboundConnection, OwnedOutboundConnection, start
     except ImportError as error:
         if (error.name or "").partition(".")[0] != "websockets":
             raise
-        return None
-    return client
+        return Err(_NOT_INSTALLED)
+    kind = OwnedOutboundConnection if is_owned else OutboundConnection
+    return (yield from start(me, url, kind(me, callbacks, options)))
