@@ -192,6 +192,11 @@ class Connection:
         return f"{protocol} {format_address(host, port)}"
 
     @property
+    def behind(self) -> int:
+        """The number of bytes that wait to be written."""
+        return len(self.unsent)
+
+    @property
     def reading(self) -> bool:
         """Whether reading is enabled."""
         return self._events & READ != 0

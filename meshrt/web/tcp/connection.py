@@ -168,10 +168,6 @@ class TcpConnection(Connection):
 
     # Output.
 
-    @property
-    def behind(self) -> int:
-        return len(self.unsent)
-
     def send_message(self, message: str | bytes) -> None:
         if self.finishing:
             return
