@@ -36,7 +36,7 @@ class _Mentions:
             node, local = stack.pop()
             rule = _RULES.get(node.__class__)
             if rule is None:
-                stack.extend((child, local) for child in children(node))
+                stack.extend([(child, local) for child in children(node)])
             else:
                 rule(self, node, local)
         return self.free_names

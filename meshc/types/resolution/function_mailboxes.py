@@ -17,6 +17,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import cache
 from typing import Final
 
 from meshc.syntax import tree
@@ -106,6 +107,12 @@ def runs_elsewhere(library: str) -> bool:
     if name in _IN_CALLER:
         return False
     return name in _SUPERVISING or not _STARTING.isdisjoint((name, name.partition(".")[0]))
+
+
+@cache
+def has_own_mailboxes(library: str) -> bool:
+    """Return whether any argument of this library function does not use the caller's mailbox."""
+    return runs_elsewhere(library) or library in BORROWING
 
 
 def argument_mailboxes(cx: Context, library: str, count: int) -> list[Mailbox | None]:
@@ -248,6 +255,8 @@ def _keep_monomorphic(mailbox: Mailbox, level: int) -> None:
 def settle_references(cx: Context, start: int = 0) -> None:
     """Link the references to open mailboxes from index `start` on, up to a fixed point."""
     references = cx.mailbox_references[start:]
+    if not references:
+        return
     while sum(_link_open(cx, reference) for reference in references):
         pass
     for reference in references:
