@@ -180,7 +180,8 @@ def _check_build(
 ) -> Steps[None]:
     """Apply the check of a gateway to the builds in the store. Raises `IncompatibleBuild`."""
     builds = yield from caller_transaction.current_builds(database.query, store)
-    if not builds:
+    # A node that has just created the store can answer before it has recorded its build.
+    if not builds and not is_confirmed:
         raise StoreFailure("no build with workflows has used the store yet. Start a node first")
     if not is_confirmed and (package := builds[0].package) not in ("", package_name()):
         raise StoreFailure(f"the store in the connection's database belongs to `{package}`")
