@@ -44,7 +44,8 @@ with engine.connect() as db:
     db.rollback()
 with engine.begin() as db:
     for number in range(12):
-        jobs.enqueue(db, "big", f"b{number}", 400)
+        # The first two hold the slots while the others join the queue, also on a busy machine.
+        jobs.enqueue(db, "big", f"b{number}", 5000 if number < 2 else 400)
     jobs.enqueue(db, "big", "urgent", 400, priority=1)
     jobs.enqueue(db, "small", "corrupt")
     jobs.enqueue(db, "late", "a", delay=3_600_000)
