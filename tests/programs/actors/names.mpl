@@ -19,10 +19,7 @@ fn main() do
   println("${Process.unregister("second")} ${Process.unregister("second")}")
   println("${Process.whereis("second") == pid} ${Process.alive(Process.whereis("second"))}")
   Process.monitor(pid)
-  send(Process.whereis("clerk"), (self(), 41))
-  receive do
-    n -> println("${n}")
-  end
+  println("${Process.ask(Process.whereis("clerk"), fn reply -> (reply, 41) end)}")
   receive do
     (:still, there) -> println("still ${there}")
   end

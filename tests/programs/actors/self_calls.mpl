@@ -16,7 +16,7 @@ end
 
 actor counts(left :: Int, sum :: Int, boss :: Pid) do
   if left == 0 do
-    send(boss, sum)
+    send(boss, "${sum}")
   else
     counts(left - 1, sum + left, boss)
   end
@@ -27,7 +27,7 @@ fn loop(n, sum) = loop(n - 1, sum + n)
 
 actor calls(boss :: Pid) do
   receive do
-    n -> send(boss, loop(n, 0))
+    n -> send(boss, "${loop(n, 0)}")
   end
 end
 

@@ -54,12 +54,6 @@ fn main() do
     (:down, _, _, reason) -> println("the fleet ended: ${reason}")
   end
   let pid = spawn(echo)
-  send(pid, (me, [1, 2]))
-  receive do
-    found -> println("${found}")
-  end
-  send(pid, (me, %{"a" => Some(1)}))
-  receive do
-    found -> println("${found}")
-  end
+  println("${Process.ask(pid, fn reply -> (reply, [1, 2]) end)}")
+  println("${Process.ask(pid, fn reply -> (reply, %{"a" => Some(1)}) end)}")
 end
