@@ -111,7 +111,9 @@ end
 fn tcp_echoes(line :: String) -> Bool do
   let start = fn socket -> spawn(tcp_echo, socket) end
   let port = Tcp.serve(0, fn frame -> frame end, start, lines: true)
-  send(Tcp.connect("127.0.0.1", port, fn frame -> frame end, lines: true).unwrap(), Text(line))
+  let socket = Tcp.connect("127.0.0.1", port, fn frame -> frame end, lines: true).unwrap()
+  send(socket, Text(line))
+  Tcp.flush(socket)
   receive do
     frame -> frame == Text(line)
   end
