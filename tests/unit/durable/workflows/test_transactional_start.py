@@ -58,6 +58,44 @@ def test_unsuitable_connection_is_rejected_before_any_statement() -> None:
     assert statements == []
 
 
+@pytest.mark.parametrize("is_confirmed", [True, False])
+def test_store_without_builds_accepts_a_start_only_if_a_node_confirms_the_store(
+    program: Program, monkeypatch: pytest.MonkeyPatch, is_confirmed: bool
+) -> None:
+    inserted: list[Message] = []
+
+    def check_store(*_arguments: object) -> Iterator[None]:
+        yield from ()
+        return None, is_confirmed
+
+    def insert(_query: object, _store: object, message: Message) -> Iterator[None]:
+        inserted.append(message)
+        yield from ()
+
+    def no_builds(*_arguments: object) -> Iterator[None]:
+        yield from ()
+        return []
+
+    database = SimpleNamespace(dialect=next(iter(SERVER_DIALECTS)), query=None)
+    monkeypatch.setattr(transactional_start, "database_of", lambda *_, **_options: database)
+    monkeypatch.setattr(transactional_start, "is_client", lambda: True)
+    monkeypatch.setattr(transactional_start, "call_schema_text", lambda *_: "")
+    monkeypatch.setattr(transactional_start, "_check_store", check_store)
+    monkeypatch.setattr(
+        transactional_start, "in_cluster", lambda convert, *call: convert(program.call(*call))
+    )
+    monkeypatch.setattr(caller_transaction, "current_builds", no_builds)
+    monkeypatch.setattr(caller_transaction, "insert", insert)
+    flow = program.workflow(lambda: "done")
+    begin = partial(start_in, "db", partial(python.RunHandle, convert=str), start, "a", flow)
+    if is_confirmed:
+        begin()
+    else:
+        with pytest.raises(InvalidTransaction, match="Start a node first"):
+            begin()
+    assert len(inserted) == (1 if is_confirmed else 0)
+
+
 def test_handle_of_a_conflicting_start_does_not_reach_the_other_run(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
