@@ -105,7 +105,7 @@ class OwnedConnection(WebSocketConnection):
         self._is_paused = not is_reading
         self.watch(is_reading)
         if self._ping:
-            # The pong is behind the messages that have not been read.
+            # The pong follows the messages that have not been read.
             self.due = max(self.due, monotonic() + PEER_TIMEOUT)
 
     def overdue(self, now: float) -> None:

@@ -1,4 +1,4 @@
-# A program's own names take precedence over those of `Frame`, and an actor can stand in for a socket.
+# A program's own names take precedence over those of `Frame`, and an actor can replace a socket.
 
 @python("copy.copy") fn through_python(frame :: Frame) -> Frame
 
