@@ -22,6 +22,15 @@ __mesh_preemptible__ = True
 class ExactPrinter(Printer):
     """The printer that hides no part of a value."""
 
+    def format_with_impl(self, value: Any) -> str | None:
+        if not hasattr(value, "mesh_codec"):
+            return None
+        from hashlib import sha256
+
+        # A `:data` value can have megabytes, so a digest stands for its content.
+        digest = sha256(value.bytes).hexdigest()[:32]
+        return f"{value.mesh_name}({len(value.bytes)} bytes, SHA-256 {digest})"
+
     def format_leaf(self, value: Any, limit: int | None) -> str:
         # These Strings equal ordinary ones, but a database and `Sql` distinguish them.
         if value is NULL:

@@ -37,6 +37,8 @@ def struct(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
         facts += _descriptors(module, info, info.fields.values())
         if info.bound_class is not None:
             facts.append(py.assign("mesh_bound_class", py.constant(info.bound_class)))
+        if info.codec is not None:
+            facts.append(py.assign("mesh_codec", py.constant(info.codec)))
         if has_plain_fields(info):
             facts.append(py.assign("mesh_plain", py.constant(True)))
     name = module.own_exports.names[("struct", ref.name)]

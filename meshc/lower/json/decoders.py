@@ -15,7 +15,7 @@ from meshc.lower.json.encoders import encoder_parameters
 from meshc.types.declarations.derived import column_type
 from meshc.types.environment.declarations import StructInfo, SumInfo, parameter_names
 from meshc.types.environment.refs import StaticRef
-from meshc.types.terms.term import TCon, TFun, TVar, Type
+from meshc.types.terms.term import TCon, TFun, TVar, Type, children, prune
 
 _LEAVES = {
     "Int": "json_to_int",
@@ -178,7 +178,12 @@ def _from_row(module: ModuleContext, info: StructInfo) -> ast.stmt:
         helper = module.runtime(
             "meshrt.sql.row_decoding", "row_optional" if optional else "row_column"
         )
-        parse = py.name(module.runtime("meshrt.sql.row_decoding", f"row_{kind.lower()}"))
+        parse: ast.expr = py.name(module.runtime("meshrt.sql.row_decoding", f"row_{kind.lower()}"))
+        item = prune(children(prune(type_))[0] if optional else type_)
+        if isinstance(item, TCon) and item.is_data:
+            cls = module.definition(str(item.module), ("struct", item.name))
+            data = py.call(cls, [py.call(parse, [py.name("text")])])
+            parse = py.lambda_(py.arguments(["text"]), data)
         decoded = py.call(helper, [py.name("row"), py.constant(name), parse])
         values.append(_or_default(module, info, name, "row", decoded))
     construction = py.call(module.own_exports.names[("struct", info.name)], values)

@@ -37,10 +37,12 @@ from meshc.syntax.tree import (
     Return,
     SchemaOption,
     Span,
+    StoredName,
     StructDef,
     StructField,
     SumDef,
     TypeExpr,
+    TypeName,
     TypeTuple,
     Variant,
 )
@@ -151,8 +153,16 @@ def _fn_def(cx: TreeBuilder, n: Node) -> FunctionDef:
 def _python_code(cx: TreeBuilder, n: Node, parameters: tuple[str, ...] | None = None) -> PythonCode:
     """Build the `PythonCode` node for a `@python("…", :option)` decorator."""
     text = n.start + 3
-    options = tuple(cx.word(option.start + 1)[1:] for option in n.children[4].children)
-    return PythonCode(cx.token_span(text), cx.string_at(text), options, parameters)
+    code = PythonCode(cx.token_span(text), cx.string_at(text), (), parameters)
+    for at in (option.start + 1 for option in n.children[4].children):
+        if cx.kinds[at] == CODE["ATOM"]:
+            code.options += (cx.word(at)[1:],)
+        elif cx.word(at) == "codec" and code.codec is None:
+            code.codec = cx.string_at(at + 2)
+        else:
+            help_ = '`@python` takes options such as `:data`, and at most one `codec: "module"`'
+            cx.problem_at(at, f"unexpected option `{cx.word(at)}:`", help=help_)
+    return code
 
 
 @rule("python_fn")
@@ -190,19 +200,21 @@ def _python_fn(cx: TreeBuilder, n: Node) -> FunctionDef:
 
 
 @rule("python_type")
-def _python_type(cx: TreeBuilder, n: Node) -> SumDef:
-    code, public, _, name, generics = n.children
-    return SumDef(
-        cx.span(n),
-        cx.word(name.start),
-        cx.token_span(name.start),
-        bool(public.children),
-        build_type_params(cx, generics),
-        (),
-        ("Display", "Debug", "Eq", "Hash"),
-        doc_comment(cx, n),
-        _python_code(cx, code),
-    )
+def _python_type(cx: TreeBuilder, n: Node) -> SumDef | StructDef:
+    """Build an opaque type, or the struct that holds the encoding of a `:data` value."""
+    decorators, code, public, _, name, generics = n.children
+    python, doc = _python_code(cx, code), doc_comment(cx, n)
+    header = cx.span(n), cx.word(name.start), cx.token_span(name.start), bool(public.children)
+    params, traits = build_type_params(cx, generics), ("Display", "Debug", "Eq", "Hash")
+    if "data" not in python.options:
+        if decorators.children:
+            cx.problem(decorators, "a `@python` type without `:data` takes no other decorator")
+        return SumDef(*header, params, (), traits, doc, python)
+    # The field is stored under the name of its format, so no build decodes another codec's bytes.
+    format_ = StoredName(python.span, python.codec or python.text.strip())
+    field = StructField(python.span, "bytes", TypeName(python.span, ("Bytes",), ()), None, format_)
+    stored = build_stored_name(cx, decorators, "a struct")
+    return StructDef(*header, params, (field,), (), (*traits, "Ord"), doc, stored, python, True)
 
 
 def _result_type(cx: TreeBuilder, n: Node) -> TypeExpr | None:

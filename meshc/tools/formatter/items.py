@@ -167,9 +167,8 @@ def _python_code(cx: Formatter, n: Node) -> Part:
 @rule("python_fn", "python_type")
 def _python_fn(cx: Formatter, n: Node) -> Part:
     """Lay out a `@python` declaration, and break after each decorator if it is too wide."""
-    is_function = n.expr.name == "python_fn"
-    code, *function = n.children[1:] if is_function else n.children
-    decorators = [*n.children[0].children, code] if is_function else [code]
+    others, code, *function = n.children
+    decorators = [*others.children, code]
     head = [part for decorator in decorators for part in (cx.part(decorator), Line(" "))]
     spacing = "___.._."[: len(function)]
     return Group(row(*head, cx.join_with_spacing(function, spacing)))

@@ -209,7 +209,7 @@ class _Walk:
         self.header(node, "struct")
         inner = dict(scope)
         self.type_parameters(node, inner)
-        for field in node.fields:
+        for field in () if node.is_data else node.fields:
             span = Span(field.span.start, field.span.start + len(field.name))
             self.add(span, self.global_("field", field.name, node.name), DEFINITION, field)
             self.visit(field.annotation, inner)

@@ -128,6 +128,9 @@ class _Queries:
             if isinstance(info, SumInfo):
                 mesh.kind = "opaque" if info.python else "sum"
                 mesh.python = info.python.text.strip() if info.python else ""
+            elif isinstance(info, StructInfo) and info.codec:
+                mesh.kind = "opaque"
+                mesh.python = info.bound_class or ""
             elif isinstance(info, StructInfo) and self._enclosing.count(info) < _MAX_SELF_NESTING:
                 mesh.kind = "struct"
                 mesh.python = info.bound_class or ""

@@ -36,6 +36,7 @@ from meshc.tools.python_signatures.annotations import (
     signature_of,
 )
 from meshc.tools.python_signatures.names import Finder, Missing, stub_scope_of
+from meshc.types.environment.declarations import DATA_CODECS
 from meshc.types.foreign.marshalling import CONVERTIBLE
 from meshrt.python.conversion.class_fields import is_text_class
 
@@ -255,7 +256,8 @@ class _Writer:
         ):
             self._opaque.add(name)
             dotted = "dict" if issubclass(cls, dict) and is_record(cls) else dotted
-            self.types.append(f'@python("{dotted}") {self._visibility}type {name}')
+            option = ", :data" if dotted in DATA_CODECS else ""
+            self.types.append(f'@python("{dotted}"{option}) {self._visibility}type {name}')
             return name
         lines = [f'@python("{dotted}")', f"{self._visibility}struct {name} do"]
         for key, slot in fields.items():

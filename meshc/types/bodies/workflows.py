@@ -13,7 +13,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.durable.options import check_options
 from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.refs import FunctionRef, library_name, target_of
-from meshc.types.resolution.sendable import find_unstorable
+from meshc.types.resolution.sendable import data_help, find_unstorable
 from meshc.types.resolution.stored_types import check_stored
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
@@ -210,7 +210,8 @@ def _check_values(cx: Context, kind: str) -> None:
                 f"the value of a {kind.lower()} cannot be stored, because it contains {problem}"
             )
             label = f"this has type {kind}<{show(payload)}>"
-            cx.error("E0075", message, node.span, label=label, helps=[_STORED])
+            helps = [_STORED, *data_help(cx.world, payload)]
+            cx.error("E0075", message, node.span, label=label, helps=helps)
         is_declaration = library_name(target_of(cx.refs.get(node.callee))) == "Signal.of"
         match node.args:
             case (tree.String(value=text),) if is_declaration and not free_variables([payload]):

@@ -60,6 +60,8 @@ def _check_column(cx: Context, owner: str, component: str, type_: Type, span: Sp
 def column_type(type_: Type) -> tuple[str, bool] | None:
     """Return (type name, is optional) for a valid column type, or None for any other type."""
     pruned = prune(type_)
+    if isinstance(pruned, TCon) and pruned.is_data:
+        return "Bytes", False
     if isinstance(pruned, TCon) and pruned.module is None:
         if pruned.built_in in _COLUMNS:
             return pruned.name, False

@@ -10,6 +10,7 @@ from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import require
 from meshc.types.constraints.value_restriction import mark_stateful
+from meshc.types.environment.declarations import DATA_CODECS
 from meshc.types.environment.scopes import Env
 from meshc.types.foreign.expressions import (
     NotAllowed,
@@ -45,6 +46,8 @@ FUNCTION_OPTIONS = {
     "with": "Enters a context manager, and calls the last parameter with its value.",
 }
 """The options of a `@python` function, with their documentation."""
+
+TYPE_OPTIONS = ("shared", "data")
 
 _COMPATIBLE_OPTIONS = (
     *({"with", place} for place in ("here", "thread", "asyncio")),
@@ -114,6 +117,9 @@ def check_options(cx: Context, node: tree.PythonCode, valid_options: tuple[str, 
             if not valid_options:
                 help_ = "remove it, because a bound struct has no options"
             _report_invalid(cx, node, f"unknown option `:{option}` of `@python`", help_)
+    if node.codec is not None and "data" not in node.options:
+        help_ = 'write `@python("…", :data, codec: "module") type …`, or remove `codec:`'
+        _report_invalid(cx, node, "only a `:data` type has a codec", help_)
     known = [option for option in dict.fromkeys(node.options) if option in valid_options]
     for first, second in combinations(known, 2):
         if {first, second} not in _COMPATIBLE_OPTIONS:
@@ -129,6 +135,17 @@ def check_class(cx: Context, node: tree.PythonCode, valid_options: tuple[str, ..
     if expression is not None and first_name(expression) is None:
         help_ = 'use a qualified class name, as in `@python("sqlite3.Connection") type Db`'
         _report_invalid(cx, node, f"`{node.text}` is not a class name", help_)
+    elif "data" in node.options and "data" in valid_options:
+        _check_codec(cx, node)
+
+
+def _check_codec(cx: Context, node: tree.PythonCode) -> None:
+    help_ = 'name a Python module that defines `encode` and `decode`: `codec: "my_codec"`'
+    if node.codec is None and node.text.strip() not in DATA_CODECS:
+        built_in = f"these classes have a built-in codec: {', '.join(DATA_CODECS)}"
+        _report_invalid(cx, node, f"`{node.text}` has no codec for `:data`", help_, built_in)
+    elif node.codec is not None and not all(map(str.isidentifier, node.codec.split("."))):
+        _report_invalid(cx, node, f"the codec `{node.codec}` is not a module name", help_)
 
 
 def _parse_or_report(cx: Context, node: tree.PythonCode) -> ast.expr | None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
-from meshc.types.resolution.sendable import find_unstorable
+from meshc.types.resolution.sendable import data_help, find_unstorable
 from meshc.types.terms.print import show, show_annotation
 from meshc.types.terms.term import Type, free_variables, prune
 
@@ -27,5 +27,6 @@ def check_stored(
     if problem is None:
         message = f"the type of {subject} is not fully known"
         advice = f"write the complete type: `{annotation.format(show_annotation(type_))}`"
-    cx.error(code, message, span, label=f"this has type {show(prune(type_))}", helps=[advice])
+    helps = [advice, *data_help(cx.world, type_)]
+    cx.error(code, message, span, label=f"this has type {show(prune(type_))}", helps=helps)
     return False

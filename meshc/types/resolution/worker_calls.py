@@ -5,8 +5,8 @@ from __future__ import annotations
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
 from meshc.types.foreign.expressions import free_names, imported_part
-from meshc.types.resolution.sendable import declared_classes, find_unstorable
-from meshc.types.terms.term import TFun, free_variables
+from meshc.types.resolution.sendable import data_help, declared_classes, find_unstorable
+from meshc.types.terms.term import TFun, TTuple, children, free_variables
 from meshc.types.typed import PythonCall
 
 _NODE_OPTIONS = frozenset({"here", "thread", "trio", "with"})
@@ -24,7 +24,10 @@ def record_call(cx: Context, node: tree.PythonCode) -> None:
             f"a `:{demand}` function can take and return only data",
             node.span,
             label=obstacle,
-            helps=[f"declare a Python function that takes and returns data, or remove `:{demand}`"],
+            helps=[
+                f"declare a Python function that takes and returns data, or remove `:{demand}`",
+                *data_help(cx.world, TTuple(children(signature))),
+            ],
         )
     names = free_names(node)
     resolved = (*names, *declared_classes(cx.world, signature))

@@ -62,6 +62,7 @@ class TCon:
     `qualified` only controls whether diagnostics print the module name.
 
     `stored_name` is the name of a project's type or service in stored and sent data.
+    `is_data` is set on a `@python` type with the option `:data`.
 
     `services` is set on a `Pid` that is known to belong to one of these services. It exists only
     for the type checker, so it is not part of the type's equality or of its signature for other
@@ -85,6 +86,7 @@ class TCon:
     is_declared: bool = field(default=False, compare=False)
     mixed_at: tuple[tuple[Source, Span], ...] = field(default=(), compare=False)
     stored_name: str = field(default="", compare=False)
+    is_data: bool = field(default=False, compare=False)
 
     @property
     def built_in(self) -> str:
@@ -448,6 +450,7 @@ def rebuilt(type_: Type, parts: tuple[Type, ...]) -> Type:
             type_.services,
             type_.pid,
             stored_name=type_.stored_name,
+            is_data=type_.is_data,
         )
     if type_.__class__ is TTuple:
         return TTuple(parts)

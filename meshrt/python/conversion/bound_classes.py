@@ -1,4 +1,4 @@
-"""Bindings of structs to dataclasses, pydantic models and `TypedDict`s.
+"""Bindings of structs to dataclasses, pydantic models and `TypedDict`s, and of `:data` types.
 
 A binding creates and reads the instances of its class. `meshrt.python.conversion.marshalling`
 converts the values of the fields. Reflection is imported on first use, because most programs bind
@@ -19,15 +19,21 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
-_BINDINGS: dict[type, Binding] = {}
+_BINDINGS: dict[type, Binding | DataBinding] = {}
 
 BOUND_ATTRIBUTES: dict[type, list[str]] = {}
 """The field names of each bound class that has been used."""
 
+DECODED_CLASSES: set[type] = set()
+"""The classes of the objects that codecs have returned."""
 
-def binding_of(struct: Any) -> Binding:
+
+def binding_of(struct: Any) -> Binding | DataBinding:
     """Return the binding of a compiled class. Panics if the Python class is missing or unfit."""
-    return _BINDINGS.get(struct) or _BINDINGS.setdefault(struct, Binding(struct))
+    if struct not in _BINDINGS:
+        kind = DataBinding if hasattr(struct, "mesh_codec") else Binding
+        _BINDINGS.setdefault(struct, kind(struct))
+    return _BINDINGS[struct]
 
 
 def struct_bound_to(cls: type) -> Any:
@@ -43,6 +49,41 @@ def _drop_unreferenced(entries: dict[int, tuple[Any, Any]]) -> None:
     for key, entry in entries.copy().items():
         if sys.getrefcount(entry[0]) <= 2:
             entries.pop(key, None)
+
+
+class DataBinding:
+    """The correspondence between a `:data` type and the class `cls`, with `Binding`'s methods.
+
+    They raise `Mismatch` if the codec fails or returns a value of the wrong class.
+    """
+
+    def __init__(self, struct: Any) -> None:
+        self.struct = struct
+        self.cls = declared_class(struct.mesh_bound_class, struct.__module__)
+
+    def create(self, _original: Any, values: list[Any]) -> Any:
+        instance = self._apply("decode", values[0], self.cls)
+        DECODED_CLASSES.add(type(instance))
+        return instance
+
+    def constructor_for(self, _instance: Any) -> Any:
+        return self.struct
+
+    def fields_of(self, instance: Any) -> list[Any]:
+        if not isinstance(instance, self.cls):
+            wrong(instance, f"`{self.struct.mesh_bound_class}`")
+        return [self._apply("encode", instance, bytes | bytearray | memoryview)]
+
+    def _apply(self, name: str, value: Any, expected: Any) -> Any:
+        function = declared_class(f"{self.struct.mesh_codec}.{name}", self.struct.__module__)
+        failed = f"cannot {name} a value of type `{self.struct.mesh_name}`"
+        try:
+            result = function(value)
+        except Exception as failure:
+            raise Mismatch(f"{failed}: {text_of(failure)}") from failure
+        if not isinstance(result, expected):
+            raise Mismatch(f"{failed}: its codec returned {type(result).__name__}")
+        return result
 
 
 class Binding:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import deque
 from operator import is_
 
-from meshrt.python.conversion.bound_classes import BOUND_ATTRIBUTES
+from meshrt.python.conversion.bound_classes import BOUND_ATTRIBUTES, DECODED_CLASSES
 from meshrt.values import Err, Ok, Some
 from meshrt.values.structural import LEAVES
 
@@ -53,6 +53,9 @@ def has_changed(snapshots: Iterable[Snapshot]) -> bool:
 
 def _parts(value: Any) -> list[Any] | None:
     cls = type(value)
+    if cls in DECODED_CLASSES:
+        # Only encoding the object again can reveal a change, so it always counts as changed.
+        return [object()]
     if cls in (list, tuple, set, deque):
         return [*value]
     if cls is dict:

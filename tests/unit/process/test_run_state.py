@@ -72,7 +72,7 @@ PROCESS_WIDE = {
     "cluster.formation.bootstrap": {"LAUNCHED"},
     "process.sockets.listener": {"SHARED_LISTEN"},
     # Django is set up once for each OS process.
-    "python.conversion.bound_classes": {"BOUND_ATTRIBUTES", "_BINDINGS"},
+    "python.conversion.bound_classes": {"BOUND_ATTRIBUTES", "DECODED_CLASSES", "_BINDINGS"},
     "python.conversion.classes": {"CLASSES"},
     "python.calls.django_support": {"_redirected"},
     # These have entries only while a process or a thread evaluates a `let`.

@@ -80,7 +80,7 @@ def _members(node: tree.Node) -> Iterable[tree.Node]:
     match node:
         case tree.SumDef():
             return node.variants
-        case tree.StructDef():
+        case tree.StructDef(is_data=False):
             return node.fields
         case tree.ServiceDef():
             return (*node.functions, *node.handlers)

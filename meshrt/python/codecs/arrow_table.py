@@ -1,0 +1,28 @@
+"""The codec of `pyarrow.Table`: an Arrow IPC stream."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pyarrow as pa
+
+from meshrt.python.codecs.checks import check_stream
+
+
+def encode(table: Any) -> bytes:
+    """Return the stream of a table, with its schema and its metadata."""
+    sink = pa.BufferOutputStream()
+    with pa.ipc.new_stream(sink, table.schema) as writer:
+        writer.write_table(table)
+    data = bytes(sink.getvalue())
+    check_stream(data)
+    return data
+
+
+def decode(data: bytes) -> Any:
+    """Return a table that shares the memory of `data`."""
+    check_stream(data)
+    table = pa.ipc.open_stream(data).read_all()
+    # The reader does not check offsets and indices, so a later access could crash the OS process.
+    table.validate(full=True)
+    return table

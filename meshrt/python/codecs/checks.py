@@ -1,0 +1,91 @@
+"""Validation of the values that codecs encode, and of the Arrow streams that they decode.
+
+Arrow's readers decompress and allocate whatever a stream announces, and have no limit for that. The
+announced sizes are therefore checked first. See "Serialization and Interprocess Communication" in
+the Arrow columnar format, and its `Message.fbs` for the positions of the fields.
+"""
+
+from __future__ import annotations
+
+from struct import iter_unpack, unpack_from
+
+_CONTINUATION = b"\xff\xff\xff\xff"
+_END = _CONTINUATION + bytes(4)
+_VERSION_5 = 4
+_SCHEMA, _DICTIONARY_BATCH = 1, 2
+
+# A value takes at least one bit, except in a column without buffers, such as one of nulls.
+_FREE_VALUES = 2**24
+
+
+def check_class(value: object, cls: type) -> None:
+    """Raise ValueError for an instance of a subclass, which would be decoded as `cls`."""
+    if type(value) is not cls:
+        name = type(value).__name__
+        raise ValueError(f"`{name}` is a subclass. Convert it to a plain `{cls.__name__}`")
+
+
+def check_stream(data: bytes) -> None:
+    """Raise an exception unless `data` is one complete and uncompressed Arrow IPC stream."""
+    at, values = 0, 0
+    while at + len(_END) < len(data) and data.startswith(_CONTINUATION, at):
+        start = at + len(_END)
+        metadata = data[start : start + _read(data, "<I", at + 4)]
+        message = _follow(metadata, 0)
+        # Version 4 can announce compression in another place.
+        if _scalar(metadata, message, 0, "<h") != _VERSION_5:
+            raise ValueError("the Arrow stream does not have version 5 of the format")
+        # pyarrow before 14.0.1 unpickles this type (CVE-2023-47248).
+        if b"arrow.py_extension_type" in metadata:
+            raise ValueError("the Arrow stream has a pickled type")
+        kind, size = _scalar(metadata, message, 1, "B"), _scalar(metadata, message, 3, "<Q")
+        if kind != _SCHEMA:
+            batch = _follow(metadata, _field(metadata, message, 2))
+            if kind == _DICTIONARY_BATCH:
+                batch = _follow(metadata, _field(metadata, batch, 1))
+            values += _check_batch(metadata, batch, size)
+        at = start + len(metadata) + size
+    if data[at:] != _END:
+        raise ValueError("the Arrow stream is truncated, or has bytes that belong to no message")
+    if values > 8 * len(data) + _FREE_VALUES:
+        raise ValueError(f"the Arrow stream has {values} values in only {len(data)} bytes")
+
+
+def _check_batch(metadata: bytes, batch: int, size: int) -> int:
+    """Check a record batch whose body has `size` bytes, and return the number of its values."""
+    if _field(metadata, batch, 3):
+        raise ValueError("the Arrow stream is compressed")
+    if sum(length for _offset, length in _pairs(metadata, batch, 2)) > size:
+        raise ValueError("the buffers of the Arrow stream exceed their message")
+    return sum(length for length, _nulls in _pairs(metadata, batch, 1))
+
+
+# ---------------------------------------------------------------- FlatBuffers
+
+
+def _read(data: bytes, form: str, at: int) -> int:
+    return int(unpack_from(form, data, at)[0])
+
+
+def _follow(data: bytes, at: int) -> int:
+    return at + _read(data, "<I", at)
+
+
+def _field(data: bytes, table: int, number: int) -> int:
+    """Return the position of a field of a table, or 0 if the field is absent."""
+    vtable, entry = table - _read(data, "<i", table), 4 + 2 * number
+    offset = _read(data, "<H", vtable + entry) if entry < _read(data, "<H", vtable) else 0
+    return offset and table + offset
+
+
+def _scalar(data: bytes, table: int, number: int, form: str) -> int:
+    at = _field(data, table, number)
+    return at and _read(data, form, at)
+
+
+def _pairs(data: bytes, table: int, number: int) -> list[tuple[int, int]]:
+    """Return a field that is a vector of structs with two 64-bit integers."""
+    if not (at := _field(data, table, number)):
+        return []
+    start = _follow(data, at) + 4
+    return [*iter_unpack("<QQ", data[start : start + 16 * _read(data, "<I", start - 4)])]

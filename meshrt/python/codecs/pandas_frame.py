@@ -1,0 +1,47 @@
+"""The codec of `pandas.DataFrame`: an Arrow IPC stream with pandas' metadata."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pandas as pd
+import pyarrow as pa
+
+from meshrt.python.codecs import arrow_table
+from meshrt.python.codecs.checks import check_class
+
+# pyarrow does not record the frequency of a time index.
+_FREQUENCY = b"mesh.frequency"
+
+
+def encode(frame: Any) -> bytes:
+    """Return the stream of a frame. Arrow changes some frames, so this decodes the result once."""
+    check_class(frame, pd.DataFrame)
+    table = pa.Table.from_pandas(frame, nthreads=1)
+    if frequency := getattr(frame.index, "freqstr", None):
+        table = table.replace_schema_metadata(table.schema.metadata | {_FREQUENCY: frequency})
+    data = arrow_table.encode(table)
+    copy = decode(data)
+    try:
+        pd.testing.assert_frame_equal(frame, copy, check_exact=True)
+    except AssertionError as difference:
+        raise ValueError(f"Arrow would change it: {' '.join(str(difference).split())}") from None
+    if _objects(frame) != _objects(copy):
+        raise ValueError("Arrow would change its `attrs`, or the values of an `object` column")
+    return data
+
+
+def decode(data: bytes) -> Any:
+    """Return a new frame, which has a copy of the columns that pandas keeps in NumPy arrays."""
+    table = arrow_table.decode(data)
+    frame = table.to_pandas(use_threads=False)
+    if frequency := (table.schema.metadata or {}).get(_FREQUENCY):
+        return frame.set_axis(type(frame.index)(frame.index, freq=frequency.decode()))
+    return frame
+
+
+def _objects(frame: Any) -> str:
+    """Return the text of a frame's Python objects, in which a list differs from an array."""
+    levels = map(frame.index.get_level_values, range(frame.index.nlevels))
+    columns = [*levels, *(column for _name, column in frame.items())]
+    return repr([frame.attrs, *(list(column) for column in columns if column.dtype == object)])
