@@ -79,11 +79,8 @@ class ProcessObserver(Protocol[_P]):
     def exit_requested(self, cause: BaseException) -> None:
         """Handle an exception that stops the program, such as SystemExit."""
 
-    def drain_started(self, seconds: float) -> None:
-        """Handle the start of a shutdown's wait for requests in flight, which has this timeout."""
-
-    def drain_finished(self) -> None:
-        """Handle the completion or the timeout of that wait."""
+    def drain_timed_out(self, seconds: float) -> None:
+        """Handle a shutdown that has stopped waiting for requests in flight after `seconds`."""
 
 
 class SchedulingPolicy(Protocol):

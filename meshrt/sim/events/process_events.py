@@ -78,14 +78,9 @@ class _ProcessRecorder:
             text = f"{process} exited ({reason.text}) with {_unread_text(process)}"
             sim.record(sim.running.name, "lost", text)
 
-    def drain_started(self, seconds: float) -> None:
-        self._drain_seconds = seconds
-        self._drain_deadline = sim.now + seconds
-
-    def drain_finished(self) -> None:
-        if sim.now >= self._drain_deadline:
-            text = f"the shutdown gives up on the work in flight after {self._drain_seconds:g} s"
-            sim.record(sim.running.name, "failure", text)
+    def drain_timed_out(self, seconds: float) -> None:
+        text = f"the shutdown gives up on the work in flight after {seconds:g} s"
+        sim.record(sim.running.name, "failure", text)
 
 
 class _CallRecorder:
