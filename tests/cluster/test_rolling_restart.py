@@ -1,4 +1,4 @@
-"""A rolling restart of five real nodes with remote children, a singleton and presence."""
+"""Rolling restarts of real nodes with remote children, a singleton, presence and remote calls."""
 
 from __future__ import annotations
 
@@ -47,3 +47,30 @@ def test_supervisors_singleton_and_presence_survive(has_store: bool, tmp_path: P
             assert await_agreement(nodes) == home
             homes.add(home)
         assert len(homes) > 1
+
+
+@pytest.mark.slow
+def test_no_call_that_has_begun_fails() -> None:
+    program = PROGRAM.with_name("rolling_calls.mpl")
+    with reserved_ports(3) as ports, killing_programs():
+        names = [f"n{number}@127.0.0.1:{port}" for number, port in enumerate(ports)]
+        settings = {"MESH_PEERS": ",".join(names), "MESH_CLUSTER_COOKIE": COOKIE}
+        settings["MESH_JOIN_TIMEOUT_MS"] = "600000"
+
+        def start_worker(name: str) -> Program:
+            return Program(program, MESH_NODE_NAME=name, MESH_NODE_ROLES="worker", **settings)
+
+        workers = [start_worker(name) for name in names[1:]]
+        driver = Program(program, MESH_NODE_NAME=names[0], **settings)
+        for worker in workers:
+            worker.match("begun .*")
+        for at, name in enumerate(names[1:]):
+            assert workers[at].end(signal.SIGTERM)[0] == 128 + signal.SIGTERM
+            workers.append(start_worker(name))
+            workers[-1].match("begun .*")
+        driver.write("")
+        driver.expect("callers: 40")
+        for worker in workers[-2:]:
+            worker.end(signal.SIGTERM)
+        begun = [line.replace("begun", "finished") for node in workers for line in node.output]
+        assert sorted(driver.output[:-1]) == sorted(begun)

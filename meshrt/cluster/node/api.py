@@ -26,7 +26,7 @@ from meshrt.cluster.node.joining import wait_for_peers
 from meshrt.cluster.remote import service_requests
 from meshrt.cluster.remote.instrument import INSTRUMENTS
 from meshrt.cluster.remote.remote_pid import RemotePid, pid_to_triple, reason_from_wire
-from meshrt.cluster.state.calls import TIMEOUT
+from meshrt.cluster.state.calls import STOPPING, TIMEOUT
 from meshrt.cluster.state.effects import NOCONNECTION
 from meshrt.cluster.state.name_table import is_global_name
 from meshrt.cluster.state.session import CONNECTED, REFUSED
@@ -66,6 +66,7 @@ def program_node() -> Node:
         async def leave() -> None:
             await node.stop("the program is exiting")
 
+        scheduler.before_shutdown(node.open_calls.drain)
         scheduler.at_shutdown(leave)
     return _node.value
 
@@ -120,16 +121,16 @@ def start_from_env(me: Process, started: Callable[[], object]) -> Generator[Any,
 
 def stop(me: Process) -> IntLater:
     """Stop the node and wait for all connections to close. Return 0, or 1 if it is not started."""
-    stopped = yield from me.trio(_stop_in_own_task, program_node())
+    stopped = yield from me.trio(_stop_in_own_task, program_node(), me)
     return 0 if stopped else 1
 
 
-async def _stop_in_own_task(node: Node) -> bool:
+async def _stop_in_own_task(node: Node, me: Process) -> bool:
     # The stop kills the body of a lease, which may be the caller. It must finish all the same.
     send, receive = trio.open_memory_channel[bool](1)
 
     async def run() -> None:
-        send.send_nowait(await node.stop("stop"))
+        send.send_nowait(await node.stop("stop", me))
 
     scheduler.nursery.start_soon(run, name="node stop")
     return await receive.receive()
@@ -289,6 +290,9 @@ def call(
         return Ok(reply.value)
     if session is not None and isinstance(reply.value, str):
         report_failed_call(function[0].removeprefix("Main."), reply.value[:1000])
+    if session is not None and session.has_stopped and reply.text == NOCONNECTION.text:
+        # Before its `Goodbye`, a node replies to each function that it has begun.
+        return Err(STOPPING)
     return Err(reply.text)
 
 

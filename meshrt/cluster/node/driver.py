@@ -45,7 +45,7 @@ from meshrt.cluster.remote.remote_pid import (
 )
 from meshrt.cluster.remote.responsiveness import Responsiveness
 from meshrt.cluster.remote.rpc_server import (
-    DeferredCalls,
+    OpenCalls,
     reject_call,
     serve,
     start_call,
@@ -157,8 +157,8 @@ class Node:
         self.group_events = GroupEvents(self)
         self.receive_group_message = self.group_events.receive
         self.start_call = partial(start_call, self)
-        self.deferred_calls = DeferredCalls()
-        self.cancel_call = self.deferred_calls.cancel
+        self.open_calls = OpenCalls()
+        self.cancel_call = self.open_calls.cancel
         ON_MAIN_EXIT.value = partial(report_losses, self)
         self._actions: dict[type[do.Effect], Callable[[Any], None]] = {
             do.Transmit: self._transmit,
@@ -311,11 +311,15 @@ class Node:
         self.flush()
         self.push()
 
-    async def stop(self, reason: str) -> bool:
-        """Send `Goodbye`, flush queued messages and stop the node. Return False if not started."""
+    async def stop(self, reason: str, stopper: Process | None = None) -> bool:
+        """Finish the peers' calls, send `Goodbye`, flush queued messages and stop the node.
+
+        `stopper` is the process that waits for the stop. Returns False if the node is not started.
+        """
         if self.cluster.is_started:
             self.announce_stop()
             self.has_left = True
+            await self.open_calls.drain(stopper)
             await self.clients.drain()
             for hook in reversed([*self.before_stop.values()]):
                 await hook()
@@ -329,6 +333,7 @@ class Node:
         if self._listener is not None:
             self._listener.close()
         self.cluster.stop(reason, self.now)
+        self.open_calls.connection_closed(None)
         self.flush()
         self._alarm.cancel()
         scheduler.release(HOLD)
@@ -590,7 +595,7 @@ class Node:
 
     def _close(self, effect: do.Close) -> None:
         self.group_events.connection_closed(effect.connection)
-        self.deferred_calls.connection_closed(effect.connection)
+        self.open_calls.connection_closed(effect.connection)
         if effect.abort:
             effect.connection.abort(effect.reason)
         else:

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Generator
+from functools import partial
 from itertools import count
 from math import inf
 from typing import TYPE_CHECKING, Any, Final, Protocol
@@ -53,6 +54,9 @@ class Host(Protocol):
     def start_call(self, connection: None, call: Call, /) -> None:
         """Run a function for a local caller."""
 
+    def cancel_call(self, connection: None, request: int, /) -> None:
+        """Stop the function that a local caller has called."""
+
     def watch_exit(self, number: int) -> bool:
         """Arrange to notify the cluster when a local process exits. Return False if it already
         has.
@@ -92,6 +96,8 @@ class Requests:
         # The time at which each peer last started a process for this node.
         self._spawned_at: WeakKeyDictionary[Connection, float] = WeakKeyDictionary()
         self._waiting: dict[int, tuple[Process | _Replies, object]] = {}
+        # For each function that still runs after its timeout: the caller and its exit callback.
+        self._timed_out: dict[int, tuple[Process, Callable[[Process], None]]] = {}
         self._keys = count(1)
         self._now = trio.lowlevel.current_clock().current_time
 
@@ -204,12 +210,7 @@ class Requests:
         request = Request(
             next(self._keys), me.number, triple.number, triple.creation, service, name, types, args
         )
-        try:
-            reply = yield from self._exchange(me, session, request, timeout)
-        except (ExitSignal, Panic):
-            if cluster.calls.finish(session, request.request):
-                session.connection.send(CancelCall(request.request), me.number)
-            raise
+        reply = yield from self._exchange(me, session, request, timeout)
         if reply.ok:
             return reply.value, None
         # A local timeout has request number 0. An error from the peer has the real number.
@@ -276,7 +277,8 @@ class Requests:
                 connection.send(message)
             except Exception as error:
                 raise Panic(unsendable_message(error)) from None
-        host.cluster.calls.expect(key, session, end)
+        calls, is_function = host.cluster.calls, isinstance(message, Call)
+        calls.expect(key, session, end, is_function)
         me.awaiting = key
         self._waiting[key] = (me, key)
         scheduler.operations += 1
@@ -287,10 +289,26 @@ class Requests:
             if end < host.alarm_at:
                 host.flush()
             reply: CallReply = yield
-            return reply
+        except (ExitSignal, Panic):
+            self._cancel(session, key, me)
+            raise
         finally:
             scheduler.operations -= 1
             self._waiting.pop(key, None)
+        if not reply.ok and calls.is_pending(key):
+            on_exit = partial(self._cancel, session, key)
+            self._timed_out[key] = (me, on_exit)
+            me.at_exit(on_exit)
+        return reply
+
+    def _cancel(self, session: Session | None, key: int, caller: Process) -> None:
+        """Cancel the call `key` if it is pending, because its caller is exiting."""
+        self._timed_out.pop(key, None)
+        if self._host.cluster.calls.finish(session, key):
+            if session is None:
+                self._host.cancel_call(None, key)
+            else:
+                session.connection.send(CancelCall(key), caller.number)
 
     def resolve(self, key: int, value: object) -> None:
         """Resume the process that waits for `key` with `value`, if it is still waiting."""
@@ -298,3 +316,7 @@ class Requests:
         if waiting is not None:
             process, token = waiting
             process.resume(token, value)
+        elif key in self._timed_out:
+            caller, on_exit = self._timed_out.pop(key)
+            if caller.alive:
+                caller.cancel_at_exit(on_exit)

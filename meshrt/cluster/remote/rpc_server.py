@@ -1,7 +1,8 @@
 """The RPC server: spawns, function calls and service calls on behalf of other nodes.
 
 Each called function runs in its own process. The reply is sent when the function returns, or when
-the process exits without returning. Like any other message, a result is subject to backpressure.
+the process exits without returning. The process is killed if its caller exits or is disconnected.
+Like any other message, a result is subject to backpressure.
 
 The reply of a service is not, because the service has other callers. Each reply answers a request
 from the peer, so the replies to a hung peer cannot accumulate indefinitely.
@@ -11,20 +12,26 @@ from __future__ import annotations
 
 from collections.abc import Callable, Generator
 from types import GeneratorType
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any, Final, Protocol
+
+import trio
 
 from meshrt.cluster.remote.remote_pid import text_to_wire
+from meshrt.cluster.state.calls import INTERRUPTED, STOPPING
 from meshrt.cluster.state.effects import StartProcess
 from meshrt.cluster.state.spawns import find_function
 from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire.messages import Call, CallReply, Request, TracedCall, TracedRequest
 from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
 from meshrt.process.behaviours.call_worker import CallWorker
+from meshrt.process.behaviours.job import owners
 from meshrt.process.behaviours.service import DeferredRequest, accept
 from meshrt.process.core.named_dictionaries import local_arguments
 from meshrt.process.core.process import Process, local
-from meshrt.process.core.reason import NOPROC
+from meshrt.process.core.reason import KILLED, NOPROC, PROGRAM_END, Reason
 from meshrt.process.core.spawning import FUNCTIONS, spawn, spawn_entry
+from meshrt.process.core.trio_call import exit_of
+from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -37,41 +44,68 @@ _IS_TRACING = is_tracing()
 if _IS_TRACING:
     from meshrt.cluster.remote.spans import traced_function
 
+# The part of the shutdown timeout in which functions can finish. The later steps need the rest.
+_DRAIN_SHARE: Final = 0.8
 
-class DeferredCalls:
-    """The peers' calls that await a later reply, by connection and request number."""
+
+class OpenCalls:
+    """The running functions and the calls that await a later reply, by connection and number.
+
+    The connection is None for a function that a process of this node has called.
+    """
 
     def __init__(self) -> None:
-        self._calls: dict[Connection, dict[int, DeferredRequest]] = {}
+        self._calls: dict[Connection | None, dict[int, DeferredRequest | _CallTask]] = {}
 
-    def add(self, connection: Connection, number: int, request: DeferredRequest) -> None:
+    def add(
+        self, connection: Connection | None, number: int, call: DeferredRequest | _CallTask
+    ) -> None:
         """Record a call. If the peer has used its number twice, abandon the earlier call."""
         self.cancel(connection, number)
-        self._calls.setdefault(connection, {})[number] = request
+        self._calls.setdefault(connection, {})[number] = call
 
-    def remove(self, connection: Connection, number: int) -> None:
+    def remove(self, connection: Connection | None, number: int) -> None:
         """Remove a call that has an outcome."""
         calls = self._calls[connection]
         del calls[number]
         if not calls:
             del self._calls[connection]
 
-    def cancel(self, connection: Connection, number: int) -> None:
-        """Abandon a call, if it awaits a later reply."""
-        if (request := self._calls.get(connection, {}).get(number)) is not None:
-            request.abandon()
+    def cancel(self, connection: Connection | None, number: int) -> None:
+        """Abandon a call, if it is open."""
+        if (calls := self._calls.get(connection)) and number in calls:
+            calls[number].abandon()
 
-    def connection_closed(self, connection: Connection) -> None:
-        """Abandon all calls of a peer."""
-        for request in [*self._calls.get(connection, {}).values()]:
-            request.abandon()
+    def connection_closed(self, connection: Connection | None) -> None:
+        """Abandon all calls of a caller's node."""
+        for call in [*self._calls.get(connection, {}).values()]:
+            call.abandon()
+
+    async def drain(self, stopper: Process | None = None) -> None:
+        """Wait for the functions that peers have called, and stop those that take too long.
+
+        Each of them has replied afterwards. A function that is itself waiting for the stop, as
+        `stopper` or as the owner of that job, is not awaited.
+        """
+        peers = [calls for connection, calls in self._calls.items() if connection is not None]
+        tasks = [call for calls in peers for call in calls.values() if isinstance(call, _CallTask)]
+        stoppers = {stopper, *owners(stopper)}
+        # The shield extends the time that a shutdown allows for requests.
+        with trio.move_on_after(SHUTDOWN_TIMEOUT_MS.seconds() * _DRAIN_SHARE, shield=True):
+            for task in tasks:
+                if task.process.role is task and task.process not in stoppers:
+                    await exit_of(task.process)
+        for task in tasks:
+            if task.process.role is task:
+                task.fail(INTERRUPTED)
+                task.abandon(PROGRAM_END)
 
 
 class Host(Protocol):
     """The part of the node that the RPC server uses."""
 
     cluster: Cluster
-    deferred_calls: DeferredCalls
+    open_calls: OpenCalls
 
     def pid(self, triple: PidTriple) -> Pid:
         """Convert a triple to a pid."""
@@ -113,6 +147,9 @@ def start_process(host: Host, effect: StartProcess) -> None:
 
 def start_call(host: Host, connection: Connection | None, call: Call) -> None:
     """Run a function for a peer, or for a local caller if `connection` is None."""
+    if host.cluster.is_leaving and connection is not None:
+        host.handle_call(connection, CallReply(call.request, False, None, STOPPING), 0)
+        return
     entry_point = find_function(FUNCTIONS, call.name, call.arity, call.signature, call.result)
     arguments = (
         entry_point
@@ -126,10 +163,11 @@ def start_call(host: Host, connection: Connection | None, call: Call) -> None:
         entry_point = traced_function(call, entry_point)
     task = _CallTask(host, connection, call.request, 0)
     task.requester = call.requester
-    process = spawn(_perform, task, entry_point, arguments)
+    process = task.process = spawn(_perform, task, entry_point, arguments)
     task.number = process.number
     process.role = task
     process.at_exit(task.on_exit)
+    host.open_calls.add(connection, call.request, task)
 
 
 def reject_call(host: Host, connection: Connection | None, call: Call, text: str) -> None:
@@ -198,11 +236,10 @@ class _Caller:
 
     def track(self, request: DeferredRequest | None) -> None:
         """Record `request` for the peer's `CancelCall`, or remove it again if it is None."""
-        assert self._connection is not None
         if request is None:
-            self._host.deferred_calls.remove(self._connection, self._request)
+            self._host.open_calls.remove(self._connection, self._request)
         else:
-            self._host.deferred_calls.add(self._connection, self._request, request)
+            self._host.open_calls.add(self._connection, self._request, request)
 
 
 class _CallTask(_Caller, CallWorker):
@@ -211,8 +248,9 @@ class _CallTask(_Caller, CallWorker):
     The role is released at the end, because a stored pid would otherwise retain the connection.
     """
 
-    __slots__ = ("requester",)
+    __slots__ = ("process", "requester")
 
+    process: Process
     requester: int
 
     @property
@@ -222,13 +260,32 @@ class _CallTask(_Caller, CallWorker):
         peer = self._connection.peer
         return self._host.pid(PidTriple(peer.name, peer.creation, self.requester))
 
+    def finish(self, value: Any) -> None:
+        """Reply with the function's result, unless the call has been abandoned."""
+        process = self.process
+        if process.role is self:
+            self.reply(value)
+            self.release()
+            process.cancel_at_exit(self.on_exit)
+
     def on_exit(self, process: Process) -> None:
         """Reply with an error, because the process exited before the function returned."""
         reason = process.exit_reason
         assert reason is not None
-        process.role = None
-        word = "panic" if reason.kind == "error" else "exit"
-        self.fail(with_crash_site(f"{word}: {reason.text}", reason.crash_site))
+        if process.role is self:
+            self.release()
+            word = "panic" if reason.kind == "error" else "exit"
+            self.fail(with_crash_site(f"{word}: {reason.text}", reason.crash_site))
+
+    def abandon(self, reason: Reason = KILLED) -> None:
+        """Stop the function without a reply."""
+        self.release()
+        self.process.interrupt(reason)
+
+    def release(self) -> None:
+        """Remove all references to the call."""
+        self.process.role = None
+        self.track(None)
 
 
 @preemptible_in_callback
@@ -241,6 +298,4 @@ def _perform(
         # The function may suspend.
         value = yield from value
     task.wait_for_room()
-    task.reply(value)
-    me.cancel_at_exit(task.on_exit)
-    me.role = None
+    task.finish(value)

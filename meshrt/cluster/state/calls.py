@@ -5,7 +5,7 @@ the return value or one of these errors:
 
     panic: TEXT      The function panicked.
     exit: TEXT       An exit signal terminated its process.
-    refused: TEXT    The remote node has no such function, or cannot send the result.
+    refused: TEXT    The remote node is stopping, has no such function, or cannot send the result.
     noconnection     The node is unreachable or was lost. The function may have run.
     timeout          No reply arrived in time. The function may still be running.
 
@@ -28,6 +28,12 @@ from meshrt.cluster.wire.messages import CallReply
 
 TIMEOUT = "timeout"
 
+STOPPING = "refused: the node is stopping"
+"""The error of a function that has not begun, because its node is stopping."""
+
+INTERRUPTED = "exit: shutdown"
+"""The error of a function that has begun, and has not finished before its node stopped."""
+
 # The deadline heap is rebuilt when finished calls outnumber pending ones by more than this.
 _SMALL_HEAP = 64
 
@@ -39,20 +45,22 @@ class CallRequests:
         self._emit = emit
         # The session of each pending call, by key. It is None for a call to this node.
         self._calls: dict[int, Session | None] = {}
-        # A heap of (deadline, key). Finished calls are removed lazily.
-        self._deadlines: list[tuple[float, int]] = []
+        # A heap of (deadline, key, outlives_timeout). Finished calls are removed lazily.
+        self._deadlines: list[tuple[float, int, bool]] = []
 
-    def expect(self, key: int, session: Session | None, deadline: float) -> None:
+    def expect(
+        self, key: int, session: Session | None, deadline: float, outlives_timeout: bool = False
+    ) -> None:
         """Record a call on the open `session`, or on this node if that is None.
 
         `key` is positive and is never reused. Unless `finish` accepts a reply first, `key` is
         resolved with a failed `CallReply` at `deadline`, which may be infinite, or when the session
-        closes.
+        closes. With `outlives_timeout`, the call stays pending at `deadline` and is resolved again.
         """
         calls, deadlines = self._calls, self._deadlines
         calls[key] = session
         if deadline < inf:
-            heappush(deadlines, (deadline, key))
+            heappush(deadlines, (deadline, key, outlives_timeout))
             if len(deadlines) > _SMALL_HEAP + 2 * len(calls):
                 deadlines[:] = [entry for entry in deadlines if entry[1] in calls]
                 heapify(deadlines)
@@ -72,18 +80,21 @@ class CallRequests:
         return True
 
     def _fail(self, key: int, text: str) -> None:
-        del self._calls[key]
         self._emit(Resolve(key, CallReply(0, False, None, text)))
 
     def session_closed(self, session: Session | None) -> None:
         """Fail all calls on `session` with `noconnection`. None selects the calls to this node."""
         for key in [key for key, used in self._calls.items() if used is session]:
+            del self._calls[key]
             self._fail(key, NOCONNECTION.text)
 
     def tick(self, now: float) -> None:
         """Fail the calls that have timed out."""
         while (due := self.next_deadline()) is not None and due <= now:
-            self._fail(heappop(self._deadlines)[1], TIMEOUT)
+            _, key, outlives_timeout = heappop(self._deadlines)
+            if not outlives_timeout:
+                del self._calls[key]
+            self._fail(key, TIMEOUT)
 
     def next_deadline(self) -> float | None:
         """Return the time at which `tick` must next run, or None."""

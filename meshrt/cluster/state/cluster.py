@@ -291,6 +291,7 @@ class Cluster:
                 self._status_requests.pong(session, message.token, now)
                 self._membership.partitions.on_pong(session, now)
             case Goodbye():
+                session.has_stopped = message.stops
                 cause = Cause.STOPPED if message.stops else Cause.LEFT
                 self.sessions.end(session, cause, message.reason, now)
                 if message.reason == DISCONNECT:

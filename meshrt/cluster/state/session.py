@@ -148,6 +148,7 @@ class Session:
         is_synced: Whether the peer's global names have been merged.
         join_order, roles: The fields of the peer's `NodeInfo`.
         is_leaving: Whether the peer has begun a graceful stop.
+        has_stopped: Whether the peer has completed that stop, and has closed the session.
         round_trip: The last measured round-trip time, in seconds.
         claims: For each other incarnation that claims the name, the time at which the peer was last
             pinged because of it.
@@ -164,6 +165,7 @@ class Session:
     join_order: int = 0
     roles: tuple[str, ...] = ()
     is_leaving: bool = False
+    has_stopped: bool = False
     pinged_at: float = 0.0
     round_trip: float | None = None
     links: SessionLinks = field(default_factory=SessionLinks)

@@ -12,21 +12,18 @@ from itertools import count as numbers
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
-import trio
-
 from meshrt.cluster.admin.admin_server import QUERY_HANDLERS
 from meshrt.cluster.node import api
 from meshrt.cluster.placement import rank_nodes
+from meshrt.cluster.state.calls import INTERRUPTED, STOPPING
 from meshrt.cluster.state.effects import NOCONNECTION
 from meshrt.durable.continuity import http_codec
 from meshrt.durable.continuity.event_log import events_as_json, log_event
 from meshrt.process.cluster_functions import DECLARED
-from meshrt.process.core.reason import PROGRAM_END, SHUTDOWN
+from meshrt.process.core.reason import SHUTDOWN
 from meshrt.process.core.run_state import per_run
-from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import FUNCTIONS, spawn
 from meshrt.process.core.suspending import Suspending, call
-from meshrt.process.core.trio_call import exit_of
 from meshrt.values import Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Response
@@ -39,7 +36,7 @@ if TYPE_CHECKING:
 _FUNCTION: Final = ("HTTP.clustered", 3, "(String, Bool, Request)", "Response")
 
 # The errors of `Node.call` after which another node is tried.
-_LOST: Final = (NOCONNECTION.text, f"exit: {PROGRAM_END.text}")
+_LOST: Final = (NOCONNECTION.text, INTERRUPTED)
 
 # The delay in milliseconds before a name registration is retried.
 _PAUSE: Final = 100
@@ -47,19 +44,10 @@ _PAUSE: Final = 100
 # The seconds for which a route waits for the response of a node.
 _RESPONSE_TIMEOUT: Final = 5.0
 
-# The seconds for which a shutdown waits until the peers have confirmed the withdrawals.
-_WITHDRAWAL_TIMEOUT: Final = 2.0
-
 _numbers: Final = numbers(1)
 
 # For each offered handler, the process that holds its global name.
 _offers: Final[dict[str, Process]] = per_run({})
-
-# The processes that are removing the global name of an offer.
-_withdrawals: Final[dict[Process, None]] = per_run({})
-
-# The processes that are handling requests.
-_handling: Final[dict[Process, None]] = per_run({})
 
 
 def make_clustered_route(name: str, count: int, handler: Callable[..., Any]) -> Callable[..., Any]:
@@ -104,9 +92,9 @@ def _forward(
             continue
         arguments = (handler, node == local_node, values)
         reply = yield from api.call(me, node, max(deadline - monotonic(), 0), _FUNCTION, arguments)
-        if reply.__class__ is Ok:
-            if reply._0:
-                return http_codec.response_of(reply._0, key)
+        if reply.__class__ is Ok and reply._0:
+            return http_codec.response_of(reply._0, key)
+        if reply.__class__ is Ok or reply._0 == STOPPING:
             # The node has withdrawn its offer. The handler has not run, so this does not count.
             continue
         error = NOCONNECTION.text if reply._0 in _LOST else reply._0
@@ -126,8 +114,6 @@ def _handle(me: Process, handler: str, is_local: bool, values: Any) -> Generator
     """Return the serialized response to a request, or `()` if the handler is not offered."""
     if not is_local and handler not in DECLARED.served:
         return ()
-    _handling[me] = None
-    me.at_exit(_handling.pop)
     response = yield from http_codec.handle_request(me, FUNCTIONS[handler, 1][0], values)
     return http_codec.response_to_wire(response)
 
@@ -136,8 +122,6 @@ def start() -> None:
     """Offer the handlers of this node's servers from now on. Call this when the node starts."""
     FUNCTIONS[_FUNCTION[:2]] = (_handle, *_FUNCTION[2:])
     QUERY_HANDLERS["diagnostics"] = events_as_json
-    if _finish_requests not in scheduler.last_hooks:
-        scheduler.before_shutdown(_finish_requests)
     # The names from an earlier start contain the node's earlier name.
     while _offers:
         _offers.popitem()[1].interrupt(SHUTDOWN)
@@ -150,9 +134,7 @@ def _update_offers() -> None:
         offered_handler for offered_handler in _offers if offered_handler not in DECLARED.served
     ]:
         name = _global_name(handler, api.self_name())
-        withdrawal = spawn(_withdraw, name, _offers.pop(handler))
-        _withdrawals[withdrawal] = None
-        withdrawal.at_exit(_withdrawals.pop)
+        spawn(_withdraw, name, _offers.pop(handler))
     for handler in DECLARED.served:
         if handler not in _offers:
             _offers[handler] = spawn(_offer, _global_name(handler, api.self_name()))
@@ -175,16 +157,3 @@ def _withdraw(me: Process, name: str, offer: Process) -> Generator[Any, Any, Non
             yield from api.unregister(me, name)
     finally:
         offer.interrupt(SHUTDOWN)
-
-
-async def _finish_requests() -> None:
-    """Wait for in-flight requests during graceful shutdown, as the HTTP server does.
-
-    This includes the requests that peers send before they see the withdrawal of an offer.
-    """
-    with trio.move_on_after(_WITHDRAWAL_TIMEOUT):
-        # The hooks of the servers withdraw the offers, and may run after this one.
-        while processes := [*_offers.values(), *_withdrawals]:
-            await exit_of(processes[0])
-    for process in list(_handling):
-        await exit_of(process)

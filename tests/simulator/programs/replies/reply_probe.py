@@ -8,4 +8,4 @@ def count_records() -> int:
 
     node = CURRENT_NODE.value
     assert node is not None
-    return len(ADDRESSES) + len(node.deferred_calls._calls) + len(node.cluster.calls._calls)
+    return len(ADDRESSES) + len(node.open_calls._calls) + len(node.cluster.calls._calls)

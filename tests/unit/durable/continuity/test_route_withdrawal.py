@@ -7,10 +7,10 @@ from typing import Any
 from unittest.mock import Mock
 
 import pytest
-import trio
 
+from meshrt.cluster.state.calls import STOPPING
 from meshrt.durable.continuity import routes
-from meshrt.values import Ok
+from meshrt.values import Err, Ok
 
 
 @pytest.fixture
@@ -30,21 +30,17 @@ def test_offer_lasts_until_the_peers_confirm_its_withdrawal(api: Mock) -> None:
     offer.interrupt.assert_called_once()
 
 
-def test_shutdown_waits_for_a_request_that_arrives_during_the_withdrawal(
-    monkeypatch: pytest.MonkeyPatch,
+def test_refusal_of_a_stopping_node_does_not_count_as_an_attempt(
+    api: Mock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    withdrawals, handling, awaited = {"withdrawal": None}, {}, []
+    def call(_me: object, node: str, *_: object) -> Generator[Any, Any, Any]:
+        yield node
+        return Ok("response") if node == "local" else Err(STOPPING)
 
-    async def exit_of(process: str) -> None:
-        awaited.append(process)
-        withdrawals.clear()
-        handling["late request"] = None
-
-    monkeypatch.setattr(routes, "_withdrawals", withdrawals)
-    monkeypatch.setattr(routes, "_handling", handling)
-    monkeypatch.setattr(routes, "exit_of", exit_of)
-    trio.run(routes._finish_requests)
-    assert awaited == ["withdrawal", "late request"]
+    api.configure_mock(call=call, self_name=lambda: "local", nodes=lambda: ["peer"])
+    monkeypatch.setattr(routes, "http_codec", Mock())
+    monkeypatch.setattr(routes, "rank_nodes", lambda _key, nodes: nodes[::-1])
+    assert list(routes._forward(Mock(), "handler", 1, Mock())) == ["peer", "local"]
 
 
 def test_node_that_stops_during_an_earlier_attempt_is_skipped(
