@@ -21,6 +21,7 @@ from pathlib import Path
 from scripts.benchmarks.local import amount, markdown, ratio, text
 from scripts.benchmarks.options import Parser, setting
 from scripts.benchmarks.remote.sides import (
+    HERE,
     SIDES,
     Failed,
     Resources,
@@ -61,6 +62,10 @@ WORKLOADS = {
     "register": Workload("global names registered/s, two nodes", 1_000),
 }
 JOIN = "join"
+PAUSES = "pauses"
+LARGE_VALUES = ("Bytes", "ASCII String", "Cyrillic String", "List of Strings")
+LARGE_SIZE = 60_000_000
+TRANSFERS = ("message", "argument", "result")
 
 Results = dict[str, dict[str, list[float]]]
 
@@ -85,6 +90,32 @@ def join_time(resources: Resources, members: int) -> float:
     return float(json.loads(output)[1])
 
 
+def pauses(resources: Resources, value: str, size: int) -> list[list[int]]:
+    """Return the longest pauses of the sender and of the receiver in ms, for each of `TRANSFERS`.
+
+    `value` is one of `LARGE_VALUES`, and `size` is its size in bytes.
+    """
+    command = [sys.executable, "-m", "meshc", "run", str(HERE / "large.mpl"), "--"]
+    server, client = (f"n{port}@127.0.0.1:{port}" for port in resources.ports[:2])
+    with running([*command, "server", server, resources.cookie]):
+        arguments = ["client", client, resources.cookie, server, value, str(size)]
+        return list(json.loads(run_for_json([*command, *arguments])))
+
+
+def pause_table(rounds: int, size: int) -> list[list[str]]:
+    """Measure the pauses of each large value, and return their medians with a header."""
+    title = f"longest pause for {size / 1e6:g} MB, ms (sender, receiver; goal ≤ 100)"
+    lines = [[title, *TRANSFERS]]
+    for value in LARGE_VALUES:
+        found = [pauses(Resources(HERE, free_ports(2)), value, size) for _ in range(rounds)]
+        cells = [
+            ", ".join(f"{statistics.median(node):.0f}" for node in zip(*transfer, strict=True))
+            for transfer in zip(*found, strict=True)
+        ]
+        lines.append([value, *cells])
+    return lines
+
+
 def compare(
     sides: list[Side], workloads: list[str], rounds: int, quick: bool
 ) -> tuple[Results, list[float], list[str]]:
@@ -105,7 +136,7 @@ def compare(
                         ready.append(side)
                     except Failed as failure:
                         notes[f"{side.title} failed: {failure}"] = None
-                for workload in [name for name in workloads if name != JOIN]:
+                for workload in [name for name in workloads if name in WORKLOADS]:
                     for side in ready if number % 2 == 0 else ready[::-1]:
                         if workload in side.unsupported:
                             continue
@@ -151,7 +182,7 @@ def tables(results: Results, sides: list[Side]) -> list[list[list[str]]]:
 
 def main(arguments: list[str]) -> int:
     """Run the benchmark and print the results."""
-    names = [*WORKLOADS, JOIN]
+    names = [*WORKLOADS, JOIN, PAUSES]
     parser = Parser(
         "remote",
         "Compare two nodes over TLS with Trio streams, xoscar, Ray and the BEAM.",
@@ -178,13 +209,14 @@ def main(arguments: list[str]) -> int:
     print(setting(rounds, versions), flush=True)
     try:
         results, joins, notes = compare(sides, workloads, rounds, options.quick)
+        shown = tables(results, sides) if results else []
+        if PAUSES in workloads:
+            shown.append(pause_table(rounds, LARGE_SIZE // (20 if options.quick else 1)))
     except Failed as failure:
         print(f"bench remote: {failure}", file=sys.stderr)
         return 1
-    if results:
-        show = markdown if options.markdown else text
-        for table in tables(results, sides):
-            print("\n" + show(table))
+    for table in shown:
+        print("\n" + (markdown if options.markdown else text)(table))
     if joins:
         count = 3 if options.quick else MEMBERS + 1
         spread = f" ({1000 * min(joins):.0f}–{1000 * max(joins):.0f})" if len(joins) > 1 else ""
