@@ -34,6 +34,12 @@ def test_join_time_is_positive(tmp_path: Path) -> None:
     assert remote.join_time(Resources(tmp_path, free_ports(3)), 2) > 0
 
 
+@pytest.mark.slow
+def test_pauses_are_measured_on_both_nodes(tmp_path: Path) -> None:
+    found = remote.pauses(Resources(tmp_path, free_ports(2)), "Bytes", 2_000_000)
+    assert [len(pauses) for pauses in found] == [2] * len(remote.TRANSFERS)
+
+
 def test_subprocess_failures_are_reported(tmp_path: Path) -> None:
     with pytest.raises(Failed, match="failed to start"), running(["true"]):
         pass

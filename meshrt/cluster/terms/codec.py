@@ -43,8 +43,8 @@ Input from peers is untrusted. msgpack executes no code, but it preallocates arr
 in their header. Arrays are limited to 2048 items (longer collections are chunked), and msgpack
 limits nesting to 1024 levels. A peer can therefore force at most 16 MiB of allocation without
 sending the data. Extension types are rejected. So are integers of 2**63 and above, which msgpack
-supports but Mesh does not. A byte search rules them out for almost every frame, and the remaining
-frames are decoded with hooks that check every item.
+supports but Mesh does not. A byte search rules them out for almost every frame. The remaining
+frames, and most long messages, are decoded with hooks that check every item.
 """
 
 from __future__ import annotations
@@ -118,6 +118,12 @@ belongs to a run, because the next run may use another store.
 
 # An item takes at least one byte, so a full frame of small messages is within this limit.
 _MAX_PLAIN_ITEMS: Final = 65_536
+
+Encoded = bytes | memoryview
+"""Serialized data. Only long data is a view."""
+
+# From this many bytes, a copy or a search of the whole encoding would pause the scheduler.
+_LONG_DATA: Final = 1 << 20
 
 _unpack: Callable[..., Any] = msgpack.unpackb
 # Converters for instances of subclasses, such as enums, which msgpack leaves to the hook.
@@ -214,9 +220,8 @@ class TermCodec:
             SQL: _sql_string,
             INSTANT: _instant,
         }
-        # Without `strict_types`, msgpack would write a database's NULL as an empty string.
-        packer = msgpack.Packer(default=self._encode_other, strict_types=True)
-        self.pack_raw: Callable[[Any], bytes] = packer.pack
+        self._packer = self._create_packer(autoreset=False)
+        self.pack_raw: Callable[[Any], bytes] = self._create_packer(autoreset=True).pack
         """An unchecked `pack`, which may raise any exception.
 
         It does not check the length of lists, which matters only for results over 2048 bytes.
@@ -236,14 +241,51 @@ class TermCodec:
 
         The runtime may pass a list instead of a tuple, if it has at most `MAX_ARRAY` items.
         """
+        return bytes(self.pack_view(value))
+
+    def pack_view(self, value: object) -> Encoded:
+        """Like `pack`, but return a long result without copying it out of the packer."""
+        packer = self._packer
         try:
-            data = self.pack_raw(value)
-        except ValueError as error:
-            raise Unsendable(_refused_kind(error)) from None
+            packer.pack(value)
+            data: Encoded = packer.getbuffer()
+            if len(data) < _LONG_DATA:
+                data = packer.bytes()
+                packer.reset()
+            else:
+                self._packer = self._create_packer(autoreset=False)
+        except BaseException as error:
+            # The next result must not start with this one, even after a `KeyboardInterrupt`.
+            self._packer = self._create_packer(autoreset=False)
+            if isinstance(error, ValueError):
+                raise Unsendable(_refused_kind(error)) from None
+            raise
         # msgpack packs a list without calling the hook. Only Python code can put one into a value.
         if len(data) > MAX_ARRAY and "meshrt.python" in sys.modules:
-            _check_arrays(data)
+            # The check would copy the long strings and bytes of the value.
+            is_exempt = len(data) >= _LONG_DATA and self._has_few_parts(value)
+            if not is_exempt:
+                _check_arrays(data)
         return data
+
+    def _create_packer(self, *, autoreset: bool) -> Any:
+        # Without `strict_types`, msgpack would write a database's NULL as an empty string.
+        return msgpack.Packer(default=self._encode_other, strict_types=True, autoreset=autoreset)
+
+    def _has_few_parts(self, value: object) -> bool:
+        """Return whether a packed value has at most `MAX_ARRAY` parts, counting all levels."""
+        parts: list[Any] = [value]
+        for part in parts:
+            cls = type(part)
+            if cls is list or cls is tuple:
+                parts += part
+            elif cls is dict:
+                parts += part.values()
+            elif cls in self._encoders:
+                parts.append(self._encoders[cls](part))
+            if len(parts) > MAX_ARRAY:
+                return False
+        return True
 
     def _encode_other(self, value: Any) -> Any:
         cls = type(value)
@@ -297,13 +339,13 @@ class TermCodec:
         return value
 
     @preemptible_passthrough
-    def unpack(self, data: bytes) -> Any:
+    def unpack(self, data: bytes | bytearray) -> Any:
         """Deserialize `data`, which must encode a tuple. Raises `ProtocolError`.
 
         Sets `unknown` if the tuple contains an unknown type outside the unknown fields.
         """
         # 0xCF starts an unsigned 64-bit integer, but can also occur inside other values.
-        strict = b"\xcf" in data and _LARGE_INT.search(data) is not None
+        strict = b"\xcf" in data and (len(data) >= _LONG_DATA or bool(_LARGE_INT.search(data)))
         # Passing the keyword arguments as a dict would double the time for a small message.
         try:
             value = _unpack(
@@ -324,7 +366,7 @@ class TermCodec:
             if self.unknown is None:
                 return value
         self.unknown = None
-        return self._unpack_separated(data, strict)
+        return self._unpack_separated(bytes(data), strict)
 
     @preemptible_passthrough
     def _unpack_separated(self, data: bytes, strict: bool) -> Any:
@@ -507,7 +549,7 @@ class PlainCodec(TermCodec):
     def __init__(self) -> None:
         super().__init__(lambda _value: None, lambda triple: triple)
 
-    def unpack(self, data: bytes) -> Any:
+    def unpack(self, data: bytes | bytearray) -> Any:
         """Deserialize at most `_MAX_PLAIN_ITEMS` items. Raises `ProtocolError`."""
         room = _MAX_PLAIN_ITEMS
 
@@ -689,9 +731,11 @@ def array_of(items: tuple[Any, ...]) -> list[Any]:
     return [*items]
 
 
-def _check_arrays(data: bytes) -> None:
+def _check_arrays(data: Encoded) -> None:
     """Raise `Unsendable` if `data` contains an oversized array."""
-    if not ((b"\xdc" in data or b"\xdd" in data) and _LONG_ARRAY.search(data)):
+    if isinstance(data, bytes) and not (
+        (b"\xdc" in data or b"\xdd" in data) and _LONG_ARRAY.search(data)
+    ):
         return
     try:
         _unpack(data, strict_map_key=False, object_pairs_hook=len, max_array_len=MAX_ARRAY)

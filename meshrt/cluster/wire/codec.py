@@ -19,7 +19,7 @@ from collections.abc import Callable
 from operator import attrgetter
 from typing import Any
 
-from meshrt.cluster.terms.codec import TermCodec, array_of, triple_of
+from meshrt.cluster.terms.codec import Encoded, TermCodec, array_of, triple_of
 from meshrt.cluster.terms.primitives import U32, U64, PidTriple, ProtocolError
 from meshrt.cluster.wire.messages import (
     I64,
@@ -66,7 +66,7 @@ class MessageCodec:
         for record in RECORDS:
             terms.register_encoder(record, _fields_getter(record))
 
-    def encode(self, message: Message) -> bytes:
+    def encode(self, message: Message) -> Encoded:
         """Serialize a message. Raises `Unsendable` or `TooLarge`."""
         fields: object
         # The packer handles a list in C, but calls its hook for each tuple.
@@ -86,10 +86,15 @@ class MessageCodec:
             ]  # fmt: skip
         else:
             fields = _GETTERS[message.__class__](message)
-        data = self.terms.pack(fields)
+        data = self.terms.pack_view(fields)
         if len(data) > self.max_sent:
             raise TooLarge(len(data), self.max_sent)
         return data
+
+    def term_of(self, message: Send, data: Encoded) -> bytes:
+        """Return the serialized value of a `Send`, whose whole encoding is `data`."""
+        head = self.terms.pack_raw([_SEND_TAG, message.number, message.creation])
+        return bytes(data[len(head) :])
 
     def head_of_many(self, creation: int, receivers: list[int]) -> bytes:
         """Serialize the part of a `SendMany` that precedes its array of terms."""

@@ -32,7 +32,7 @@ from collections import deque
 from collections.abc import Callable
 from typing import Any
 
-from meshrt.cluster.terms.codec import MAX_ARRAY
+from meshrt.cluster.terms.codec import MAX_ARRAY, Encoded
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire.codec import MessageCodec, message_of
 from meshrt.cluster.wire.messages import (
@@ -97,7 +97,7 @@ class FrameWriter:
         self._fragmenting: memoryview | None = None
         self._before = 0
         self._turn = False
-        self._waiting: deque[tuple[bytes, Lane]] = deque()
+        self._waiting: deque[tuple[Encoded, Lane]] = deque()
         self._lanes: set[Lane] = set()
 
     @property
@@ -113,31 +113,33 @@ class FrameWriter:
 
         Raises `Unsendable` or `TooLarge`, in which case nothing is queued.
         """
+        data = self._codec.encode(message)
+        size = len(data)
         if (
             self._queue
             and message.__class__ is Send
             and self._fragmenting is None
-            and self._put_in_outbox(message)
+            and size < SMALL
+            and self._put_in_outbox(message, data)
         ):
             return
-        data = self._codec.encode(message)
-        self.queued_bytes += len(data)
+        self.queued_bytes += size
         if message.__class__ in _URGENT:
-            self._urgent.append(data)
+            self._urgent.append(bytes(data))
             return
         if self._outbox_used:
             self.close_outbox()
-        if self._fragmenting is None and len(data) <= MAX_PAYLOAD:
+        if self._fragmenting is None and size <= MAX_PAYLOAD and isinstance(data, bytes):
             # This is the common case.
             self._queue.append(data)
         else:
             self._arrange(data, _lane(message, sender))
 
-    def _put_in_outbox(self, message: Send) -> bool:
-        """Add a small message to the outbox. Return False if it is too large."""
+    def _put_in_outbox(self, message: Send, data: Encoded) -> bool:
+        """Add a message with the encoding `data` to the outbox. Return False if it is too large."""
         outbox = self.outbox
-        data = self._codec.terms.pack(message.message)
-        if len(data) >= SMALL_TERM:
+        term = self._codec.term_of(message, data)
+        if len(term) >= SMALL_TERM:
             return False
         if not outbox.room or outbox.creation != message.creation:
             self.close_outbox()
@@ -145,7 +147,7 @@ class FrameWriter:
             self._outbox_used = True
         outbox.room -= 1
         outbox.turn(None, message.number)
-        outbox.add(data)
+        outbox.add(term)
         return True
 
     def close_outbox(self) -> None:
@@ -156,11 +158,11 @@ class FrameWriter:
             self._queue.append(batch)
             self.queued_bytes += len(batch.data)
 
-    def _arrange(self, data: bytes, lane: Lane) -> None:
+    def _arrange(self, data: Encoded, lane: Lane) -> None:
         """Queue a message that needs fragmentation, or that arrives while another is fragmented."""
         if self._fragmenting is None:
             if len(data) <= MAX_PAYLOAD:
-                self._queue.append(data)
+                self._queue.append(bytes(data))
                 return
             self._fragmenting = memoryview(data)
             self._before = len(self._queue)
@@ -170,7 +172,7 @@ class FrameWriter:
             self._waiting.append((data, lane))
             self._lanes.add(lane)
         else:
-            self._queue.append(data)
+            self._queue.append(bytes(data))
 
     def _finish_fragmented(self) -> None:
         self._fragmenting = None
@@ -347,14 +349,14 @@ class FrameReader:
         self._buffer = buffer[at:] if at else buffer
         return messages
 
-    def _decode_message(self, payload: bytes, messages: list[Message]) -> None:
+    def _decode_message(self, payload: bytes | bytearray, messages: list[Message]) -> None:
         terms = self._terms
         terms.unknown = None
         message = message_of(terms.unpack(payload))
         if terms.unknown is None:
             messages.append(message)
         elif message.__class__ is SendMany:
-            self._split_send_many(payload, message, messages)
+            self._split_send_many(bytes(payload), message, messages)
         else:
             self._on_unknown(terms.unknown, message)
 
@@ -390,7 +392,7 @@ class FrameReader:
             raise ProtocolError("empty fragment")
         self._pieces += payload
         if kind == LAST:
-            reassembled, self._pieces = bytes(self._pieces), bytearray()
+            reassembled, self._pieces = self._pieces, bytearray()
             self._decode_message(reassembled, messages)
 
 

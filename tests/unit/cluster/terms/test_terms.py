@@ -252,10 +252,18 @@ def test_long_tuple_is_rejected_without_a_scan_of_the_output(
         CODEC.pack(Some(kind((*longest, 0))))
 
 
-def test_long_list_from_python_code_is_rejected() -> None:
+@pytest.mark.parametrize("padding", [0, 1 << 20])
+def test_long_list_from_python_code_is_rejected(padding: int) -> None:
     import_module("meshrt.python")
+    longest = [0] * MAX_ARRAY
+    CODEC.pack((b"\xdd" + bytes(padding), Some((1, longest))))
     with pytest.raises(Unsendable, match="a tuple of more than"):
-        CODEC.pack(Some([0] * (MAX_ARRAY + 1)))
+        CODEC.pack((bytes(padding), Some((1, [*longest, 0]))))
+
+
+def test_integer_beyond_64_bits_is_rejected_in_long_data() -> None:
+    with pytest.raises(ProtocolError, match="integer beyond 64 bits"):
+        CODEC.decode(msgpack.packb([bytes(1 << 20), 2**63]))
 
 
 @pytest.mark.slow
