@@ -33,10 +33,10 @@ class ModuleCache:
 def whole_program_key(effects: Effects, entry: TypedModule) -> Hashable:
     """Return a cache key for the whole-program facts that affect the non-entry modules' code.
 
-    If the entry module has impls or starts functions on other nodes, it affects that code in
-    further ways. The key is then unique, which disables sharing.
+    If the entry module has impls, it affects that code in further ways. The key is then unique,
+    which disables sharing.
     """
-    if entry.impls or entry.remote_starts:
+    if entry.impls:
         return object()
     entry_nodes: set[Node] = set()
     stack: list[Node] = [entry.tree]
@@ -52,6 +52,7 @@ def whole_program_key(effects: Effects, entry: TypedModule) -> Hashable:
         frozenset(effects.inline_handlers - entry_nodes),
         frozenset(effects.value_arities),
         effects.uses_processes,
+        effects.sends_functions,
         effects.has_lazy_globals,
         effects.defers_imports,
         frozenset(effects.needing_process),

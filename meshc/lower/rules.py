@@ -9,7 +9,7 @@ from meshc.lower.expressions import (
     arithmetic,
     calls,
     control,
-    functions,
+    function_values,
     literals,
     operators,
     receive,
@@ -33,7 +33,7 @@ def _rules_of(node: tree.Expr) -> Rules:
         case tree.Regex():
             return Rules(value=literals.regex)
         case tree.Name():
-            return Rules(value=literals.name)
+            return Rules(value=function_values.name)
         case tree.SelfValue():
             return Rules(value=calls.self_value)
         case tree.SelfPid():
@@ -59,7 +59,7 @@ def _rules_of(node: tree.Expr) -> Rules:
         case tree.Link():
             return Rules(value=calls.link)
         case tree.Field():
-            return Rules(value=literals.field)
+            return Rules(value=function_values.name)
         case tree.Index():
             return Rules(value=literals.index)
         case tree.Try():
@@ -85,7 +85,7 @@ def _rules_of(node: tree.Expr) -> Rules:
         case tree.Continue():
             return Rules(into=control.continue_)
         case tree.Closure():
-            return Rules(value=functions.closure_value)
+            return Rules(value=function_values.closure)
         case tree.PythonCode():
             return Rules(into=foreign_calls.python_code)
         case tree.ErrorExpr():

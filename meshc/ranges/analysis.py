@@ -20,7 +20,7 @@ changes.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container, Iterable
 from dataclasses import dataclass, field
 
 from meshc.ranges.domain import ANYTHING, AbstractValue, Value, contents
@@ -28,7 +28,7 @@ from meshc.ranges.equations import Unknowns
 from meshc.ranges.interpreter import Interpreter, Key, RangeFacts, applied_function
 from meshc.ranges.intervals import FULL, Interval
 from meshc.syntax import tree
-from meshc.syntax.walk import children
+from meshc.syntax.walk import children, descendants
 from meshc.types.declarations.declarations import pattern_names
 from meshc.types.environment.refs import FunctionRef, Ref, target_of
 from meshc.types.typed import TypedModule
@@ -79,18 +79,32 @@ class _Function:
     inner: _Unit | None
 
 
-def ranges(module: TypedModule) -> Ranges:
-    """Compute the intervals of a module's expressions."""
-    return _Analysis(module).solve()
+def ranges(module: TypedModule, confined: Container[tree.Node] | None = None) -> Ranges:
+    """Compute the intervals of a module's expressions.
+
+    If `confined` is given, another node can run each closure outside of it, and each local
+    function, with any captures. It can do so even if this program never creates the closure.
+    """
+    return _Analysis(module, confined).solve()
+
+
+def _sendable_clauses(
+    module: TypedModule, confined: Container[tree.Node]
+) -> dict[tree.Clause, None]:
+    closures = [n for n in descendants(module.tree) if isinstance(n, tree.Closure)]
+    clauses = [clause for node in closures if node not in confined for clause in node.clauses]
+    clauses += (d.clause for function in module.nested.values() for d in function.clauses)
+    return dict.fromkeys(clauses)
 
 
 class _Analysis:
     """Runs the interpreter on the units of a module to a fixed point. Implements `Solver`."""
 
-    def __init__(self, module: TypedModule) -> None:
+    def __init__(self, module: TypedModule, confined: Container[tree.Node] | None) -> None:
         self.module = module
         self.refs = module.refs
-        self._interpreter = Interpreter(module, self)
+        self._sendable = {} if confined is None else _sendable_clauses(module, confined)
+        self._interpreter = Interpreter(module, self, self._sendable)
         self._unknowns = Unknowns()
         self._clauses = {(f.name, f.arity): f.clauses for f in module.functions}
         # The journal or a stub can supply any result for a workflow or a step.
@@ -136,7 +150,6 @@ class _Analysis:
         others += [definition for _, definition in self._blocks()]
         callees.update(_callees(others, self.module))
         targets: list[Ref | None] = [r for n, r in self.refs.items() if n not in callees]
-        targets += [remote.target for remote in self.module.remote_starts.values()]
         keys = {self.key(target) for target in targets}
         return {key for key in keys if key is not None}, calls
 
@@ -146,8 +159,8 @@ class _Analysis:
         interpreter = self._interpreter
         for _, block in self._blocks():
             runners.append(lambda block=block: interpreter.value(block, {}))  # type: ignore[misc]
-        for definition in self._definitions():
-            runners.append(lambda of=definition.clause: interpreter.inner(of, {}))  # type: ignore[misc]
+        for clause in (*(definition.clause for definition in self._definitions()), *self._sendable):
+            runners.append(lambda of=clause: interpreter.inner(of, {}))  # type: ignore[misc]
         for let in self.module.globals:
             runners.append(lambda let=let: self._run_let(let))  # type: ignore[misc]
         for service in self.module.services:

@@ -10,7 +10,7 @@ node without a rule may have any value, and its parts see no facts about local v
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Container, Sequence
 from typing import Any, Protocol
 
 from meshc.ranges.domain import (
@@ -101,7 +101,11 @@ class Solver(Protocol):
 class Interpreter:
     """Evaluates code on abstract values and records the interval of each expression in `notes`."""
 
-    def __init__(self, module: TypedModule, solver: Solver) -> None:
+    def __init__(
+        self, module: TypedModule, solver: Solver, separate: Container[tree.Clause]
+    ) -> None:
+        # The clauses of the closures that are units of their own.
+        self._separate = separate
         self.module = module
         self.refs = module.refs
         self.solver = solver
@@ -449,13 +453,15 @@ class Interpreter:
 
     def _closure(self, node: tree.Closure, env: Env) -> Value:
         for clause in node.clauses:
-            self.inner(clause, env)
+            if clause not in self._separate:
+                self.inner(clause, env)
         return ANYTHING
 
     def _nested_function(self, node: tree.FunctionDef, env: Env) -> Value:
         inside = dict(env)
         _forget(node.name, inside)
-        self.inner(node.clause, inside)
+        if node.clause not in self._separate:
+            self.inner(node.clause, inside)
         return ANYTHING
 
     # -- types and recorded intervals

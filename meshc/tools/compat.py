@@ -40,7 +40,7 @@ def contract_of(modules: Sequence[TypedModule], *, only_stored: bool = False) ->
 
 
 def _functions(modules: Sequence[TypedModule], table: TypeTable) -> Iterator[tuple[str, Endpoint]]:
-    started = {remote.target for module in modules for remote in module.remote_starts.values()}
+    started = {m.name_target(r.function) for m in modules for r in m.remote_starts.values()}
     routed = {route.handler for module in modules for route in module.clustered_routes.values()}
     for module in modules:
         declared, definitions = module.interface, Definitions(module, table)

@@ -34,7 +34,7 @@ def test_remote_and_local_processes_behave_the_same(run: Run) -> None:
     near.match(r"the child of near@127\.0\.0\.1:\d+: it fails")
     near.expect("watching 0 0")
     # A delayed message is validated when it is scheduled, while the sender can still panic.
-    near.error("corners.mpl:117: cannot send a function to another node")
+    near.error("corners.mpl:117: cannot send a value of type Regex to another node")
     far.kill()
     # Monitoring a node twice yields one nodedown. Monitoring a lost node yields one immediately.
     for line in (f"down {name}", "watching again 0", f"down {name}", "up the end of the mailbox"):

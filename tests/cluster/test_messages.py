@@ -76,11 +76,11 @@ def test_many_and_large_messages_arrive_and_unsendable_ones_panic(run: Run) -> N
     assert b.line() == "5242880 characters"
     found = b.match(r"down cannot send (\d+) bytes to another node in one message: .*")
     assert int(found.group(1)) > 68 * 2**20
-    assert b.line() == "down cannot send a function to another node"
+    assert b.line() == "down cannot send a value of type Regex to another node"
     assert b.line() == "4 characters"
     assert b.line() == "nodes 1"
     b.error("Mesh panic at .*: cannot send .* bytes to another node")
-    b.error("Mesh panic at .*: cannot send a function")
+    b.error("Mesh panic at .*: cannot send a value of type Regex")
     assert a.errors == []
 
 
@@ -91,7 +91,7 @@ def test_unknown_type_and_unsendable_value_do_not_affect_the_rest_of_a_batch(
     there = (PROGRAMS / "rows.mpl").read_text().replace("Here", "There")
     a = program("rows", there)
     b = run("rows", a.first_line().removeprefix("0 "))
-    b.expect("down cannot send a function to another node")
+    b.expect("down cannot send a value of type Regex to another node")
     b.expect("shown")
     assert [a.line() for _ in range(6)] == [
         *(f"({n}, before)" for n in (1, 2, 3)),
@@ -146,7 +146,7 @@ def test_rejected_service_calls_crash_only_the_caller(
     failed = "service call failed"
     too_long = r"cannot send \d+ bytes to another node in one message: the limit is 67108864"
     for label, reason in (
-        ("function", "cannot send a function to another node"),
+        ("unsendable", "cannot send a value of type Regex to another node"),
         ("long argument", too_long),
         ("no service", f"{failed}: the process is not an instance of Store"),
         ("argument", f"{failed}: refused: unknown type Main.Item .* in an argument"),
@@ -211,7 +211,7 @@ def test_remote_function_calls(run: Run, program: Callable[..., Program], silent
         "Err(timeout)",
         "Ok(2)",
         "Err(panic: division by zero)",
-        "unsendable cannot send a function to another node",
+        "unsendable cannot send a value of type Regex to another node",
         "ready",
     ):
         assert b.line() == line

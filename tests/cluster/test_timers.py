@@ -33,7 +33,7 @@ end
 
 actor careless(pid :: Pid) do
   receive do
-    :monitored -> Timer.send_every(pid, 1, fn -> 1 end)
+    :monitored -> Timer.send_every(pid, 1, ~r/a/)
   end
 end
 
@@ -72,7 +72,7 @@ def test_periodic_timer_is_cancelled_when_its_remote_receiver_exits(
         timeout=TIMEOUT,
         check=False,
     )
-    assert ran.stdout == "cannot send a function to another node\nnormal\n"
-    assert ran.stderr.endswith("sender.mpl:10: cannot send a function to another node\n")
+    assert ran.stdout == "cannot send a value of type Regex to another node\nnormal\n"
+    assert ran.stderr.endswith("mpl:10: cannot send a value of type Regex to another node\n")
     assert ran.returncode == 0
     receiver.expect("tick")

@@ -178,16 +178,7 @@ def is_default(f: Lowerer, passed: Dictionary) -> bool:
 
 def has_evidence(f: Lowerer, needed: Dictionary) -> bool:
     """Return whether a parameter in scope provides this evidence for a type variable."""
-    scope = f.dictionary_scope
-    tables = (
-        scope.sent,
-        scope.decoders,
-        scope.encoders,
-        scope.zeros,
-        scope.printed,
-        scope.descriptors,
-    )
-    return needed.type in tables[EVIDENCE.index(needed.trait)]
+    return needed.type in f.dictionary_scope.evidence()[EVIDENCE.index(needed.trait)]
 
 
 def _parts(type_: Type) -> Iterator[Type]:

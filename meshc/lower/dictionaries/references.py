@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Container, Iterable, Sequence
+from itertools import chain
 
 from meshc.effects.facts import holds_values
 from meshc.lower.core import Lowerer, ModuleContext
@@ -84,8 +85,8 @@ _BUILT_IN_CONSTANTS = {
 }
 
 
-def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
-    """Return the value of a name. A function that may suspend is wrapped in `Suspending`."""
+def bare_reference(f: Lowerer, node: tree.Name | tree.Field) -> tuple[ast.expr, bool]:
+    """Return the value of a name without a `Suspending` wrapper, and whether it needs one."""
     ref = f.ref(node)
     assert ref is not None, f"unresolved name {node.name}"
     local = f.env.get(ref.name) if isinstance(ref, LocalRef) else None
@@ -98,25 +99,24 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
             # reported at the position of its iterable.
             value = f.py.name(value.id)
         if dictionaries:
-            value = _with_dictionaries(f, node, value, dictionaries, colour)
-        return suspending(f, value) if colour else value
+            value = applied(f, node, value, dictionaries, colour)
+        return value, colour
     if isinstance(ref, StaticRef):
-        return static_value(f, ref, f.type_of(node))
+        return static_value(f, ref, f.type_of(node)), False
     if isinstance(ref, LibraryRef) and ref.function.name in ENCODING:
-        return encoding_function(f, node)
+        return encoding_function(f, node), False
     if isinstance(ref, LibraryRef) and is_overloaded(f, node):
-        return _overloaded_function(f, ref, f.module.typed.implicit[node], f.type_of(node))
+        return _overloaded_function(f, ref, f.module.typed.implicit[node], f.type_of(node)), False
     special = by_result_value(f, ref.function.name, node) if isinstance(ref, LibraryRef) else None
     if special is not None:
-        return special
+        return special, False
     if isinstance(ref, TraitRef):
-        value = method_of(f, node, ref)
-        return suspending(f, value) if suspends(f, ref) else value
+        return method_of(f, node, ref), suspends(f, ref)
     value = target(f, ref)
     if isinstance(ref, LibraryRef):
         value = sender_value(f, ref.function.name, f.type_of(node), value)
     if node in f.module.typed.durable_names:
-        return value
+        return value, False
     if isinstance(ref, ClientRef) and service_of(f, ref).is_keyless:
         py = f.py
         names = [f.names.claim(name) for name in ("process", *["argument"] * ref.arity)]
@@ -130,8 +130,8 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
         starter = f.runtime("meshrt.process.core.spawning", "ActorStarter")
         value = f.py.call(starter, [value, *dictionaries])
     elif dictionaries:
-        value = _with_dictionaries(f, node, value, dictionaries, colour)
-    return suspending(f, value) if colour else value
+        value = applied(f, node, value, dictionaries, colour)
+    return value, colour
 
 
 def service_of(f: Lowerer, ref: ClientRef) -> ServiceInfo:
@@ -290,8 +290,15 @@ def dictionary_keys(
     """Return the strings by which nodes identify the dictionary parameters of a definition."""
     if not isinstance(type_, Scheme):
         return []
-    letters = _letters([type_.type, *type_.variables])
-    return [f.py.constant(_text(dictionary, letters)) for dictionary in f.module.emitted(needed)]
+    return [*map(f.py.constant, keys_for([type_.type, *type_.variables], f.module.emitted(needed)))]
+
+
+def keys_for(types: Iterable[Type], needed: Sequence[Dictionary]) -> list[str]:
+    """Return the keys of dictionaries, whose variables are named by their order in `types`."""
+    letters = (
+        _letters(chain(types, *(dictionary.types() for dictionary in needed))) if needed else {}
+    )
+    return [_text(dictionary, letters) for dictionary in needed]
 
 
 def accepting(f: Lowerer, function: ast.expr, keys: list[ast.expr]) -> ast.expr:
@@ -392,10 +399,10 @@ def _overloaded_function(
     return f.py.lambda_(f.py.arguments(names), call)
 
 
-def _with_dictionaries(
+def applied(
     f: Lowerer, node: tree.Expr, function: ast.expr, dictionaries: list[ast.expr], colour: bool
 ) -> ast.expr:
-    """Wrap a generic function in a lambda that supplies `dictionaries` as arguments."""
+    """Wrap the function that `node` names in a lambda, which adds the arguments `dictionaries`."""
     type_ = f.type_of(node)
     assert isinstance(type_, TFun)
     count = len(type_.params) + (1 if colour else 0)

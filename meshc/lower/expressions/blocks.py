@@ -14,7 +14,7 @@ from meshc.lower.core import (
     Lowerer,
     Statements,
 )
-from meshc.lower.expressions.functions import alias, closure, nested_functions
+from meshc.lower.expressions.function_values import alias, closure, nested_functions
 from meshc.lower.matching.sequential import destructure
 from meshc.lower.matching.unpacking import can_unpack, declare_targets
 from meshc.lower.pyast.global_names import bound_names

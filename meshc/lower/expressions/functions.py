@@ -27,7 +27,7 @@ from meshc.lower.dictionaries.parameters import (
     add_dictionaries,
     declare_dictionaries,
 )
-from meshc.lower.dictionaries.references import suspending
+from meshc.lower.dictionaries.references import bare_reference, suspending
 from meshc.lower.expressions.control import is_simple_expression
 from meshc.lower.expressions.parameter_names import parameter_name
 from meshc.lower.foreign.messages import MESSAGE_TYPES, allow_forwarding
@@ -283,14 +283,10 @@ def _define_in_factory(f: Lowerer, functions: list[ast.FunctionDef], out: Statem
     out.append(f.py.unpack(names, value))
 
 
-def closure_value(f: Lowerer, node: tree.Closure, out: Statements) -> ast.expr:
-    return closure(f, node, out)
-
-
 def closure(
     f: Lowerer, node: tree.Closure, out: Statements, bound: tree.PName | None = None
 ) -> ast.expr:
-    """Lower a closure to a function value, using a lambda if the body is a single expression.
+    """Lower a closure to a Python function, using a lambda if the body is a single expression.
 
     If the closure has dictionary parameters, `bound` is the name that a `let` binds it to.
     """
@@ -312,8 +308,7 @@ def closure(
         result.args.kwonlyargs, result.args.kw_defaults = _defaults(f, captured)
     _record_portable(f.module, node, result)
     out.append(result)
-    value = f.py.name(name)
-    return suspending(f, value) if suspends else value
+    return f.py.name(name)
 
 
 def _take_bound(child: Lowerer, bound: tree.PName | None) -> DictionaryParams:
@@ -330,7 +325,8 @@ def alias(f: Lowerer, bound: tree.PName, node: tree.Name | tree.Field) -> ast.ex
     child = _child(f, f.unit, f.suspends)
     dictionary_params = declare_dictionaries(child, parameters(scheme))
     names = [child.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
-    function = child.value(node, [])
+    function, colour = bare_reference(child, node)
+    function = suspending(child, function) if colour else function
     arguments = f.py.arguments(names)
     add_dictionaries(child, arguments, dictionary_params)
     result = f.py.lambda_(arguments, f.py.call(function, [f.py.name(name) for name in names]))

@@ -9,7 +9,6 @@ from meshc.lower.core import Lowerer, Statements
 from meshc.lower.dictionaries.parameters import zero
 from meshc.lower.dictionaries.references import (
     call_function,
-    reference,
     struct_class,
     typed_operand,
 )
@@ -125,13 +124,7 @@ def map_of(f: Lowerer, pairs: list[tuple[ast.expr, ast.expr]]) -> ast.expr:
     return py.call(py.attribute(cls, "from_pairs"), [items])
 
 
-def name(f: Lowerer, node: tree.Name, out: Statements) -> ast.expr:
-    return reference(f, node)
-
-
 def field(f: Lowerer, node: tree.Field, out: Statements) -> ast.expr:
-    if f.ref(node) is not None:
-        return reference(f, node)
     return f.py.field(f.value(node.object, out), slot_name(node.name), _struct_of(f, node.object))
 
 

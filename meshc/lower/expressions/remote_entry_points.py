@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Container
+from typing import TypeGuard
 
 from meshc.lower.core import Lowerer
 from meshc.lower.dictionaries.parameters import add_dictionaries, declare_dictionaries
@@ -11,17 +12,19 @@ from meshc.lower.dictionaries.references import accepting, dictionary_keys, susp
 from meshc.lower.pyast.names import Locals
 from meshc.modules import naming
 from meshc.types.dictionaries.passing import parameters
-from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef
+from meshc.types.environment.refs import ActorRef, FunctionRef, Ref, SupervisorRef
+from meshc.types.terms.print import show_result, show_signature
 from meshc.types.terms.term import Scheme, Type
 from meshc.types.typed import TypedModule
+from meshrt.process.core.function_references import Identity
 
 
 def entry_points(
-    typed: TypedModule, started: Container[ActorRef | SupervisorRef | FunctionRef]
+    typed: TypedModule, started: Container[Ref | None]
 ) -> dict[ActorRef | SupervisorRef | FunctionRef, Scheme | Type]:
     """Return the definitions in `typed` that other nodes may start, with their types.
 
-    A private function is included if it is among the `started` targets of remote spawns and calls.
+    A private function is included if it is among the `started` functions, whose values may be sent.
     """
     signatures: dict[ActorRef | SupervisorRef | FunctionRef, Scheme | Type] = {}
     for actor in typed.actors:
@@ -41,6 +44,20 @@ def entry_points(
 def wire_name(ref: ActorRef | SupervisorRef | FunctionRef) -> str:
     """Return the name that other nodes use for a function or actor."""
     return naming.wire_name(ref.module, ref.name)
+
+
+def is_entry_point(ref: Ref, f: Lowerer) -> TypeGuard[ActorRef | SupervisorRef | FunctionRef]:
+    """Return whether `ref` is an actor, a supervisor, or a function that is not a method."""
+    if isinstance(ref, FunctionRef):
+        return ref.name in f.module.effects.modules[ref.module].interface.functions
+    return isinstance(ref, ActorRef | SupervisorRef)
+
+
+def identity_of(f: Lowerer, ref: ActorRef | SupervisorRef | FunctionRef) -> Identity:
+    """Return the name, the arity and the printed types on which two nodes must agree."""
+    type_ = _type_of(f, ref)
+    result = show_result(type_) if isinstance(ref, FunctionRef) else ""
+    return wire_name(ref), ref.arity, show_signature(type_), result
 
 
 def entry_of(f: Lowerer, ref: ActorRef | SupervisorRef | FunctionRef) -> ast.expr:

@@ -39,6 +39,11 @@ class FunctionRef:
     name: str
     arity: int
 
+    @property
+    def unit(self) -> tuple[str, str, int]:
+        """The key that identifies this function's code in effect analysis."""
+        return (self.module, self.name, self.arity)
+
 
 @dataclass(frozen=True, slots=True)
 class ActorRef:

@@ -37,7 +37,7 @@ from meshrt.process.behaviours import subscriptions
 from meshrt.process.behaviours.supervisor import supervisor_state
 from meshrt.process.core import spawning
 from meshrt.process.core.entity_runtime import ENTITIES
-from meshrt.process.core.named_dictionaries import local_arguments
+from meshrt.process.core.function_references import UNIDENTIFIED, Identity, find_entry, reference_of
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, current
 from meshrt.process.core.run_state import RunLocal
@@ -215,20 +215,21 @@ def spawn(
     me: Process,
     where: str,
     linked: bool,
-    function: tuple[str, int, str],
-    entry: Callable[..., Any],
+    function: Callable[..., Any],
     args: tuple[Any, ...],
 ) -> Generator[Any, Any, Pid]:
-    """Spawn `function` (name, arity, signature) on the node `where`, and return its pid.
+    """Spawn a function value or an actor's value on the node `where`, and return its pid.
 
-    If `where` is this node, `entry` is spawned directly. Returns the null pid on failure. If
-    `linked` is true, `me` then receives an exit signal, as if the new process had crashed.
+    Returns the null pid on failure. If `linked` is true, `me` then receives an exit signal, as if
+    the new process had crashed.
     """
     node = _hosting_node("spawn a process on a node")
+    identity, args = _request(function, args)
     if where == self_name() and where:
-        local = local_arguments(entry, function[1], args)
-        assert not isinstance(local, str)
-        process = spawning.spawn_entry(entry, *local)
+        found = find_entry(*identity[:3], None, args)
+        if isinstance(found, str):
+            raise Panic(found)
+        process = spawning.spawn_entry(found[0], *found[1])
         if linked:
             me.link(process)
         return process
@@ -238,7 +239,8 @@ def spawn(
     session = node.cluster.sessions.find(where)
     if session is not None or _is_name(where):
         # A failed start is repeated. Only a link stops the first process if its reply was lost.
-        outcome = yield from node.spawn(me, where, linked or me in spawning.STARTED, function, args)
+        is_linked = linked or me in spawning.STARTED
+        outcome = yield from node.spawn(me, where, is_linked, identity[:3], args)
     else:
         node.report(f"spawn on `{where}` failed: not a node name such as `name@host:port`")
         outcome = NOCONNECTION
@@ -262,10 +264,10 @@ def call(
     me: Process,
     where: str,
     timeout: float | None,
-    function: tuple[str, int, str, str],
+    function: Callable[..., Any],
     args: tuple[Any, ...],
 ) -> Generator[Any, Any, Any]:
-    """Call `function` (name, arity, signature, result type) on the node `where`.
+    """Call a function value on the node `where`.
 
     Returns `Ok(value)`, or `Err` with one of the reasons listed in `state.calls`. `timeout` is in
     seconds, and None selects the node's default.
@@ -285,15 +287,26 @@ def call(
         if session is None:
             return Err(NOCONNECTION.text)
         seconds = max(0.0, end - _now())
-    reply: CallReply = yield from node.call_function(me, session, function, args, seconds)
+    identity, args = _request(function, args)
+    reply: CallReply = yield from node.call_function(me, session, identity, args, seconds)
     if reply.ok:
         return Ok(reply.value)
     if session is not None and isinstance(reply.value, str):
-        report_failed_call(function[0].removeprefix("Main."), reply.value[:1000])
+        report_failed_call(identity[0].removeprefix("Main."), reply.value[:1000])
     if session is not None and session.has_stopped and reply.text == NOCONNECTION.text:
         # Before its `Goodbye`, a node replies to each function that it has begun.
         return Err(STOPPING)
     return Err(reply.text)
+
+
+def _request(
+    function: Callable[..., Any], args: tuple[Any, ...]
+) -> tuple[Identity, tuple[Any, ...]]:
+    """Return the identity of `function`, and `args` with its bound values. Panics without one."""
+    reference = reference_of(function)
+    if reference is None:
+        raise Panic(f"cannot send {UNIDENTIFIED} to another node")
+    return reference[0], args + reference[1]
 
 
 def _reach(

@@ -56,7 +56,7 @@ from meshrt.cluster.remote.service_requests import DELIVERY, serve_delivery
 from meshrt.cluster.state import effects as do
 from meshrt.cluster.state.cluster import Cluster
 from meshrt.cluster.state.settings import Settings
-from meshrt.cluster.terms.primitives import PidTriple
+from meshrt.cluster.terms.primitives import PidTriple, describe_unknown
 from meshrt.cluster.wire import names
 from meshrt.cluster.wire.connection import TRACING
 from meshrt.cluster.wire.cookies import CookieFiles
@@ -82,6 +82,7 @@ from meshrt.values import Atom
 
 if TYPE_CHECKING:
     from meshrt.cluster.state.session import Session
+    from meshrt.cluster.terms.codec import TermCodec
     from meshrt.cluster.wire.ca_certificates import Contexts
     from meshrt.cluster.wire.codec import MessageCodec
     from meshrt.cluster.wire.connection import Connection, PeerInfo
@@ -190,6 +191,12 @@ class Node:
         assert self._wire is not None
         return self._wire.codec
 
+    @property
+    def client_terms(self) -> TermCodec:
+        """The started node's codec for the values of clients, which rejects functions."""
+        assert self._wire is not None and self._wire.tool_codec is not None
+        return self._wire.tool_codec.terms
+
     def pid(self, triple: PidTriple) -> Pid:
         """Convert a triple to a pid."""
         return triple_to_pid(triple, self)
@@ -217,6 +224,7 @@ class Node:
     async def _start(self, text: str, cookie: str, cookie_file: str) -> int:
         # These imports take 0.1 s, so only programs that start a node should pay for them.
         from meshrt.cluster.terms.codec import TermCodec
+        from meshrt.cluster.terms.functions import with_functions
         from meshrt.cluster.wire.codec import MessageCodec
         from meshrt.cluster.wire.cookie_watcher import CookieWatcher
         from meshrt.cluster.wire.dialling import HANDSHAKE_DEADLINE, TransportConfig, bind
@@ -252,7 +260,7 @@ class Node:
             return CANNOT_BIND
         if name.port == 0:
             name = name.with_port(listener.port)
-        codec = MessageCodec(TermCodec(lambda v: pid_to_triple(v, self.cluster), self.pid))
+        new_terms = partial(TermCodec, lambda v: pid_to_triple(v, self.cluster), self.pid)
         flags = TRACING if _IS_TRACING else 0
         identity = Identity(name.text, creation, cookie, flags, cluster=cluster_name)
         ticktime = self.cluster.settings.ticktime
@@ -260,7 +268,7 @@ class Node:
         self._wire = TransportConfig(
             identity,
             credentials,
-            codec,
+            MessageCodec(with_functions(new_terms())),
             self.report,
             HANDSHAKE_DEADLINE,
             write_timeout=ticktime,
@@ -268,6 +276,7 @@ class Node:
             client_context=context,
             certificates=certificates,
             cookie_watcher=CookieWatcher(files, Reporter()) if cookie_file else None,
+            tool_codec=MessageCodec(new_terms()),
         )
         self._listener = listener
         self._warn_if_weak(cookie)
@@ -501,18 +510,19 @@ class Node:
         """Fail the request or reply `message`, which contained the unknown type `name`."""
         for instrument in INSTRUMENTS:
             instrument.message_dropped(connection, message, name)
+        unknown = describe_unknown(name)
         if isinstance(message, Spawn):
-            text = f"unknown type {name} in an argument of {message.name}"
+            text = f"{unknown} in an argument of {message.name}"
             self.cluster.process_started(connection, message, None, text)
             self.flush()
         elif isinstance(message, Call):
-            reject_call(self, connection, message, f"unknown type {name} in an argument")
+            reject_call(self, connection, message, f"{unknown} in an argument")
         elif isinstance(message, Request):
             if message.request:
-                text = f"refused: unknown type {name} in an argument"
+                text = f"refused: {unknown} in an argument"
                 self.handle_call(connection, CallReply(message.request, False, None, text), 0)
         elif isinstance(message, CallReply) and (session := self.cluster.sessions.of(connection)):
-            text = f"refused: unknown type {name} in the result"
+            text = f"refused: {unknown} in the result"
             self._on_reply(session, CallReply(message.request, False, None, text))
 
     def connection_lost(self, connection: Connection, reason: str) -> None:

@@ -19,17 +19,16 @@ import trio
 from meshrt.cluster.remote.remote_pid import text_to_wire
 from meshrt.cluster.state.calls import INTERRUPTED, STOPPING
 from meshrt.cluster.state.effects import StartProcess
-from meshrt.cluster.state.spawns import find_function
 from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire.messages import Call, CallReply, Request, TracedCall, TracedRequest
 from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.job import owners
 from meshrt.process.behaviours.service import DeferredRequest, accept
-from meshrt.process.core.named_dictionaries import local_arguments
+from meshrt.process.core.function_references import find_entry
 from meshrt.process.core.process import Process, local
 from meshrt.process.core.reason import KILLED, NOPROC, PROGRAM_END, Reason
-from meshrt.process.core.spawning import FUNCTIONS, spawn, spawn_entry
+from meshrt.process.core.spawning import spawn, spawn_entry
 from meshrt.process.core.trio_call import exit_of
 from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS
 from meshrt.system.tracing_switch import is_tracing
@@ -129,16 +128,11 @@ def start_process(host: Host, effect: StartProcess) -> None:
     """Spawn a process for a peer. If requested, it is linked before it runs."""
     request = effect.spawn
     cluster = host.cluster
-    entry_point = find_function(FUNCTIONS, request.name, request.arity, request.signature)
-    arguments = (
-        entry_point
-        if isinstance(entry_point, str)
-        else local_arguments(entry_point, request.arity, request.args)
-    )
-    if isinstance(entry_point, str) or isinstance(arguments, str):
-        cluster.process_started(effect.connection, request, None, str(arguments))
+    found = find_entry(request.name, request.arity, request.signature, None, request.args)
+    if isinstance(found, str):
+        cluster.process_started(effect.connection, request, None, found)
         return
-    process = spawn_entry(entry_point, *arguments)
+    process = spawn_entry(found[0], *found[1])
     if request.linked:
         process.add_link(host.pid(request.requester))
         cluster.link_before_start(effect.connection, request, process.number)
@@ -150,15 +144,11 @@ def start_call(host: Host, connection: Connection | None, call: Call) -> None:
     if host.cluster.is_leaving and connection is not None:
         host.handle_call(connection, CallReply(call.request, False, None, STOPPING), 0)
         return
-    entry_point = find_function(FUNCTIONS, call.name, call.arity, call.signature, call.result)
-    arguments = (
-        entry_point
-        if isinstance(entry_point, str)
-        else local_arguments(entry_point, call.arity, call.args)
-    )
-    if isinstance(entry_point, str) or isinstance(arguments, str):
-        reject_call(host, connection, call, str(arguments))
+    found = find_entry(call.name, call.arity, call.signature, call.result, call.args)
+    if isinstance(found, str):
+        reject_call(host, connection, call, found)
         return
+    entry_point, arguments = found
     if _IS_TRACING and isinstance(call, TracedCall):
         entry_point = traced_function(call, entry_point)
     task = _CallTask(host, connection, call.request, 0)

@@ -7,7 +7,6 @@ that the link would have delivered. An unlinked process continues to run if the 
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -145,39 +144,3 @@ class SpawnRequests:
     def next_deadline(self) -> float | None:
         """Return the time at which `tick` must next run, or None."""
         return self._timeouts.next_deadline()
-
-
-def find_function(
-    functions: Mapping[tuple[str, int], tuple[Any, str, str]],
-    name: str,
-    arity: int,
-    signature: str,
-    result: str | None = None,
-) -> Any | str:
-    """Return the entry point of the function that a peer requests, or an error message.
-
-    `functions` maps (name, arity) to (entry point, parameter types, result type) for each function
-    that other nodes may start. The result type is compared only if `result` is given.
-    """
-    definition = functions.get((name, arity))
-    if definition is not None and definition[1] == signature and result in (None, definition[2]):
-        return definition[0]
-    requested_text = _format_signature(name, signature, result or "")
-    if definition is not None:
-        _, own_signature, own_result = definition
-        defined_text = _format_signature(
-            name, own_signature, own_result if result is not None else ""
-        )
-        return f"{requested_text} does not match the remote signature {defined_text}"
-    others = sorted(
-        name + known_signature
-        for (known_name, _), (_, known_signature, _) in functions.items()
-        if known_name == name
-    )
-    if others:
-        return f"{requested_text} does not match the remote signature {', '.join(others)}"
-    return f"undefined function {requested_text}"
-
-
-def _format_signature(name: str, signature: str, result: str) -> str:
-    return f"{name}{signature} -> {result}" if result else name + signature

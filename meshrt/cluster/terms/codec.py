@@ -17,6 +17,7 @@ PID       ``{-9: ["app@host:4000", creation, number]}``
 DECIMAL   ``{-10: "1.50"}``
 SQL       ``{-11: nil}``, ``{-11: ""}``, ``{-11: [data or type, text]}``: see `sql_strings`
 INSTANT   ``{-12: microseconds}``: a DateTime with sub-millisecond precision
+FUNCTION  ``{-13: [name, arity, types, result, bound]}``: only between nodes
 ========  ===========================================================================
 
 The name of a user-defined struct or variant has a suffix with a digest of its field types. Two
@@ -91,6 +92,7 @@ from meshrt.values.structs import (  # noqa: F401 - registers the types for deco
 from meshrt.values.unknown_fields import EXTENDED_CLASSES, ExtendedConstructor
 
 STRUCT, VARIANT, LIST, MAP, SET, QUEUE, RANGE, ATOM, PID, DECIMAL, SQL, INSTANT = range(-1, -13, -1)
+FUNCTION: Final = -13
 
 MAX_ARRAY: Final = 2048
 """The maximum number of items in a msgpack array or map."""
@@ -235,6 +237,10 @@ class TermCodec:
         A list must not have more than `MAX_ARRAY` items.
         """
         self._encoders[cls] = encoder
+
+    def register_decoder(self, tag: int, decoder: Callable[[list[tuple[Any, Any]]], Any]) -> None:
+        """Decode each map whose first key is `tag` by calling `decoder` with its pairs."""
+        self._decoders[tag] = decoder
 
     def pack(self, value: object) -> bytes:
         """Serialize a value. Raises `Unsendable`.

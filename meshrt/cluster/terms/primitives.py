@@ -36,3 +36,8 @@ class PidTriple:
     node: str
     creation: U32
     number: U64
+
+
+def describe_unknown(name: str) -> str:
+    """Return the phrase for a value of `TermCodec.unknown`, which is a type or a function."""
+    return f"unknown {name}" if name.startswith("function `") else f"unknown type {name}"

@@ -118,7 +118,8 @@ class TransportConfig:
     `credentials` is None for a client that never listens. `report_unauthenticated` logs events that
     unauthenticated peers can trigger. It has its own rate limit, so that they cannot suppress other
     log lines. If `certificates` or `cookie_watcher` is set, it supplies the TLS contexts or the
-    cookies for each new connection. `token_codec` replaces `codec` for a peer with a token.
+    cookies for each new connection. `token_codec` replaces `codec` for a peer with a token, and
+    `tool_codec` does for any other peer that is not a node.
     """
 
     identity: Identity
@@ -131,6 +132,7 @@ class TransportConfig:
     client_context: ssl.SSLContext | None = None
     certificates: Renewable[Contexts] | None = None
     cookie_watcher: CookieWatcher | None = None
+    tool_codec: MessageCodec | None = None
     token_codec: MessageCodec = field(
         default_factory=lambda: MessageCodec(PlainCodec(), max_received=MAX_TOKEN_MESSAGE)
     )
@@ -259,11 +261,12 @@ def _closing_unless_kept(sock: socket.socket) -> Iterator[_SocketOwner]:
 
 
 def _connection(wire: TransportConfig, stream: TlsStream, event: Established) -> TlsConnection:
+    codec = wire.tool_codec if wire.tool_codec and event.peer.is_tool else wire.codec
     connection = TlsConnection(
         stream,
         event.peer,
         event.reauthentication,
-        wire.codec if event.peer.claims is None else wire.token_codec,
+        codec if event.peer.claims is None else wire.token_codec,
         wire.report if event.peer.claims is None else wire.report_unauthenticated or wire.report,
         trailing=event.trailing,
         write_timeout=wire.write_timeout,

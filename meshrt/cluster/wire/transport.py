@@ -29,7 +29,7 @@ from typing import Final
 import trio
 from trio.lowlevel import ParkingLot
 
-from meshrt.cluster.terms.primitives import ProtocolError
+from meshrt.cluster.terms.primitives import ProtocolError, describe_unknown
 from meshrt.cluster.wire.codec import MessageCodec
 from meshrt.cluster.wire.connection import ConnectionOwner, PeerInfo
 from meshrt.cluster.wire.framing import FrameReader, FrameWriter
@@ -376,6 +376,6 @@ class TlsConnection:
     def _on_unknown(self, name: str, message: Message) -> None:
         if name not in self._unknown_types and len(self._unknown_types) < _DROPS_REPORTED:
             self._unknown_types.add(name)
-            self._report(f"message from {self.peer.name} dropped: unknown type {name}")
+            self._report(f"message from {self.peer.name} dropped: {describe_unknown(name)}")
         if self._owner is not None:
             self._owner.message_dropped(self, message, name)

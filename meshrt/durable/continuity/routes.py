@@ -20,6 +20,7 @@ from meshrt.cluster.state.effects import NOCONNECTION
 from meshrt.durable.continuity import http_codec
 from meshrt.durable.continuity.event_log import events_as_json, log_event
 from meshrt.process.cluster_functions import DECLARED
+from meshrt.process.core.function_references import identified
 from meshrt.process.core.reason import SHUTDOWN
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.spawning import FUNCTIONS, spawn
@@ -91,7 +92,7 @@ def _forward(
             # The node has begun to stop while an earlier one was being tried.
             continue
         arguments = (handler, node == local_node, values)
-        reply = yield from api.call(me, node, max(deadline - monotonic(), 0), _FUNCTION, arguments)
+        reply = yield from api.call(me, node, max(deadline - monotonic(), 0), _handle, arguments)
         if reply.__class__ is Ok and reply._0:
             return http_codec.response_of(reply._0, key)
         if reply.__class__ is Ok or reply._0 == STOPPING:
@@ -120,7 +121,7 @@ def _handle(me: Process, handler: str, is_local: bool, values: Any) -> Generator
 
 def start() -> None:
     """Offer the handlers of this node's servers from now on. Call this when the node starts."""
-    FUNCTIONS[_FUNCTION[:2]] = (_handle, *_FUNCTION[2:])
+    FUNCTIONS[_FUNCTION[:2]] = (identified(_handle, _FUNCTION), *_FUNCTION[2:])
     QUERY_HANDLERS["diagnostics"] = events_as_json
     # The names from an earlier start contain the node's earlier name.
     while _offers:

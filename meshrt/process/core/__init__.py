@@ -17,6 +17,7 @@ suspending      function values that may suspend
 sendable        run-time checks of messages
 message_types   the types of the messages that Python code reads
 named_dictionaries the dictionaries of generic code in messages to other nodes
+function_references the identities of function values for other nodes
 scheduler       the run queue and the scheduler's state
 timers          the timer heap
 carrier         the pooled Trio tasks that run processes

@@ -12,6 +12,16 @@ def call_plain(_process: object, function: Callable[..., Any], *arguments: Any) 
     return function(*arguments)
 
 
+def adapted_function(entry: Callable[..., Any]) -> Callable[..., Any]:
+    """Return the function for an entry point of `FUNCTIONS`.
+
+    That of a non-suspending function is a generated lambda, which only drops the process.
+    """
+    if entry.__name__ != "<lambda>":
+        return entry
+    return entry.__globals__.get(entry.__code__.co_names[0], entry)  # type: ignore[no-any-return]
+
+
 def code_of(entry: Callable[..., Any], arguments: tuple[Any, ...]) -> CodeType | None:
     """Return the Mesh code object that a process with this entry point and these arguments runs.
 

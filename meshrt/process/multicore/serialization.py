@@ -146,7 +146,7 @@ def reduce_closure(function: FunctionType) -> Any:
         0 if cells is None else len(cells),
     )
     captured = [cell.cell_contents for cell in cells or ()]
-    state = captured, function.__defaults__, function.__kwdefaults__
+    state = captured, function.__defaults__, function.__kwdefaults__, vars(function)
     return _new_function, arguments, state, None, None, _complete_function
 
 
@@ -192,8 +192,8 @@ def _new_function(marshalled_code: bytes, module: str, cells: int) -> FunctionTy
 
 
 def _complete_function(function: FunctionType, state: tuple[Any, ...]) -> None:
-    """Set the captured values and the default arguments of a deserialized function."""
-    captured, function.__defaults__, function.__kwdefaults__ = state
+    """Set the captured values, default arguments and attributes of a deserialized function."""
+    captured, function.__defaults__, function.__kwdefaults__, function.__dict__ = state
     for cell, value in zip(function.__closure__ or (), captured, strict=True):
         cell.cell_contents = value
 

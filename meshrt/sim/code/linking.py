@@ -113,13 +113,10 @@ def _definitions(isolate: Isolate) -> dict[_Key, _Definition]:
             if description := _describe(value):
                 definitions[description[0]] = _Definition(value, description[1])
     functions = isolate.modules["meshrt.process.core.spawning"].FUNCTIONS
+    adapted_function = isolate.modules["meshrt.process.core.entry_points"].adapted_function
     for (name, arity), (entry, parameters, result) in functions.items():
-        function = entry
-        if entry.__name__ == "<lambda>":
-            # This adapter only drops the process.
-            function = entry.__globals__.get(entry.__code__.co_names[0], entry)
         signature = f"{parameters} -> {result}" if result else parameters
-        definitions["function", name, arity] = _Definition(function, signature)
+        definitions["function", name, arity] = _Definition(adapted_function(entry), signature)
     return definitions
 
 

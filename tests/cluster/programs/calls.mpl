@@ -94,15 +94,15 @@ actor client(other :: String, silent :: String) do
 end
 
 fn unsendable(other :: String) -> String do
-  let job = Job.async(fn -> Node.call(other, keeps, Full(fn -> 1 end)) end)
+  let job = Job.async(fn -> Node.call(other, keeps, Full(~r/a/)) end)
   case Job.await(job) do
     Ok(_) -> "sent"
     Err(text) -> text
   end
 end
 
-# A type that hides an unsendable function from the type checker.
+# A type that hides an unsendable value from the type checker.
 type Box do
-  Full(Fun() -> Int)
+  Full(Regex)
   Empty
 end

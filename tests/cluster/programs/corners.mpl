@@ -76,7 +76,7 @@ end
 
 # A type that hides an unsendable function from the type checker.
 type Box do
-  Full(Fun() -> Int)
+  Full(Regex)
 end
 
 fn main() do
@@ -114,7 +114,7 @@ fn watch_again(others :: List<String>) do
 end
 
 actor careless(hub :: Pid) do
-  Timer.send_after(hub, 1, Full(fn -> 1 end))
+  Timer.send_after(hub, 1, Full(~r/a/))
 end
 
 fn begin() do

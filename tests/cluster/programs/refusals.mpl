@@ -13,8 +13,8 @@ service Store do
     0
   end
 
-  call Apply(f :: Fun(Int) -> Int) :: Int do |n|
-    (n + 1, f(n))
+  call Apply(pattern :: Regex) :: Int do |n|
+    (n + 1, n)
   end
 
   call Length(text :: String) :: Int do |n|
@@ -97,7 +97,7 @@ actor client(other :: String) do
       (:down, _, _, reason) -> println("${label}: ${reason}")
     end
   end
-  try("function", fn -> println("${Store.apply(store, fn n -> n + 1 end)}") end)
+  try("unsendable", fn -> println("${Store.apply(store, ~r/a/)}") end)
   try("long argument", fn -> println("${Store.length(store, doubled("x", 67108864))}") end)
   try("no service", fn -> println("${Store.calls(Global.whereis("bystander"))}") end)
   try("argument", fn -> println("${Store.weigh(store, Item { weight: 1 })}") end)

@@ -26,7 +26,7 @@ fn send_row(to :: Pid) do
   for n in 5..8 do
     send(to, (n, "after"))
   end
-  send(to, fn x -> x + 1 end)
+  send(to, ~r/a/)
   send(to, (9, "too late"))
 end
 

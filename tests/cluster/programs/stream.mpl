@@ -52,7 +52,7 @@ actor sender_of_a_function() do
   let to = receive do
     pid -> pid
   end
-  send(to, fn x -> x + 1 end)
+  send(to, ~r/a/)
   println("not reached")
 end
 

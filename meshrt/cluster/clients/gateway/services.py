@@ -157,7 +157,7 @@ def _subscribe(me: Process, connection: Connection, request: ClientRequest) -> S
 
     def forward(message: object) -> None:
         try:
-            emit(node.codec.terms.pack(message))
+            emit(node.client_terms.pack(message))
         except Exception as error:
             emit(unsendable_message(error))
 
@@ -202,7 +202,7 @@ def _decode(request: ClientRequest, data: bytes) -> Any:
     from meshrt.cluster.terms.codec import UnknownType
 
     try:
-        return _node().codec.terms.decode(data)
+        return _node().client_terms.decode(data)
     except UnknownType as error:
         failure = service_requests.incompatible(f"the node does not know the type {error.name}")
         raise RequestFailed(INCOMPATIBLE, failure.text) from None
@@ -212,7 +212,7 @@ def _decode(request: ClientRequest, data: bytes) -> Any:
 
 def _encode(value: object) -> bytes:
     try:
-        data: bytes = _node().codec.terms.pack(value)
+        data: bytes = _node().client_terms.pack(value)
     except Exception as error:
         raise RequestFailed(PANICKED, f"exit: {unsendable_message(error)}") from None
     return data

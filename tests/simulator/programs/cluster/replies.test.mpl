@@ -9,8 +9,8 @@ service Holder do
     held.append(reply)
   end
 
-  call Unsendable() :: Fun() -> Int do |held, reply|
-    send(reply, fn -> 1 end)
+  call Unsendable() :: Regex do |held, reply|
+    send(reply, ~r/a/)
     held
   end
 
@@ -159,8 +159,8 @@ test("a call fails if its reply cannot be sent or the mailbox is full") do
   cluster(fn ->
     on("b", fn ->
       let holder = remote_holder()
-      let outcome = Service.attempt(fn -> Holder.unsendable(holder)() end)
-      assert("${outcome}".contains("cannot send a function"))
+      let outcome = Service.attempt(fn -> Holder.unsendable(holder) end)
+      assert("${outcome}".contains("cannot send a value of type Regex"))
       Holder.jam(holder)
       Timer.sleep(500)
       assert_eq(Service.attempt(fn -> Holder.hold(holder, timeout: 500) end), Err(Timeout))

@@ -10,6 +10,7 @@ import pytest
 from meshrt.cluster.node import api
 from meshrt.cluster.node.driver import Node
 from meshrt.cluster.wire.messages import Spawn, SpawnReply
+from meshrt.process.core.function_references import identified
 from meshrt.process.core.process import NULL_PID, Process
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.system_messages import EXIT
@@ -25,7 +26,7 @@ def test_caller_receives_one_exit_signal(failure: str, traps_exits: bool) -> Non
 
     def caller(me: Process) -> Steps:
         me.trap_exit = traps_exits
-        pid = yield from api.spawn(me, where, True, ("f", 0, "()"), caller, ())
+        pid = yield from api.spawn(me, where, True, identified(caller, ("f", 0, "()", "")), ())
         results.extend([pid, *me.mailbox, *me.links])
 
     def test(me: Process, node: Node, _hung: Line, peer: Any) -> Steps:

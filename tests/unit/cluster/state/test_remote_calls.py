@@ -9,7 +9,7 @@ import pytest
 from meshrt.cluster.node import api
 from meshrt.cluster.state import effects as do
 from meshrt.cluster.wire.messages import Call, CallReply, Request, Send
-from meshrt.process.core.named_dictionaries import with_names
+from meshrt.process.core.function_references import identified
 from meshrt.process.core.process import Process
 from meshrt.process.core.spawning import spawn
 from tests.unit.cluster.state.node_lab import CREATION, NAME, FakeConnection, Lab
@@ -137,7 +137,8 @@ def test_call_has_the_types_of_messages() -> None:
     expected = (1, ((key, ("value", "DateTime")),))
 
     def test(me: Process, _node: object, _hung: Line, peer: Line) -> Steps:
-        spawn(api.call, peer.peer.name, 60, FUNCTION, with_names((1,), (key,), "DateTime"))
+        function = identified(lambda _: "", FUNCTION, (), (key,), "DateTime")
+        spawn(api.call, peer.peer.name, 60, function, (1,))
         while not any(isinstance(sent, Call) for sent in peer.sent):
             yield me.yield_turn()
         assert [sent.args for sent in peer.sent if isinstance(sent, Call)] == [expected]

@@ -6,7 +6,6 @@ import pytest
 
 from meshrt.cluster.state import effects as do
 from meshrt.cluster.state.effects import NOCONNECTION
-from meshrt.cluster.state.spawns import find_function
 from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire.messages import Exit, Spawn, SpawnReply, WireReason
 from tests.unit.cluster.state.node_lab import SETTINGS, FakeConnection, Lab
@@ -134,32 +133,3 @@ def test_spawn_with_a_forged_requester_is_rejected() -> None:
         assert lab.sent(SpawnReply) == [
             SpawnReply(3, False, 0, "the requester is on a different node")
         ]
-
-
-def test_signature_mismatch_error_shows_both_signatures() -> None:
-    entry = object()
-    functions = {
-        ("worker", 1): (entry, "(Int)", "String"),
-        ("worker", 2): (entry, "(Int, Int)", ""),
-    }
-    assert find_function(functions, "worker", 1, "(Int)") is entry
-    assert find_function(functions, "worker", 1, "(String)") == (
-        "worker(String) does not match the remote signature worker(Int)"
-    )
-    assert find_function(functions, "worker", 3, "(Int, Int, Int)") == (
-        "worker(Int, Int, Int) does not match the remote signature worker(Int), worker(Int, Int)"
-    )
-    assert find_function(functions, "other", 0, "()") == "undefined function other()"
-
-
-def test_return_type_is_checked_when_the_request_specifies_one() -> None:
-    entry = object()
-    functions = {("work", 1): (entry, "(Int)", "String"), ("actor", 0): (entry, "()", "")}
-    assert find_function(functions, "work", 1, "(Int)", "String") is entry
-    assert find_function(functions, "work", 1, "(Int)", "Int") == (
-        "work(Int) -> Int does not match the remote signature work(Int) -> String"
-    )
-    assert find_function(functions, "actor", 0, "()", "()") == (
-        "actor() -> () does not match the remote signature actor()"
-    )
-    assert find_function(functions, "other", 0, "()", "()") == "undefined function other() -> ()"
