@@ -7,7 +7,7 @@ the Arrow columnar format, and its `Message.fbs` for the positions of the fields
 
 from __future__ import annotations
 
-from struct import iter_unpack, unpack_from
+from struct import unpack_from
 
 _CONTINUATION = b"\xff\xff\xff\xff"
 _END = _CONTINUATION + bytes(4)
@@ -39,11 +39,13 @@ def check_stream(data: bytes) -> None:
         if b"arrow.py_extension_type" in metadata:
             raise ValueError("the Arrow stream has a pickled type")
         kind, size = _scalar(metadata, message, 1, "B"), _scalar(metadata, message, 3, "<Q")
-        if kind != _SCHEMA:
-            batch = _follow(metadata, _field(metadata, message, 2))
-            if kind == _DICTIONARY_BATCH:
-                batch = _follow(metadata, _field(metadata, batch, 1))
-            values += _check_batch(metadata, batch, size)
+        header = _follow(metadata, _field(metadata, message, 2))
+        if kind == _DICTIONARY_BATCH:
+            header = _follow(metadata, _field(metadata, header, 1))
+        if kind == _SCHEMA:
+            _check_schema(metadata, header)
+        else:
+            values += _check_batch(metadata, header, size)
         at = start + len(metadata) + size
     if data[at:] != _END:
         raise ValueError("the Arrow stream is truncated, or has bytes that belong to no message")
@@ -51,13 +53,23 @@ def check_stream(data: bytes) -> None:
         raise ValueError(f"the Arrow stream has {values} values in only {len(data)} bytes")
 
 
+def _check_schema(metadata: bytes, schema: int) -> None:
+    """Limit the depth and the number of fields, which polars reads by unbounded recursion."""
+    fields = [(at, 1) for at in _vector(metadata, schema, 1, 4)]
+    for at, depth in fields:
+        children = _vector(metadata, _follow(metadata, at), 5, 4)
+        if depth > 64 or len(fields) + len(children) > len(metadata) // 8:
+            raise ValueError("the schema of the Arrow stream is nested too deeply")
+        fields += [(child, depth + 1) for child in children]
+
+
 def _check_batch(metadata: bytes, batch: int, size: int) -> int:
     """Check a record batch whose body has `size` bytes, and return the number of its values."""
     if _field(metadata, batch, 3):
         raise ValueError("the Arrow stream is compressed")
-    if sum(length for _offset, length in _pairs(metadata, batch, 2)) > size:
+    if sum(_read(metadata, "<Q", at + 8) for at in _vector(metadata, batch, 2, 16)) > size:
         raise ValueError("the buffers of the Arrow stream exceed their message")
-    return sum(length for length, _nulls in _pairs(metadata, batch, 1))
+    return sum(_read(metadata, "<Q", at) for at in _vector(metadata, batch, 1, 16))
 
 
 # ---------------------------------------------------------------- FlatBuffers
@@ -83,9 +95,11 @@ def _scalar(data: bytes, table: int, number: int, form: str) -> int:
     return at and _read(data, form, at)
 
 
-def _pairs(data: bytes, table: int, number: int) -> list[tuple[int, int]]:
-    """Return a field that is a vector of structs with two 64-bit integers."""
+def _vector(data: bytes, table: int, number: int, item_size: int) -> range:
+    """Return the positions of the items of a field that is a vector."""
     if not (at := _field(data, table, number)):
-        return []
+        return range(0)
     start = _follow(data, at) + 4
-    return [*iter_unpack("<QQ", data[start : start + 16 * _read(data, "<I", start - 4)])]
+    stop = start + item_size * _read(data, "<I", start - 4)
+    # The readers reject a vector that is longer than its message.
+    return range(start, min(stop, len(data)), item_size)

@@ -21,13 +21,14 @@ def encode(frame: Any) -> bytes:
     if frequency := getattr(frame.index, "freqstr", None):
         table = table.replace_schema_metadata(table.schema.metadata | {_FREQUENCY: frequency})
     data = arrow_table.encode(table)
-    copy = decode(data)
     try:
-        pd.testing.assert_frame_equal(frame, copy, check_exact=True)
-    except AssertionError as difference:
-        raise ValueError(f"Arrow would change it: {' '.join(str(difference).split())}") from None
-    if _objects(frame) != _objects(copy):
-        raise ValueError("Arrow would change its `attrs`, or the values of an `object` column")
+        copy = decode(data)
+        pd.testing.assert_frame_equal(frame.iloc[:0], copy.iloc[:0])
+    except (AssertionError, TypeError) as failure:
+        reason = " ".join(str(failure).split())
+        raise ValueError(f"Arrow cannot restore the frame's labels or dtypes: {reason}") from None
+    if _objects(frame) != _objects(copy) or not frame.equals(copy):
+        raise ValueError("Arrow would change the frame's `attrs` or values, such as its lists")
     return data
 
 
