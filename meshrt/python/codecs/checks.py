@@ -1,4 +1,4 @@
-"""Validation of the values that codecs encode, and of the Arrow streams that they decode.
+"""Validation of the values that codecs encode, and of the data that they decode.
 
 Arrow's readers decompress and allocate whatever a stream announces, and have no limit for that. The
 announced sizes are therefore checked first. See "Serialization and Interprocess Communication" in
@@ -7,6 +7,7 @@ the Arrow columnar format, and its `Message.fbs` for the positions of the fields
 
 from __future__ import annotations
 
+import re
 from struct import unpack_from
 
 _CONTINUATION = b"\xff\xff\xff\xff"
@@ -17,12 +18,20 @@ _SCHEMA, _DICTIONARY_BATCH = 1, 2
 # A value takes at least one bit, except in a column without buffers, such as one of nulls.
 _FREE_VALUES = 2**24
 
+_INVALID_UNIT = re.compile(r"(?:[Mm]8|datetime64|timedelta64)\[(?!(?:[1-9]\d{0,8})?[A-Za-z]+[\],])")
+
 
 def check_class(value: object, cls: type) -> None:
     """Raise ValueError for an instance of a subclass, which would be decoded as `cls`."""
     if type(value) is not cls:
         name = type(value).__name__
         raise ValueError(f"`{name}` is a subclass. Convert it to a plain `{cls.__name__}`")
+
+
+def check_time_units(header: object) -> None:
+    """Raise ValueError for a dtype such as `M8[s/0]`, whose division by zero crashes NumPy."""
+    if _INVALID_UNIT.search(repr(header)):
+        raise ValueError("a dtype has an invalid time unit")
 
 
 def check_stream(data: bytes) -> None:

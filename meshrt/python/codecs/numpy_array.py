@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from ast import literal_eval
 from io import BytesIO
 from math import prod
@@ -11,10 +10,7 @@ from typing import Any
 import numpy as np
 from numpy.lib import format as npy
 
-from meshrt.python.codecs.checks import check_class
-
-# NumPy divides by the numbers in a time unit such as `M8[s/0]`, which kills the OS process.
-_INVALID_UNIT = re.compile(r"(?:[Mm]8|datetime64|timedelta64)\[(?!(?:[1-9]\d{0,8})?[A-Za-z]+\])")
+from meshrt.python.codecs.checks import check_class, check_time_units
 
 
 def encode(array: np.ndarray[Any, Any]) -> bytes:
@@ -35,8 +31,9 @@ def decode(data: bytes) -> np.ndarray[Any, Any]:
     if npy.read_magic(file) != (1, 0):
         raise ValueError("the data does not have version 1.0 of NPY")
     header = data[10 : 10 + int.from_bytes(data[8:10], "little")].decode("latin-1")
-    if len(header) > 10_000 or _INVALID_UNIT.search(repr(literal_eval(header))):
-        raise ValueError("the NPY header has more than 10,000 bytes, or an invalid time unit")
+    if len(header) > 10_000:
+        raise ValueError("the NPY header has more than 10,000 bytes")
+    check_time_units(literal_eval(header))
     shape, is_fortran, dtype = npy.read_array_header_1_0(file)
     _check_dtype(dtype)
     if prod(shape) * dtype.itemsize != len(data) - file.tell():

@@ -8,7 +8,7 @@ import pandas as pd
 import pyarrow as pa
 
 from meshrt.python.codecs import arrow_table
-from meshrt.python.codecs.checks import check_class
+from meshrt.python.codecs.checks import check_class, check_time_units
 
 # pyarrow does not record the frequency of a time index.
 _FREQUENCY = b"mesh.frequency"
@@ -35,6 +35,7 @@ def encode(frame: Any) -> bytes:
 def decode(data: bytes) -> Any:
     """Return a new frame, which has a copy of the columns that pandas keeps in NumPy arrays."""
     table = arrow_table.decode(data)
+    check_time_units(table.schema.pandas_metadata)
     frame = table.to_pandas(use_threads=False)
     if frequency := (table.schema.metadata or {}).get(_FREQUENCY):
         return frame.set_axis(type(frame.index)(frame.index, freq=frequency.decode()))
