@@ -147,6 +147,8 @@ def rename_advice(
     old: Definition, new: Definition, kind: str, others: Sequence[Definition] = ()
 ) -> str:
     """Return the attributes that resolve an apparent rename of `old` to `new` or to `others`."""
+    if old.stored_name.startswith("data:"):
+        return "restore the class and the codec of the `:data` type, and declare a second type"
     advice = f'write `@stored("{old.stored_name}")` on `{short_name(new.source_name)}`'
     if others:
         listed = " or ".join(f"`{short_name(other.source_name)}`" for other in others)
