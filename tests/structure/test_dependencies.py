@@ -33,8 +33,10 @@ DISTRIBUTIONS = {
     "re2": "google-re2",
 }
 
-# A plug-in runs only when its host loads it, so the host need not be declared.
+# A plug-in runs only when its host loads it, so the host need not be declared. A codec runs only
+# for a program that uses its library.
 PLUGINS_BY_HOST = {
+    **dict.fromkeys(("numpy", "pandas", "polars", "pyarrow"), "meshrt.python.codecs."),
     "pydantic_core": "meshrt.python.conversion.pydantic_schema",
     "pygments": "meshc.tools.highlighting.pygments_lexer",
     "pytest": "meshc.pytest_plugin.",

@@ -1,0 +1,141 @@
+"""The cases of test_codecs.py that import NumPy, pyarrow, pandas and polars."""
+
+from __future__ import annotations
+
+import io
+import subprocess
+import sys
+from decimal import Decimal
+from importlib import import_module
+from struct import pack
+from typing import Any
+
+import pytest
+
+
+def codec_and_value(name: str, expression: str) -> tuple[Any, Any]:
+    packages = {"np": "numpy", "pa": "pyarrow", "pd": "pandas", "pl": "polars"}
+    scope = {alias: import_module(package) for alias, package in packages.items()}
+    value = eval(expression, {"Decimal": Decimal, **scope})
+    return import_module(f"meshrt.python.codecs.{name}"), value
+
+
+@pytest.mark.parametrize(
+    "expression",
+    [
+        "np.arange(24).reshape(2, 3, 4).T",
+        "np.arange(24).reshape(2, 3, 4).T[::2, ::-1]",
+        "np.array(1.5)",
+        "np.zeros((0, 3))",
+        "np.arange(3, dtype='>i2')",
+        "np.array([(1, 2.5)], [('id', 'i1'), ('speed [km/h]', 'f8')])",
+        "np.array(['2020-01-01'], 'M8[10s]')",
+    ],
+)
+def test_array_is_npy_and_is_decoded_without_a_copy(expression: str) -> None:
+    codec, array = codec_and_value("numpy_array", expression)
+    numpy, data = sys.modules["numpy"], codec.encode(array)
+    decoded = codec.decode(data)
+    numpy.testing.assert_array_equal(decoded, array, strict=True)
+    numpy.testing.assert_array_equal(numpy.load(io.BytesIO(data)), array, strict=True)
+    assert (decoded.base is data, decoded.flags.writeable) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("name", "expression"),
+    [
+        ("arrow_table", "pa.table({'a': [[1], None], 'b': pa.array('xy').dictionary_encode()})"),
+        ("pandas_frame", "pd.DataFrame({'a': ['x', None]}, pd.date_range('2020', periods=2))"),
+        ("pandas_frame", "pd.DataFrame({'a': [1], 'b': 2.5, 'c': 'x'}).set_index(['a', 'c'])"),
+        ("polars_frame", "pl.DataFrame({'a': [{'x': [1]}, None], 'b': ['x' * 30, None]})"),
+    ],
+)
+def test_frame_is_restored_exactly(name: str, expression: str) -> None:
+    codec, frame = codec_and_value(name, expression)
+    decoded = codec.decode(codec.encode(frame))
+    assert decoded.equals(frame)
+    assert repr(getattr(decoded, "index", None)) == repr(getattr(frame, "index", None))
+
+
+@pytest.mark.filterwarnings("ignore:The DataFrame has column names of mixed type")
+@pytest.mark.parametrize(
+    ("name", "expression", "problem"),
+    [
+        ("numpy_array", "np.array([{}])", "not plain data"),
+        ("numpy_array", "np.ma.array([1])", "subclass"),
+        ("pandas_frame", "pd.DataFrame([[1, 2]], columns=['a', 'a'])", "Duplicate"),
+        ("pandas_frame", "pd.DataFrame({1: [1], 'a': [2]})", "labels or dtypes"),
+        ("pandas_frame", "pd.DataFrame({'a': [1, 2.5]}, dtype=object)", "labels or dtypes"),
+        ("pandas_frame", "pd.DataFrame({'a': [Decimal('1.5'), Decimal('1.25')]})", "would change"),
+        ("polars_frame", "pl.DataFrame({'a': [object()]})", "holds Python objects"),
+    ],
+)
+def test_value_that_would_change_is_rejected(name: str, expression: str, problem: str) -> None:
+    codec, value = codec_and_value(name, expression)
+    with pytest.raises(ValueError, match=problem):
+        codec.encode(value)
+
+
+@pytest.mark.parametrize(
+    ("descr", "shape", "problem"),
+    [
+        ("O", "(1,)", "not plain data"),
+        ("V0", "(10000000000000,)", "not plain data"),
+        ("i8", "(10000000000000,)", "does not match"),
+        ("i4", "(1,)", "does not match"),
+        ("i8", "(-1,)", "does not match"),
+        ("M8[0s]", "(1,)", "invalid time unit"),
+        (r"M8[s\x2f0]", "(1,)", "invalid time unit"),
+    ],
+)
+def test_hostile_npy_header_is_rejected(descr: str, shape: str, problem: str) -> None:
+    codec, _ = codec_and_value("numpy_array", "None")
+    header = f"{{'descr': '{descr}', 'fortran_order': False, 'shape': {shape}}}\n".encode()
+    with pytest.raises(ValueError, match=problem):
+        codec.decode(b"\x93NUMPY\1\0" + pack("<H", len(header)) + header + bytes(8))
+
+
+@pytest.mark.parametrize("name", ["arrow_table", "pandas_frame", "polars_frame"])
+def test_offset_beyond_its_buffer_is_rejected(name: str) -> None:
+    arrow, table = codec_and_value("arrow_table", "pa.table({'a': ['abc', 'de']})")
+    data = arrow.encode(table).replace(pack("<3i", 0, 3, 5), pack("<3i", 0, 2**30, 5))
+    with pytest.raises(Exception, match=r"(?i)offset"):
+        import_module(f"meshrt.python.codecs.{name}").decode(data)
+
+
+def test_hostile_dtype_in_the_metadata_of_pandas_is_rejected() -> None:
+    codec, frame = codec_and_value("pandas_frame", "pd.DataFrame({'a': np.zeros(1, 'M8[ms]')})")
+    with pytest.raises(ValueError, match="invalid time unit"):
+        codec.decode(codec.encode(frame).replace(b'"datetime64[ms]"', b'"M8[s/0]"       '))
+
+
+FUZZER = """
+import importlib, random, sys
+
+codec, valid = importlib.import_module(sys.argv[1]), sys.stdin.buffer.read()
+for seed in range(1500):
+    choices, data = random.Random(seed), bytearray(valid)
+    for _ in range(choices.randint(1, 3)):
+        data[choices.randrange(len(data))] = choices.choice(b"\\0\\1\\x7f\\x80\\xff09-/O")
+    try:
+        codec.encode(codec.decode(bytes(data)))
+    except Exception:
+        pass
+"""
+
+
+@pytest.mark.parametrize(
+    ("name", "expression"),
+    [
+        ("numpy_array", "np.zeros(2, 'i1,(2,)M8[10s],U2')"),
+        ("arrow_table", "pa.table({'a': [['x'], None], 'b': pa.array('xy').dictionary_encode()})"),
+        ("polars_frame", "pl.DataFrame({'a': [{'x': [1]}, None], 'b': ['x' * 30, None]})"),
+    ],
+)
+def test_mutated_data_raises_only_exceptions(name: str, expression: str) -> None:
+    codec, value = codec_and_value(name, expression)
+    command = [sys.executable, "-c", FUZZER, codec.__name__]
+    done = subprocess.run(
+        command, input=codec.encode(value), capture_output=True, timeout=120, check=False
+    )
+    assert done.returncode == 0, done.stderr[-2000:]
