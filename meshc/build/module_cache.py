@@ -10,7 +10,7 @@ from collections.abc import Hashable
 from types import CodeType
 
 from meshc.diagnostics.diagnostic import Diagnostic
-from meshc.effects import Effects
+from meshc.effects import Effects, NodeBuild
 from meshc.modules.project import Parsed
 from meshc.syntax.tree import Module, Node
 from meshc.syntax.walk import children
@@ -21,10 +21,12 @@ class ModuleCache:
     """The parsed, type-checked and compiled forms of non-entry modules.
 
     Compiled code also depends on the rest of the program. The key of `codes` therefore includes the
-    result of `whole_program_key` and the disabled optimizer passes.
+    result of `whole_program_key` and the disabled optimizer passes. `node` is the build of the node
+    that will run the code. Its modules get no code.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, node: NodeBuild | None = None) -> None:
+        self.node = node
         self.parsed: Parsed = {}
         self.checked: dict[Module, tuple[TypedModule, list[Diagnostic]]] = {}
         self.codes: dict[tuple[TypedModule, Hashable, frozenset[str]], CodeType] = {}

@@ -5,7 +5,7 @@ analysis           propagates these facts over the call graph
 python_placement   decides which Python calls run in worker processes
 """
 
-from meshc.effects.analysis import Effects, analyse, bound_to_processes
+from meshc.effects.analysis import Effects, NodeBuild, analyse, bound_to_processes
 from meshc.effects.facts import Unit
 
-__all__ = ["Effects", "Unit", "analyse", "bound_to_processes"]
+__all__ = ["Effects", "NodeBuild", "Unit", "analyse", "bound_to_processes"]

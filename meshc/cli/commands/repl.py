@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import argparse
 import os
-import secrets
 import signal
 import sys
 from collections.abc import Generator
@@ -102,13 +101,8 @@ def repl(options: argparse.Namespace) -> int:
             raise ProjectError(f"'{path}' does not exist")
         project = None if is_file or root is None else discover(root, packages=False)
         python = None if project is None else python_setup(project)
-        session = Session(files(), secrets.randbits(40) if options.node else 0)
-        remote_evaluator = (
-            None
-            if options.node is None
-            else RemoteEvaluator(options.node, cookie_source(options, options.node))
-        )
-    except (ProjectError, NoCookie) as error:
+        session = Session(files())
+    except ProjectError as error:
         return reporter.failure(str(error))
     show_values_by_default()
     install(package_code({PYTHON_ATTRIBUTE: python}))
@@ -122,17 +116,16 @@ def repl(options: argparse.Namespace) -> int:
     local_evaluator = LocalEvaluator()
     lines = lines_for(lambda before: complete(shell.session, before))
 
-    async def connect_to_node(node: str) -> Backend:
+    async def connect_to_node(node: str) -> tuple[Session, Backend]:
         try:
             machine = RemoteEvaluator(node, cookie_source(options, node))
-            await machine.open()
+            return Session(files(), await machine.open()), machine
         except (AdminRequestError, NoCookie) as error:
             raise ProjectError(str(error)) from None
-        return machine
 
     shell = Shell(
         session,
-        remote_evaluator or local_evaluator,
+        local_evaluator,
         lines,
         color=reporter.color,
         files=files,
@@ -144,10 +137,10 @@ def repl(options: argparse.Namespace) -> int:
 
     async def console() -> None:
         nonlocal status
-        if remote_evaluator is not None:
+        if options.node is not None:
             try:
-                await remote_evaluator.open()
-            except AdminRequestError as error:
+                await shell.connect(options.node)
+            except ProjectError as error:
                 status = reporter.failure(str(error))
                 scheduler.hooks.end(status)
                 return

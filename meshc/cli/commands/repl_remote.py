@@ -10,6 +10,7 @@ from typing import Any
 
 import trio
 
+from meshc.effects import NodeBuild
 from meshrt.cluster.admin.admin_client import AdminRequestError, request
 from meshrt.cluster.repl.evaluation import Job, Outcome
 from meshrt.cluster.repl.remote import pack_job
@@ -30,13 +31,13 @@ class RemoteEvaluator:
         self._cookie = cookie
         self._name = secrets.token_hex(4)
 
-    async def open(self) -> None:
-        """Open the remote session. Raises `AdminRequestError`."""
+    async def open(self) -> NodeBuild:
+        """Open the remote session, and return the node's build. Raises `AdminRequestError`."""
         try:
             user = f"{getpass.getuser()}@{socket.gethostname()}"
         except (KeyError, OSError):
             user = socket.gethostname()
-        await self._request("open", user)
+        return NodeBuild(*await self._request("open", user))
 
     async def run(self, job: Job, text: str) -> Outcome:
         """Evaluate a compiled input on the node, and print its output locally."""

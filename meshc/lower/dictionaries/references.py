@@ -247,7 +247,9 @@ def _methods(f: Lowerer, dictionary: Dictionary) -> ast.expr:
     for name, method in instance.methods.items():
         # A lambda reads its dictionaries when it is called, so they can refer to each other.
         value = target(f, method)
-        is_wrapped = holds_values(instance.trait) and suspends(f, method)
+        # Only a remote REPL can dispatch to an impl that suspends although its method does not.
+        slot = TraitRef(instance.trait, name, 0)
+        is_wrapped = suspends(f, method) and (holds_values(slot.trait) or not suspends(f, slot))
         methods.keys.append(f.py.constant(name))
         methods.values.append(suspending(f, value) if is_wrapped else value)
     return methods

@@ -36,7 +36,7 @@ Mesh REPL: type an expression to see its value, or a definition to use it later.
   :ps            list the processes with their mailbox sizes and locations
   :inbox         show the messages in this session's mailbox
   :flush         discard the messages in this session's mailbox
-  :links PID     list the links of a process
+  :links PID     list the links of a process; PID can also be a registered name or a variable
   :trace PID     start or stop printing the messages that a process receives
   :kill PID      kill a process
   :connect NODE  evaluate inputs on a node (name@host:port); omit NODE to switch back
@@ -140,6 +140,9 @@ async def load(shell: Shell, argument: str) -> None:
 
 
 async def _reload(shell: Shell, _argument: str) -> None:
+    if shell.session.node is not None:
+        shell.error("a remote session cannot replace the modules of the node's program")
+        return
     try:
         changed = shell.session.project(shell.files())
         job = shell.session.check_project()
@@ -213,6 +216,10 @@ def _process_command(
         if of_process and not argument:
             shell.error(f"usage: :{name} PID")
             return
+        if of_process and (binding := shell.session.names.get(argument)) and binding.size:
+            source = Source(DISPLAY_PATH, argument)
+            job = shell.session.prepare(source, shell.session.parts(source)[0]).job
+            argument = (await shell.machine.run(job, argument)).text
         reply = await shell.machine.query(name, argument)
         if reply.startswith("Error: "):
             shell.error(reply.removeprefix("Error: ").rstrip("\n"))

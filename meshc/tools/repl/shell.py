@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import secrets
 import time
 import traceback
 from collections.abc import Awaitable, Callable
@@ -59,7 +58,7 @@ class Shell:
         files: Rereads the project's modules.
         documentation: Prints a standard library name's documentation, and returns whether it
             exists.
-        connected: Connects to a node and returns its backend, or raises ProjectError.
+        connected: Returns a new session on a node and its backend, or raises ProjectError.
         command: Runs an input that starts with a colon.
     """
 
@@ -72,7 +71,7 @@ class Shell:
         color: bool,
         files: Callable[[], list[InputFile]],
         documentation: Callable[[str], bool],
-        connected: Callable[[str], Awaitable[Backend]],
+        connected: Callable[[str], Awaitable[tuple[Session, Backend]]],
         command: Callable[[Shell, str], Awaitable[None]],
     ) -> None:
         self.session = session
@@ -134,13 +133,7 @@ class Shell:
         Raises ProjectError.
         """
         before = self.machine
-        if node:
-            # A random start keeps module names unique among the sessions on a node.
-            session = Session(self.files(), secrets.randbits(40))
-            self.machine = await self._connected(node)
-            self.session = session
-        else:
-            self.session, self.machine = self._home
+        self.session, self.machine = await self._connected(node) if node else self._home
         if before is not self._home[1]:
             await before.close()
 

@@ -70,7 +70,7 @@ async def handle_query(
                 raise ValueError("this program has no workflows")
             return json.dumps(await PROVIDERS.query_runs(subject, request, limit))
         case "process", str(name_or_pid), int(depth) if depth > 0:
-            process = _find(cluster, name_or_pid)
+            process = find_process(cluster, name_or_pid)
             if isinstance(process, str):
                 return json.dumps({"home": process})
             details = {
@@ -82,7 +82,7 @@ async def handle_query(
     raise ValueError("invalid query from meshc observe")
 
 
-def _find(cluster: Cluster, name_or_pid: str) -> Process | str:
+def find_process(cluster: Cluster, name_or_pid: str) -> Process | str:
     """Return the process with this name or pid, or the name of its node if that is another one."""
     number = _PID.fullmatch(name_or_pid)
     # A name that looks like a pid must not hide that process. A bare number can be a name.

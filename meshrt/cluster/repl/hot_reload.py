@@ -1,4 +1,4 @@
-"""Hot code loading: adding and replacing modules in a running program.
+"""Hot code loading: adding a session's modules to a running program, and replacing them.
 
 A module's compiled code can change without a change to its source, for example when a new caller
 needs a suspending version of a function. Such a module is executed again, but retains its types and
@@ -14,7 +14,7 @@ from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
 from meshrt.system.loading.loader import ProgramFinder
-from meshrt.values import TYPES
+from meshrt.values import TYPES, Panic
 
 
 class Modules:
@@ -35,13 +35,17 @@ class Modules:
         """Execute the new and changed modules, and the modules that import them.
 
         `codes` holds the whole program, dependencies first. Return the names of the new and renewed
-        modules, which still need to be initialized.
+        modules, which still need to be initialized. Panics if another session or the program itself
+        has loaded one of them.
         """
+        for name in codes:
+            if name in sys.modules and name not in self._codes:
+                raise Panic(f"a session cannot replace the module {name} of the running program")
         changed: set[str] = set()
         fresh: list[str] = []
         self._finder.add(codes)
         for name, code in codes.items():
-            old_code = self._codes.get(name) or _loaded_code(name)
+            old_code = self._codes.get(name)
             if old_code == code and name not in renewed and changed.isdisjoint(code.co_names):
                 continue
             self._codes[name] = code
@@ -53,16 +57,6 @@ class Modules:
             else:
                 _run_again(name, before)
         return fresh
-
-
-def _loaded_code(name: str) -> CodeType | None:
-    """Return the code of an already loaded module, if its loader provides it."""
-    module = sys.modules.get(name)
-    loader: Any = getattr(getattr(module, "__spec__", None), "loader", None)
-    if not hasattr(loader, "get_code"):
-        return None
-    code: CodeType | None = loader.get_code(name)
-    return code
 
 
 def _run_again(name: str, before: ModuleType) -> None:

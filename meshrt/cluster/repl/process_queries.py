@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from meshrt.cluster.admin.observe_queries import find_process
+from meshrt.cluster.node.api import program_node
 from meshrt.cluster.repl.tracing import Tracer
 from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.process import PROCESSES, Process
@@ -27,9 +29,10 @@ def run_command(session: Process, tracer: Tracer, command: str, argument: str) -
         return f"Dropped {count} message{'' if count == 1 else 's'}.\n"
     if command == "running":
         return str(_running(argument.split()))
-    process = process_of(argument)
-    if process is None:
-        return f"Error: no such process '{argument}'; `:ps` lists all processes\n"
+    try:
+        process = process_of(argument)
+    except ValueError as error:
+        return f"Error: {error}; `:ps` lists the processes of this node\n"
     if command == "links":
         return "".join(f"{pid}\n" for pid in sorted(map(str, process.links))) or "No links.\n"
     if command == "trace":
@@ -41,10 +44,12 @@ def run_command(session: Process, tracer: Tracer, command: str, argument: str) -
     return f"Killed {process}\n"
 
 
-def process_of(text: str) -> Process | None:
-    """Look up a process by its printed pid or by its number alone."""
-    number = text.strip("<>").rpartition(".")[2]
-    return PROCESSES.get(int(number)) if number.isascii() and number.isdigit() else None
+def process_of(text: str) -> Process:
+    """Return this node's process with a pid, number, local or global name. Raises ValueError."""
+    process = find_process(program_node().cluster, text)
+    if isinstance(process, str):
+        raise ValueError(f"{text} runs on the node {process}")
+    return process
 
 
 def _processes(session: Process) -> str:

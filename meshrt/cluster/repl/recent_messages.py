@@ -12,7 +12,7 @@ from typing import Any, Final
 import trio
 
 from meshrt.cluster.repl.process_queries import process_of
-from meshrt.process.core.process import NAMES, Process
+from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
@@ -39,11 +39,9 @@ async def messages(_tool: str, arguments: tuple[Any, ...]) -> str:
     """
     match arguments:
         case (str(name_or_pid), int()):
-            process = NAMES.find(name_or_pid) or process_of(name_or_pid)
+            process = process_of(name_or_pid)
         case _:
             raise ValueError("invalid meshc observe request")
-    if process is None or not process.alive:
-        raise ValueError(f"no such process {name_or_pid}")
     if process not in _queried_at:
         log.report(
             "warning",

@@ -25,6 +25,7 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.system import log
+from meshrt.system.loading.loader import BUILD_ATTRIBUTE, PACKAGE
 from meshrt.system.stdio import ERROR, OUTPUT
 
 if TYPE_CHECKING:
@@ -37,7 +38,7 @@ _MAX_SESSIONS = 4
 
 def pack_job(job: Job) -> bytes:
     """Serialize a job for a node that runs the same Python version."""
-    data = (dict(job.codes), job.module, job.function, job.lets, job.renewed)
+    data = (dict(job.codes), job.module, job.function, job.lets)
     return MAGIC_NUMBER + zlib.compress(marshal.dumps(data), 1)
 
 
@@ -46,12 +47,10 @@ def _unpack_job(data: bytes) -> Job:
         version = ".".join(map(str, sys.version_info[:2]))
         raise ValueError(f"this node runs on Python {version}: use the same version for meshc repl")
     try:
-        codes, module, function, lets, renewed = marshal.loads(
-            zlib.decompress(data[len(MAGIC_NUMBER) :])
-        )
+        codes, module, function, lets = marshal.loads(zlib.decompress(data[len(MAGIC_NUMBER) :]))
     except (zlib.error, EOFError, TypeError) as error:
         raise ValueError(f"malformed input: {error}") from None
-    return Job(codes, module, function, lets, renewed)
+    return Job(codes, module, function, lets)
 
 
 class _Session:
@@ -139,7 +138,9 @@ async def _handle_session_request(peer: str, arguments: tuple[Any, ...]) -> tupl
         session.evaluator.interrupt()
     elif action == "close":
         _close(name)
-    elif action != "open":
+    elif action == "open":
+        return getattr(sys.modules.get(PACKAGE), BUILD_ATTRIBUTE, ())
+    else:
         command, _, argument = action.partition(" ")
         log.report("warning", "mesh.node", f"Mesh repl {name}: ':{action}'")
         return (run_command(session.process, session.tracer, command, argument),)

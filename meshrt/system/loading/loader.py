@@ -31,6 +31,9 @@ PACKAGE = "mesh"
 NAME_ATTRIBUTE = "__mesh_package__"
 """The attribute of the Python package `mesh` that holds the name from the program's manifest."""
 
+BUILD_ATTRIBUTE = "__mesh_build__"
+"""The attribute of the Python package `mesh` that a node sends to each remote REPL session."""
+
 UNTESTED_ATTRIBUTE = "__mesh_untested__"
 """The attribute of the Python package `mesh` that holds the result of `untested_modules`."""
 

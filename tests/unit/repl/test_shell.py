@@ -66,8 +66,8 @@ class HookedSession(Session):
 def run(hook: Callable[[Shell], None]) -> tuple[int, list[str]]:
     session, backend = HookedSession(), FakeBackend()
 
-    async def connected(_node: str) -> FakeBackend:
-        return backend
+    async def connected(_node: str) -> tuple[Session, FakeBackend]:
+        return session, backend
 
     shell = Shell(
         session,
