@@ -1,4 +1,4 @@
-"""The limits of the options of `Workflow` functions, for the compiler and the runtime."""
+"""The limits of the options of library functions, for the compiler and the runtime."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ _MAX_TAGS: Final = 16
 _MAX_NAME: Final = 64
 _MAX_VALUE: Final = 256
 
-RANGES: Final = {"priority": (0, 1_000_000), "delay": (0, 10**12)}
+RANGES: Final = {"priority": (0, 1_000_000), "delay": (0, 10**12), "concurrency": (1, 10_000)}
 """The least and the greatest value of each integer option. The longest delay is 31 years."""
 
 

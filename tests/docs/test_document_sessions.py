@@ -28,6 +28,7 @@ ONE_CLUSTER |= {ROOT / "docs/how-to/transactions.md", ROOT / "docs/how-to/tokens
 """The documents whose examples share a local cluster."""
 NEEDED = {
     "clients.md": ("django", "fastapi", "gunicorn", "httpx", "uvicorn"),
+    "computing.md": ("numpy",),
     "django.md": ("django",),
     "mesh-in-python.md": ("fastapi", "httpx", "mypy"),
     "16-operating.md": ("prometheus_client",),

@@ -1,4 +1,4 @@
-"""The lifetime of remote functions between simulated nodes."""
+"""The lifetime of remote functions, and `Node.map`, between simulated nodes."""
 
 from __future__ import annotations
 
@@ -17,3 +17,13 @@ def test_function_outlives_a_stop_and_a_timeout_but_not_its_caller() -> None:
 @pytest.mark.slow
 def test_lifetime_of_a_function_does_not_depend_on_the_schedule() -> None:
     traces(CALLS, "--sim-seeds", "3")
+
+
+def test_map_repeats_only_the_items_of_lost_and_refusing_nodes() -> None:
+    found = traces("map/map.test.mpl", "--sim-seed", "0")
+    assert found["a node of another build is asked once"].count("reply failed: refused") == 1
+
+
+@pytest.mark.slow
+def test_map_survives_faults() -> None:
+    traces("map/chaos.test.mpl", "--sim-seeds", "10")

@@ -14,16 +14,20 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-_ESCAPES = re.compile(r"\x1b(\[[0-9;?]*[a-zA-Z]|\][^\x07]*\x07|[=>])")
+_ESCAPES = re.compile(r"\x1b(\[[0-9;?]*[a-zA-Z]|\][^\x07]*\x07|[=>78])")
 
 
 class Terminal:
-    """A pseudo-terminal that runs `command`. `text` is its output without escape sequences."""
+    """A pseudo-terminal that runs `command`.
+
+    `raw` is its output, and `text` is the same without escape sequences.
+    """
 
     def __init__(self, command: Sequence[str], directory: Path, **environment: str) -> None:
         self._ours, theirs = pty.openpty()
         fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack("HHHH", 24, 100, 0, 0))
         self.text = ""
+        self.raw = b""
         self._seen = 0
         self.process = subprocess.Popen(
             command,
@@ -83,6 +87,7 @@ class Terminal:
         if b"\x1b[6n" in part:
             # Reply to a cursor position query.
             os.write(self._ours, b"\x1b[1;1R")
+        self.raw += part
         self.text += _ESCAPES.sub("", part.decode("utf-8", "replace")).replace("\r", "")
         return bool(part)
 

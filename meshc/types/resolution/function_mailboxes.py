@@ -54,7 +54,7 @@ ONE_TYPE_HELP: Final = (
 # The library modules and functions that run their function arguments in a new process.
 _STARTING: Final = frozenset(
     {"HTTP", "Http", "Job", "Sim", "Tcp", "Ws"}
-    | {"Health.check", "Lease.hold", "Pg.listen", "Test.mock_actor", "Test.run"}
+    | {"Health.check", "Lease.hold", "Node.map", "Pg.listen", "Test.mock_actor", "Test.run"}
 )
 # The functions of these modules that use the caller's process instead.
 _IN_CALLER: Final = frozenset(

@@ -206,7 +206,7 @@ def demonitor(name: str) -> int:
 
 def subscribe(joined: Callable[[str], Any], left: Callable[[str], Any]) -> None:
     """Send the caller `joined(name)` and `left(name)` for each node in `nodes()`, now and later."""
-    cluster = _hosting_node("use `Node.subscribe`").cluster
+    cluster = hosting_node("use `Node.subscribe`").cluster
     subscriptions.FEEDS.setdefault(subscriptions.NODES, subscriptions.Feed(cluster.nodes()))
     subscriptions.subscribe(subscriptions.NODES, joined, left)
 
@@ -223,7 +223,7 @@ def spawn(
     Returns the null pid on failure. If `linked` is true, `me` then receives an exit signal, as if
     the new process had crashed.
     """
-    node = _hosting_node("spawn a process on a node")
+    node = hosting_node("spawn a process on a node")
     identity, args = _request(function, args)
     if where == self_name() and where:
         found = find_entry(*identity[:3], None, args)
@@ -262,7 +262,7 @@ def spawn(
 
 def call(
     me: Process,
-    where: str,
+    where: str | None,
     timeout: float | None,
     function: Callable[..., Any],
     args: tuple[Any, ...],
@@ -270,13 +270,14 @@ def call(
     """Call a function value on the node `where`.
 
     Returns `Ok(value)`, or `Err` with one of the reasons listed in `state.calls`. `timeout` is in
-    seconds, and None selects the node's default.
+    seconds, and None selects the node's default. If `where` is None, the function runs in this
+    program, which need not be a node.
     """
-    node = _hosting_node("use `Node.call`")
+    node = hosting_node("use `Node.call`")
     cluster = node.cluster
     seconds = cluster.settings.call_time if timeout is None else timeout
-    session = cluster.sessions.find(where)
-    if (session is None or not session.ready) and where != (self_name() or None):
+    session = None if where is None else cluster.sessions.find(where)
+    if where is not None and not (session and session.ready) and where != (self_name() or None):
         end = _now() + seconds
         # An unresponsive third node must not use up the time of a call to a healthy one.
         if not (yield from _reach(me, node, where, seconds / 2)):
@@ -332,7 +333,7 @@ def register(me: Process, name: str, pid: Pid) -> IntLater:
     Returns 1 if the name is taken, empty or too long, or if the process has exited. Returns 2 if
     the registration is undecided after the timeout.
     """
-    node = _hosting_node("register a global name")
+    node = hosting_node("register a global name")
     triple = pid_to_triple(pid, node.cluster)
     if triple is None or not is_global_name(name):
         return 1
@@ -350,7 +351,7 @@ def unregister(me: Process, name: str) -> IntLater:
 
     Returns 1 if the name is not registered, and 2 if its home node does not reply in time.
     """
-    node = _hosting_node("unregister a global name")
+    node = hosting_node("unregister a global name")
     code: int = yield from node.call(me, lambda key: node.cluster.unregister(name, key, _now()))
     return code
 
@@ -370,7 +371,7 @@ def _whereis_as_client(client: Client, name: str) -> Pid:
     return pid
 
 
-def _hosting_node(action: str) -> Node:
+def hosting_node(action: str) -> Node:
     """Return the program's node. Panics in a client, which cannot perform `action`."""
     node = program_node()
     if not node.cluster.is_started and is_client():

@@ -291,7 +291,7 @@ class Node:
         become_server()
         self.discovery = configured_discovery(self, self._wire)
         if self.discovery is not None:
-            self.discovery.on_change = self._announce_change
+            self.discovery.on_change = self.announce_change
         self.nursery.start_soon(self._serve, self._wire, listener, self._serving)
         self.nursery.start_soon(self._run_timer)
         due = self.started_at + self.cluster.settings.join_time
@@ -373,10 +373,12 @@ class Node:
 
     async def wait_for_change(self) -> None:
         """Wait until the state of the cluster or of discovery may have changed."""
-        self._changed = self._changed or trio.Event()
+        if self._changed is None:
+            self._changed = trio.Event()
         await self._changed.wait()
 
-    def _announce_change(self) -> None:
+    def announce_change(self) -> None:
+        """Wake the tasks in `wait_for_change`."""
         if self._changed is not None:
             self._changed.set()
             self._changed = None
@@ -582,7 +584,7 @@ class Node:
                     self._actions[effect.__class__](effect)
         finally:
             self._flushing = False
-        self._announce_change()
+        self.announce_change()
         if self.cluster.is_started:
             self._set_alarm()
 

@@ -38,6 +38,12 @@ INTERRUPTED = "exit: shutdown"
 _SMALL_HEAP = 64
 
 
+def has_not_begun(error: str) -> bool:
+    """Return whether `error` is the refusal of a function, and not that of its result."""
+    is_of_result = error.startswith("refused: cannot send ") or error.endswith(" in the result")
+    return error.startswith("refused: ") and not is_of_result
+
+
 class CallRequests:
     """The pending calls of this node."""
 

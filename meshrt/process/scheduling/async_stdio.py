@@ -27,6 +27,7 @@ import sys
 import threading
 from collections import deque
 from collections.abc import Callable
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
 import trio
@@ -34,12 +35,14 @@ from trio.lowlevel import notify_closing, wait_writable
 
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.parking import parkable
 from meshrt.system.nonblocking_write import Sink
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.stalled_output import DISCARDED
 from meshrt.system.stdio import ERROR, OUTPUT, STARTUP_BYTES, exit_on_write_error, write_now
+from meshrt.system.terminal import ERASE_TO_END_OF_LINE
 
 if TYPE_CHECKING:
     from meshrt.system.stdio import StdStream
@@ -228,6 +231,8 @@ class AsyncStream:
         With `report`, the process never waits. Raises OSError, ValueError, or an exit signal that
         arrives during the wait.
         """
+        if _status:
+            show_status("")
         if self.diversion is not None:
             self._write_diverted(self.diversion, stream, text)
             return
@@ -317,6 +322,25 @@ def file_of(stream: Any) -> io.FileIO | None:
 
 
 _streams: list[AsyncStream] = []
+
+# The characters that `show_status` has left on the terminal.
+_status: Final[list[str]] = per_run([])
+
+
+def can_show_status() -> bool:
+    """Return whether standard error is a terminal."""
+    return not RUN_MODE.is_simulated and (file := file_of(sys.stderr)) is not None and file.isatty()
+
+
+def show_status(text: str) -> None:
+    """Show `text` after the terminal's cursor, until the next output or status erases it."""
+    if text or _status:
+        _status.clear()
+        with suppress(OSError, ValueError):
+            # Without wrapping (DECAWM), and with the cursor restored, one erasure removes it all.
+            sequence = f"{ERASE_TO_END_OF_LINE}\x1b7\x1b[?7l{text}\x1b[?7h\x1b8"
+            ERROR.write(sys.stderr, sequence, True)
+        _status.extend(text)
 
 
 def install() -> None:

@@ -61,6 +61,8 @@ pub fn run(name :: String, payload :: String) -> Bool do
     "function crashes" -> Node.call_within(long(), peer(), crash, payload).is_err()
     "function times out" -> Node.call_within(1, peer(), late, payload).is_err() and release()
     "function on an absent node" -> Node.call(absent(), echo, payload).is_err()
+    "map" -> Node.map([payload, payload], echo) == [Ok(payload), Ok(payload)]
+    "map crashes" -> Node.map([1, 2], fn _ -> crash(payload) end).all(Result.is_err)
     "call" -> Echo.sleep(remote_echo(), payload, timeout: long()) == payload
     "call crashes" -> Service.attempt(fn -> Echo.crash(remote_echo(), payload) end).is_err()
     "call times out" -> Service.attempt(fn -> Echo.late(remote_echo(), payload, timeout: 1) end)

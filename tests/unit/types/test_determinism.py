@@ -71,6 +71,7 @@ HIDDEN_EFFECTS = {
     "supervisor": ("Shop", "supervisor Shop do\n strategy: one_for_one\nend", "is a process"),
     "spawn_link": ("spawn_link(idle)", "", "uses processes"),
     "remote call": ('Node.call("a", far)', "pub fn far() -> Int = 1", "uses processes"),
+    "remote map": ("Node.map([1], fn n -> n end)", "", "uses processes"),
     "send": ('send(Process.whereis("a"), 1)', "", "`send` sends a message"),
     "service": ("Counter.start()", "", "`Counter.start` uses a service"),
     "keys of an entity": ("Till.keys(None, 1)", "", "`Till.keys` reads the store"),

@@ -1,0 +1,3 @@
+fn main() do
+  let _ = Node.start_from_env()
+end
