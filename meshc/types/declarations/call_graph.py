@@ -27,10 +27,10 @@ class _Mentions:
     """
 
     def __init__(self, roots: Sequence[tree.Node]) -> None:
-        self.free_names: set[Mention] = set()
+        self.free_names: dict[Mention, tree.Expr] = {}
         self._stack: list[tuple[tree.Node, frozenset[str]]] = [(r, frozenset()) for r in roots]
 
-    def read(self) -> set[Mention]:
+    def read(self) -> dict[Mention, tree.Expr]:
         stack = self._stack
         while stack:
             node, local = stack.pop()
@@ -47,7 +47,7 @@ class _Mentions:
     def _field(self, node: tree.Field, local: frozenset[str]) -> None:
         # Outside a call, a field access refers to a method only in the form `Type.method`.
         if isinstance(node.object, tree.Name) and node.object.name not in local:
-            self.free_names.add(("." + node.name, None))
+            self.free_names["." + node.name, None] = node
         self._stack.append((node.object, local))
 
     def _call(self, node: tree.Call | tree.Pipe, local: frozenset[str]) -> None:
@@ -58,9 +58,9 @@ class _Mentions:
     def _meant(self, callee: tree.Expr, count: int | None, local: frozenset[str]) -> None:
         if isinstance(callee, tree.Name):
             if callee.name not in local:
-                self.free_names.add((callee.name, count))
+                self.free_names[callee.name, count] = callee
         elif isinstance(callee, tree.Field):
-            self.free_names.add(("." + callee.name, None))
+            self.free_names["." + callee.name, None] = callee
             self._stack.append((callee.object, local))
         else:
             self._stack.append((callee, local))
@@ -117,8 +117,8 @@ _RULES: dict[type, Any] = {
 }
 
 
-def mentions(roots: Sequence[tree.Node]) -> set[Mention]:
-    """Return the free names that occur in `roots`."""
+def mentions(roots: Sequence[tree.Node]) -> dict[Mention, tree.Expr]:
+    """Return the free names that occur in `roots`, each with one of its occurrences."""
     return _Mentions(roots).read()
 
 

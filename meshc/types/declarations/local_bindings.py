@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from meshc.syntax import tree
-from meshc.syntax.walk import children
+from meshc.syntax.walk import children, descendants
+from meshc.types.declarations.call_graph import mentions
 from meshc.types.declarations.declarations import pattern_names
+from meshc.types.environment.refs import LocalRef
+from meshc.types.terms.term import ERROR, TFun, all_subterms
+from meshc.types.typed import TypedModule
 
 Binding = tree.Expr | tree.Param | list[tree.FunctionDef]
 """The value of a `let`, a parameter, or the clauses of the local functions with one name."""
@@ -66,3 +70,27 @@ def local_definition(module: tree.Module, node: tree.Node) -> tree.Node:
             binding = local_bindings(item).get(node, node)
             node = binding[0] if isinstance(binding, list) else binding
     return node
+
+
+def captures(module: TypedModule, function: tree.Node) -> list[tree.Node]:
+    """Return a use of each variable that a closure or a local function captures."""
+    roots = module.nested[function].clauses if function in module.nested else [function]
+    uses = [n for n in mentions(roots).values() if isinstance(module.refs.get(n), LocalRef)]
+    return [*uses, *(node for node in descendants(function) if isinstance(node, tree.SelfValue))]
+
+
+def visible_parts(module: TypedModule, value: tree.Node) -> list[tree.Node]:
+    """Return `value`, followed by the functions that it evidently contains, and their captures.
+
+    The search follows local names, and the items of list and tuple literals.
+    """
+    parts = [value]
+    for node in parts:
+        inside: Sequence[tree.Node] = ()
+        if isinstance(node, tree.Closure | tree.FunctionDef):
+            inside = captures(module, node)
+        elif any(isinstance(part, TFun) for part in all_subterms([module.types.get(node, ERROR)])):
+            is_literal = isinstance(node, tree.List | tree.Tuple)
+            inside = children(node) if is_literal else [local_definition(module.tree, node)]
+        parts += (part for part in inside if part not in parts)
+    return parts
