@@ -40,6 +40,9 @@ def place(text: str, name: str = "main.mpl") -> tuple[set[str], list[Diagnostic]
         ("@step fn boot() do\nspawn(fn () -> configure() end)\n()\nend", "a spawned process"),
         ("@step fn boot() do\nspawn(configure)\n()\nend", "a spawned process"),
         ('@step fn boot() do\nlet _ = Node.call("b", configure)\n()\nend', "a remote call"),
+        ("@step fn boot() = Node.map([1], fn _ -> configure() end)", "a remote call"),
+        ('@step fn boot() = Node.call("b", fn f -> f() end, configure)', "a remote call"),
+        ('@step fn boot() do\nfn f() = configure()\nNode.call("b", f)\nend', "a remote call"),
         ('@step @python("mailer.reset", :thread) fn reset()', "the option `:thread`"),
         (
             '@python("mailer.open") fn open() -> Python\n@step fn boot() do\nopen()\n()\nend',
