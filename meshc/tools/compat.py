@@ -6,13 +6,18 @@ and with the definitions on which only other nodes depend: services, functions, 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 
 from meshc.lower.expressions.remote_entry_points import entry_points, wire_name
+from meshc.lower.function_identity import confined_functions, typed_source
 from meshc.lower.schema.definitions import Definitions
 from meshc.lower.schema.types import TypeTable
-from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef
-from meshc.types.typed import TypedModule
+from meshc.syntax import tree
+from meshc.syntax.walk import descendants
+from meshc.types.declarations.local_bindings import captures, visible_parts
+from meshc.types.environment.refs import ActorRef, FunctionRef, Ref, SupervisorRef, library_name
+from meshc.types.terms.term import TFun
+from meshc.types.typed import REMOTE_FUNCTIONS, TypedModule
 from meshrt.durable.schema.model import Endpoint, Schema, merge
 
 
@@ -35,12 +40,43 @@ def contract_of(modules: Sequence[TypedModule], *, only_stored: bool = False) ->
                 groups=definitions.addresses("Group"),
             )
             parts.append(part)
-        parts.append(Schema(functions=dict(_functions(modules, table))))
+        sent = {part: module for module in modules for part in _sent_code(module)}
+        started = {module.name_target(part) for part, module in sent.items()}
+        closures = [pair for module in modules for pair in _closures(module, table, sent)]
+        # Of several equal closures, one that is sent represents them all.
+        closures.sort(key=lambda pair: pair[1].is_used)
+        functions = dict(_functions(modules, table, started))
+        parts.append(Schema(functions=functions, closures=dict(closures)))
     return merge([*parts, table.schema()])
 
 
-def _functions(modules: Sequence[TypedModule], table: TypeTable) -> Iterator[tuple[str, Endpoint]]:
-    started = {m.name_target(r.function) for m in modules for r in m.remote_starts.values()}
+def _sent_code(module: TypedModule) -> Iterator[tree.Node]:
+    """Yield the code whose values the remote calls of a module evidently send."""
+    for node in descendants(module.tree):
+        if isinstance(node, tree.Call | tree.Pipe):
+            ref, arguments = module.application(node)
+            for argument in arguments if library_name(ref) in REMOTE_FUNCTIONS else ():
+                yield from visible_parts(module, argument)
+
+
+def _closures(
+    module: TypedModule, table: TypeTable, sent: Container[tree.Node]
+) -> Iterator[tuple[str, Endpoint]]:
+    definitions, confined = Definitions(module, table), confined_functions(module)
+    for item in module.tree.items:
+        name = f"{module.name}.{item.name}" if hasattr(item, "name") else module.name
+        for node in (node for node in descendants(item) if node not in confined):
+            if isinstance(node, tree.Closure) and isinstance(own := module.types.get(node), TFun):
+                captured = [module.types[use] for use in captures(module, node)]
+                type_ = TFun((*own.params, *captured), own.result)
+                endpoint = definitions.function(type_, source_name=name, is_used=node in sent)
+                endpoint.place = table.place(module.source, node.span)
+                yield typed_source(module, [node]).digest, endpoint
+
+
+def _functions(
+    modules: Sequence[TypedModule], table: TypeTable, started: Container[Ref | None]
+) -> Iterator[tuple[str, Endpoint]]:
     routed = {route.handler for module in modules for route in module.clustered_routes.values()}
     for module in modules:
         declared, definitions = module.interface, Definitions(module, table)

@@ -80,6 +80,7 @@ class _Comparison:
         self._entities()
         self._services()
         self._functions()
+        self._closures()
         self._workflows()
         self._steps()
         self._addresses("signal", self._old.signals, self._new.signals, self._journals)
@@ -281,6 +282,23 @@ class _Comparison:
         for name, after in new.items():
             if name not in old and after.is_used:
                 report.add(after, "staged", f"{name} was added", _AFTER_ROLLOUT)
+
+    def _closures(self) -> None:
+        """Compare the closures. A new one replaces a missing one of the same definition."""
+        report, old, new = self._report, self._old.closures, self._new.closures
+        added = [after for digest, after in new.items() if digest not in old and after.is_used]
+        advice = "keep it as it was while other nodes send it, and edit only its callees"
+        for digest, before in old.items():
+            if digest in new and (before.is_used or new[digest].is_used):
+                report.follow(before, new[digest], _NOT_STORED, _NOT_STORED)
+            elif before.is_used:
+                edited = next((a for a in added if a.source_name == before.source_name), None)
+                added = [after for after in added if after is not edited]
+                text = f"a closure in {before.source_name} {'changed' if edited else 'was removed'}"
+                report.add(edited or before, "breaking", text, advice)
+        for after in added:
+            text = f"a closure in {after.source_name} was added"
+            report.add(after, "staged", text, _AFTER_ROLLOUT)
 
     # ------------------------------------------------------------ workflows
 

@@ -188,6 +188,7 @@ class Schema:
     Attributes:
         structs, sums: The types that the other members reach.
         functions: The functions and actors, by descriptions such as `function price/1`.
+        closures: The closures that may be sent, by digest. Each accepts its captures too.
     """
 
     entities: dict[str, Entity] = field(default_factory=dict)
@@ -199,6 +200,7 @@ class Schema:
     sums: dict[str, Sum] = field(default_factory=dict)
     services: dict[str, Service] = field(default_factory=dict, metadata=LOCAL)
     functions: dict[str, Endpoint] = field(default_factory=dict, metadata=LOCAL)
+    closures: dict[str, Endpoint] = field(default_factory=dict, metadata=LOCAL)
     names: Addresses = field(default_factory=dict, metadata=LOCAL)
     groups: Addresses = field(default_factory=dict, metadata=LOCAL)
 

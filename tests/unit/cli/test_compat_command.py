@@ -9,11 +9,12 @@ import pytest
 
 from meshc.cli import main
 from meshrt.cluster.terms.stored import UnreadableState, decode_state, encode_state
+from meshrt.durable.schema.comparison import differences
 from tests.support.project_files import write_files
 from tests.unit.cli.commands import meshc
 from tests.unit.durable.entities import two_builds
 from tests.unit.durable.entities.two_builds import build as build
-from tests.unit.durable.schema.programs import compare, edited, field
+from tests.unit.durable.schema.programs import compare, contract, edited, field
 
 CART = """\
 struct Item do
@@ -77,6 +78,29 @@ end
 fn ask(order) = Node.call("a@b", price, order)
 
 fn start(limit) = Node.spawn("a@b", worker, limit)
+"""
+
+CLOSURES = """\
+struct Order do
+  count :: Int
+end
+
+fn double(n :: Int) = n * 2
+
+fn triple(n :: Int) = n * 3
+
+fn ask(order :: Order) = Node.call("a@b", fn -> double(order.count) end)
+
+fn apply() = Node.call("a@b", fn f -> f(1) end, triple)
+
+fn start() do
+  let report = fn -> println("started") end
+  Node.spawn("a@b", report)
+end
+
+fn all(sizes :: List<Int>) = sizes |> Node.map(fn size -> size + 1 end)
+
+fn local() = fn n -> n - 1 end
 """
 
 ADDRESSES = """\
@@ -150,6 +174,19 @@ REMOTE_CHANGES = {
     "staged: function report/0 was added": ("fn local", "@cluster pub fn report() = 1\nfn local"),
 }
 
+CLOSURE_CHANGES = {
+    "breaking: a closure in Main.ask changed": ("double(order", "triple(order"),
+    "breaking: a closure in Main.start changed": ("started", "ready"),
+    "breaking: a closure in Main.all changed": ("size + 1", "size + 2"),
+    "breaking: a closure in Main.all was removed": ("Node.map", "List.map"),
+    "staged: a closure in Main.local was added": (
+        "fn n -> n - 1 end",
+        'Node.spawn("", fn -> 1 end)',
+    ),
+    "safe: field Main.Order.tip was added with a default": field("Order", "tip :: Int = 0"),
+    "breaking: function triple/1 was removed": ("end, triple)", "end, Math.abs)"),
+}
+
 ADDRESS_CHANGES = {
     'breaking: name "desk" changed from Int to String': ("Name<Int>", "Name<String>"),
     'breaking: group "prices/*" changed from Main.Price to Int': ("Group<Price>", "Group<Int>"),
@@ -167,6 +204,7 @@ ADDRESS_CHANGES = {
         for program, changes in [
             (CART, ENTITY_CHANGES),
             (REMOTE, REMOTE_CHANGES),
+            (CLOSURES, CLOSURE_CHANGES),
             (ADDRESSES, ADDRESS_CHANGES),
         ]
         for expected, edits in changes.items()
@@ -206,6 +244,26 @@ def test_changes_that_other_nodes_cannot_see_are_not_reported() -> None:
     assert compare(ADDRESSES, edited(ADDRESSES, "shop", "town")) == []
     unused = "struct Unused do\n  n :: Int\nend\n"
     assert compare(CART + unused, CART + unused.replace("Int", "Float")) == []
+
+
+@pytest.mark.parametrize(
+    "edits",
+    [
+        ("fn ask(order :: Order) = ", "# A comment.\nfn query(order :: Order) =   "),
+        ("n * 2", "n + n"),
+        ("n - 1", "n - 2"),
+        ("fn size -> size + 1 end)", "next())\nfn next() = fn size -> size + 1 end"),
+    ],
+    ids=["moved", "edited callee", "edited but not sent", "moved out of the call"],
+)
+def test_closure_that_both_builds_have_is_not_reported(edits: tuple[str, str]) -> None:
+    assert compare(CLOSURES, edited(CLOSURES, *edits)) == []
+
+
+def test_edited_closure_is_reported_at_its_new_position() -> None:
+    new = "\n" + edited(CLOSURES, "size + 1", "size + 2")
+    (change,) = differences(contract(CLOSURES), contract(new))
+    assert change.place == ("main.mpl", 19, 48)
 
 
 def test_renamed_entity_is_breaking_unless_it_keeps_its_stored_name() -> None:
