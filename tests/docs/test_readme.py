@@ -259,7 +259,7 @@ EXECUTED = {
         *("docs/guide/from-python.md", "docs/how-to/views.md", "docs/how-to/clients.md"),
         *("docs/how-to/python.md", "docs/how-to/mesh-in-python.md", "docs/how-to/chat.md"),
         *("docs/how-to/django.md", "docs/how-to/python-steps.md"),
-        *("docs/how-to/transactions.md", "docs/how-to/streams.md"),
+        *("docs/how-to/transactions.md", "docs/how-to/streams.md", "docs/how-to/computing.md"),
     },
     "sql": {"docs/how-to/transactions.md", "docs/how-to/databases.md", "docs/CHANGELOG.md"},
     "elixir": {"docs/guide/from-elixir.md"},
