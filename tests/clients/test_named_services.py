@@ -16,6 +16,7 @@ from meshrt.cluster.clients.client.current import HOST_CLIENT
 from meshrt.cluster.clients.client.pids import encode
 from meshrt.cluster.clients.client.requests import Delivery, Request
 from meshrt.cluster.remote import service_requests
+from meshrt.cluster.terms.codec import FUNCTION
 from meshrt.cluster.wire.statuses import INCOMPATIBLE
 from meshrt.process.core.scheduler import scheduler
 from meshrt.python import (
@@ -28,7 +29,9 @@ from meshrt.python import (
     stop,
     subscribe,
 )
+from tests.clients import token_fuzzer
 from tests.clients.bank_nodes import BANK, COOKIE, BankNode
+from tests.clients.token_fuzzer import RawClient, pack
 from tests.cluster.mesh_programs import Program
 from tests.support.proxy import Proxy
 
@@ -132,6 +135,26 @@ def test_gateway_refuses_malformed_requests(vault: Any) -> None:
     ):
         request = Request(operation, tuple(arguments), 60, Delivery.AT_MOST_ONCE)
         assert HOST_CLIENT[None].submit(request).result().status == INCOMPATIBLE
+
+
+def test_gateway_refuses_a_function_from_a_client_with_the_cookie(
+    vault: Any, node: BankNode
+) -> None:
+    function = {FUNCTION: ["Vault.main_vault", 0, "()", "Name<Vault.Vault>", []]}
+    publish = Request("group.publish", ("a", "Int", pack(function)), 60, Delivery.AT_MOST_ONCE)
+    outcome = HOST_CLIENT[None].submit(publish).result()
+    assert (outcome.status, "cannot read the request" in str(outcome)) == (INCOMPATIBLE, True)
+
+    async def is_disconnected() -> bool:
+        async with trio.open_nursery() as nursery:
+            raw = await RawClient.open(nursery, node.address, COOKIE)
+            # The function is outside of the values that the gateway decodes.
+            replies = await raw.exchange(token_fuzzer.request(1, "name.whereis", function))
+            nursery.cancel_scope.cancel()
+        return not replies
+
+    assert trio.run(is_disconnected)
+    node.error("unknown type tag")
 
 
 def test_mesh_code_in_a_client_uses_global_names(vault: Any, node: BankNode) -> None:

@@ -18,7 +18,7 @@ import pytest
 import trio
 
 import meshc.importer
-from meshrt.cluster.terms.codec import PID, STRUCT
+from meshrt.cluster.terms.codec import FUNCTION, PID, STRUCT
 from meshrt.cluster.terms.stored import decode_term
 from meshrt.cluster.wire import statuses, tokens
 from meshrt.cluster.wire.messages import MAX_TOKEN_MESSAGE, ClientReply, Message, Send
@@ -95,6 +95,15 @@ def replies(node: BankNode, secret: str, *sent: Message) -> list[ClientReply]:
 def deposit(number: int, key: str, value: object, signature: str = "(Int) -> Int") -> Any:
     fields = "Main.Account", encode_key(key), "deposit", signature, pack([value]), None, None
     return request(number, "entity.call", *fields)
+
+
+@pytest.mark.parametrize("type_", ["Int", "() -> Group<String>"])
+def test_token_cannot_send_a_function(node: BankNode, type_: str) -> None:
+    function = pack({FUNCTION: ["audit", 0, "()", "Group<String>", []]})
+    publish = request(1, "group.publish", "audit", type_, function)
+    (reply,) = replies(node, token_for("Group.publish:audit"), publish)
+    assert reply.status != statuses.OK
+    assert "does not have the type Int" in reply.value or "can send only data" in reply.value
 
 
 def test_token_allows_only_its_handlers(client: Connect, node: BankNode) -> None:

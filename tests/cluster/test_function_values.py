@@ -2,14 +2,20 @@
 
 from __future__ import annotations
 
+import shlex
 import shutil
+import subprocess
+import sys
+import tomllib
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
 
 from tests.cluster.mesh_programs import Program, killing_programs
+from tests.support.conda_forge import INSTALL_DIR, Missing, programs
 
+ROOT = Path(__file__).parents[2]
 PROJECT = Path(__file__).parent / "programs" / "functions"
 EXPECTED = (PROJECT / "expected.txt").read_text().splitlines()
 NO_CODE = "(the receiver's build has none with the same code and types)"
@@ -32,9 +38,18 @@ def edit(tmp_path: Path) -> Iterator[Edit]:
         yield copy
 
 
-def results(worker: Program) -> list[str]:
-    """Run the project as a caller of `worker`, and return its output."""
-    status, lines, _ = Program(PROJECT, worker.first_line()).end()
+def launcher(folder: Path, python: Path | str, *options: str) -> Path:
+    """Return a script that runs the project with this interpreter and these options."""
+    command = shlex.join([str(python), "-m", "meshc", "run", *options, str(PROJECT), "--"])
+    script = folder / "launcher"
+    script.write_text(f'#!/bin/sh\nPYTHONPATH={shlex.quote(str(ROOT))} exec {command} "$@"\n')
+    script.chmod(0o755)
+    return script
+
+
+def results(worker: Program, caller: Path = PROJECT) -> list[str]:
+    """Run `caller` against `worker`, and return its output."""
+    status, lines, _ = Program(caller, worker.first_line()).end()
     assert status == 0
     return lines
 
@@ -46,6 +61,7 @@ def test_each_kind_of_function_runs_on_a_build_that_differs_elsewhere(edit: Edit
         ("  Dot\n", "  Line\n  Dot\n"),
         ("  name :: String\n", "  name :: String\n  retries :: Int = 0\n"),
         ("fn n -> n * 10 end", "fn n ->\n  # The layout does not count.\n  n * 10\nend"),
+        ("9_223_372_036_854_775_807", "1"),
         # The closures that call these functions suspend in only one of the builds.
         ("  Timer.sleep(1)\n", ""),
         ('() = Node.self().split("@").head()', '() do\n  Timer.sleep(1)\n  "worker"\nend'),
@@ -56,7 +72,7 @@ def test_each_kind_of_function_runs_on_a_build_that_differs_elsewhere(edit: Edit
 def test_edited_function_is_refused(edit: Edit) -> None:
     other = edit(
         ("fn -> side * side end", "fn -> side + side end"),
-        ("if n == 0 do base else", "if n == 0 do base + 1 else"),
+        ("climb(n - 1)", "climb(n - 2)"),
         # Only the type of a capture changes.
         ('let (step, words) = (5, ["a", "b"])', "let (step, words) = (5, [1])"),
         ("triple(n :: Int) -> Int = 3 * n", "triple(n :: Int) -> Float = 3.0"),
@@ -71,3 +87,41 @@ def test_edited_function_is_refused(edit: Edit) -> None:
         "public: Err(refused: unknown function `Shapes.triple` (Shapes.triple(Int) -> Int does not "
         "match the remote signature Shapes.triple(Int) -> Float)" + in_argument,
     ]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("option", ["--no-optimize", "--checked"])
+def test_functions_cross_between_optimized_and_unoptimized_builds(
+    option: str, tmp_path: Path
+) -> None:
+    other = launcher(tmp_path, sys.executable, option)
+    with killing_programs():
+        assert results(Program(other)) == EXPECTED
+        assert results(Program(PROJECT), other) == EXPECTED
+
+
+@pytest.mark.external
+def test_functions_cross_between_the_oldest_and_the_newest_python(tmp_path: Path) -> None:
+    version = "3.14" if sys.version_info < (3, 14) else "3.11"
+    try:
+        python = programs([f"python {version}.*"], INSTALL_DIR / f"python{version}") / "python"
+    except Missing as error:
+        pytest.skip(str(error))
+    needed = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["dependencies"]
+    subprocess.run([python, "-m", "venv", tmp_path / "venv"], check=True)
+    python = tmp_path / "venv" / "bin" / "python"
+    install = [
+        python,
+        "-m",
+        "pip",
+        "install",
+        "-q",
+        "--no-compile",
+        "-c",
+        "scripts/constraints.txt",
+    ]
+    subprocess.run([*install, *needed], check=True, cwd=ROOT)
+    other = launcher(tmp_path, python)
+    with killing_programs():
+        assert results(Program(other)) == EXPECTED
+        assert results(Program(PROJECT), other) == EXPECTED

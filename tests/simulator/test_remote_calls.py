@@ -27,3 +27,7 @@ def test_map_repeats_only_the_items_of_lost_and_refusing_nodes() -> None:
 @pytest.mark.slow
 def test_map_survives_faults() -> None:
     traces("map/chaos.test.mpl", "--sim-seeds", "10")
+
+
+def test_function_values_cross_between_simulated_nodes() -> None:
+    traces("cluster/functions.test.mpl", "--sim-seed", "0")

@@ -134,7 +134,8 @@ def registrations(module: ModuleContext) -> Statements:
         for factory in module.factories.values()
         for digest in factory.digests
     }
-    if rows:
+    # A remote session must not replace the closures of the node's program.
+    if rows and module.effects.node_modules is None:
         table = ast.Dict([*map(py.constant, rows)], [*rows.values()], **py.place)
         calls.append(py.call(f.runtime(_REFERENCES, "register_factories"), [table]))
     return [*map(py.expression, calls)]

@@ -93,8 +93,13 @@ def type_check(text: str) -> TypedModule:
 
 
 def compile_typed(typed: TypedModule, disabled: Collection[str]) -> CodeType:
-    """Compile a program without the passes in `disabled`."""
-    return compile(generate(typed, analyse([typed]), disabled), _PATH, "exec", dont_inherit=True)
+    """Compile a program without the passes in `disabled`.
+
+    With only some of the passes, closures are also lifted into factories, as for a node.
+    """
+    effects = analyse([typed])
+    effects.sends_functions = 0 < len(disabled) < len(ALL_PASSES)
+    return compile(generate(typed, effects, disabled), _PATH, "exec", dont_inherit=True)
 
 
 def run(code: CodeType) -> Outcome:

@@ -50,7 +50,7 @@ fn show(label :: String, result :: String) = println("${label}: ${result}")
 fn next_text() -> String do
   receive do
     text -> text
-  after 30_000 -> "nothing"
+    after 30_000 -> "nothing"
   end
 end
 
@@ -78,12 +78,33 @@ fn closures(node :: String) do
   show("panics", "${Node.call(node, fn -> 1 / (step - 5) end)}")
 end
 
+fn next(n :: Int) -> Int = n + 1
+
+# The optimizer of one build must assume nothing about the captures that another build sends.
+fn large_captures(node :: String) do
+  let limit = 9_223_372_036_854_775_807
+  fn above() = limit + 2
+  show("wraps", "${Node.call(node, fn -> (limit + 1, next(limit), above()) end)}")
+end
+
 fn local_functions(node :: String) do
   let base = 100
-  fn is_even(n) = if n == 0 do true else is_odd(n - 1) end
-  fn is_odd(n) = if n == 0 do false else is_even(n - 1) end
+  fn is_even(n) = if n == 0 do
+    true
+  else
+    is_odd(n - 1)
+  end
+  fn is_odd(n) = if n == 0 do
+    false
+  else
+    is_even(n - 1)
+  end
   let unit = 1
-  fn climb(n) = if n == 0 do base else pause(unit) + climb(n - 1) end
+  fn climb(n) = if n == 0 do
+    base
+  else
+    pause(unit) + climb(n - 1)
+  end
   show("local", "${Node.call(node, is_odd, 100_001)}, ${Node.call(node, climb, 3)}")
   show("captured local", "${Node.call(node, fn -> (is_even(4), climb(2)) end)}")
 end
@@ -116,11 +137,15 @@ fn processes(node :: String) do
   let me = self()
   Node.spawn(node, fn -> send(me, "spawned on ${place()}") end)
   show("spawn", next_text())
-  let echo = Node.spawn_link(node, fn prefix ->
-    receive do
-      n -> send(me, "${prefix} ${n + 1}")
-    end
-  end, "echo")
+  let echo = Node.spawn_link(
+    node,
+    fn prefix ->
+      receive do
+        n -> send(me, "${prefix} ${n + 1}")
+      end
+    end,
+    "echo"
+  )
   send(echo, 1)
   show("typed pid", next_text())
   let starter = greeter
@@ -128,7 +153,13 @@ fn processes(node :: String) do
   show("actor value", next_text())
   Node.call(node, fn -> starter(me) end).unwrap()
   show("captured actor", next_text())
-  send(Node.spawn(node, runner), (Task { name: "task", run: Shapes.adder(3) }, me))
+  send(Node.spawn(node, runner), (
+    Task {
+      name: "task",
+      run: Shapes.adder(3)
+    },
+    me
+  ))
   show("message", next_text())
 end
 
@@ -137,6 +168,7 @@ fn main() do
     [node] -> do
       Node.start("caller@127.0.0.1:0", "a cookie for tests")
       closures(node)
+      large_captures(node)
       local_functions(node)
       names(node)
       generic(node)
