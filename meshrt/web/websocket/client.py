@@ -233,9 +233,9 @@ class OutboundConnection:
 
     def set_reading(self, is_reading: bool) -> None:
         """Pause or resume reading."""
-        if not is_reading:
-            self._resumed = self._resumed or trio.Event()
-        elif self._resumed is not None:
+        if not is_reading and self._resumed is None:
+            self._resumed = trio.Event()
+        elif is_reading and self._resumed is not None:
             self._resumed.set()
             self._resumed = None
 
