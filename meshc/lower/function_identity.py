@@ -22,7 +22,6 @@ from meshc.types.environment.refs import Dictionary, LocalRef, library_name
 from meshc.types.terms.print import show_identity
 from meshc.types.terms.term import TFun, TVar, Type, free_variables
 from meshc.types.typed import TypedModule
-from meshrt.process.core.function_references import DIGEST_PREFIX
 
 # The fields of nodes that do not affect the meaning of the code.
 _LAYOUT = frozenset({"doc", "expression_body", "trailing"})
@@ -32,8 +31,8 @@ class TypedSource(NamedTuple):
     """The facts about a function that all builds share.
 
     Attributes:
-        digest: The identity, which starts with `DIGEST_PREFIX`.
-        captures: The names of the local variables that it captures, sorted.
+        digest: The identity, which starts with `#`.
+        captures: The names of the local variables that it captures if they are in scope, sorted.
         types: The types of its nodes, in an order that depends only on the source.
     """
 
@@ -87,12 +86,14 @@ def typed_source(
     parts += _printed(types)
     digest = blake2b("\0".join(parts).encode(errors="surrogatepass"), digest_size=16).hexdigest()
 
-    free = {name for name, _ in mentions(roots)}
-    free -= {root.name for root in roots if isinstance(root, tree.FunctionDef)}
-    # The key of an overloaded local function has a suffix (`local_keys`).
-    captures = {name for name in local_names if name.partition("/")[0] in free}
+    free, defined = set[str](), set[str]()
+    for root in roots:
+        defined |= {root.name} if isinstance(root, tree.FunctionDef) else set()
+        free |= {name for name, _ in mentions([root])} - defined
+    # A function of the same name does not hide one with another arity (`local_keys`).
+    captures = {name for name in local_names if name in free or "/" in name}
     captures |= {"self" for node in nodes if isinstance(node, tree.SelfValue)}
-    return TypedSource(DIGEST_PREFIX + digest, sorted(captures), types)
+    return TypedSource(f"#{digest}", sorted(captures), types)
 
 
 def _describe(module: TypedModule, node: tree.Node) -> Iterator[str]:

@@ -83,6 +83,7 @@ def test_edited_function_is_refused(edit: Edit) -> None:
         "captures: Err(refused: unknown function `closure at Main:60` (…))",
         "pattern: Err(refused: unknown function `closure at Main:73` (…))",
         "local: Ok(true), Err(refused: unknown function `climb` (…))",
+        "overloaded: Err(refused: unknown function `climb` (…)" + in_argument,
         "captured local: Err(refused: unknown function `climb` (…)" + in_argument,
         "public: Err(refused: unknown function `Shapes.triple` (Shapes.triple(Int) -> Int does not "
         "match the remote signature Shapes.triple(Int) -> Float)" + in_argument,

@@ -36,6 +36,7 @@ from meshc.lower.function_identity import typed_source
 from meshc.lower.pyast.names import Locals
 from meshc.lower.pyast.queries import loaded_names
 from meshc.syntax import tree
+from meshc.syntax.walk import descendants
 from meshc.types.dictionaries.passing import parameters
 from meshc.types.environment.builtin_traits import EVIDENCE
 from meshc.types.environment.refs import (
@@ -44,6 +45,7 @@ from meshc.types.environment.refs import (
     GlobalRef,
     LibraryRef,
     LocalRef,
+    Ref,
     VariantRef,
     local_keys,
 )
@@ -86,6 +88,20 @@ def nested_functions(f: Lowerer, definitions: Sequence[Function], out: Statement
     if not f.module.may_send(definitions[0].clauses[0]):
         functions.nested_functions(f, definitions, out)
         return
+    # A function must not depend on the code and the captures of an unrelated neighbour. Only a
+    # forward reference keeps functions together.
+    group: list[Function] = []
+    referenced: set[Ref | None] = set()
+    for at, function in enumerate(definitions):
+        group.append(function)
+        referenced.update(f.ref(node) for d in function.clauses for node in descendants(d))
+        later = (local_keys(other.name, other.arity)[1] for other in definitions[at + 1 :])
+        if referenced.isdisjoint(map(LocalRef, later)):
+            _lift_group(f, group, out)
+            group = []
+
+
+def _lift_group(f: Lowerer, definitions: Sequence[Function], out: Statements) -> None:
     keys = [local_keys(function.name, function.arity)[1] for function in definitions]
     colours = [function.clauses[0] in f.module.effects.suspending for function in definitions]
 

@@ -16,7 +16,6 @@ from meshc.types.environment.refs import ActorRef, FunctionRef, Ref, SupervisorR
 from meshc.types.terms.print import show_result, show_signature
 from meshc.types.terms.term import Scheme, Type
 from meshc.types.typed import TypedModule
-from meshrt.process.core.function_references import Identity
 
 
 def entry_points(
@@ -53,7 +52,9 @@ def is_entry_point(ref: Ref, f: Lowerer) -> TypeGuard[ActorRef | SupervisorRef |
     return isinstance(ref, ActorRef | SupervisorRef)
 
 
-def identity_of(f: Lowerer, ref: ActorRef | SupervisorRef | FunctionRef) -> Identity:
+def identity_of(
+    f: Lowerer, ref: ActorRef | SupervisorRef | FunctionRef
+) -> tuple[str, int, str, str]:
     """Return the name, the arity and the printed types on which two nodes must agree."""
     type_ = _type_of(f, ref)
     result = show_result(type_) if isinstance(ref, FunctionRef) else ""

@@ -88,7 +88,7 @@ fn large_captures(node :: String) do
 end
 
 fn local_functions(node :: String) do
-  let base = 100
+  let (base, unit, pattern) = (100, 1, ~r/a/)
   fn is_even(n) = if n == 0 do
     true
   else
@@ -99,13 +99,16 @@ fn local_functions(node :: String) do
   else
     is_even(n - 1)
   end
-  let unit = 1
+  # Its neighbours can be sent, although it cannot.
+  fn _matches(text) = Regex.is_match(pattern, text)
   fn climb(n) = if n == 0 do
     base
   else
     pause(unit) + climb(n - 1)
   end
   show("local", "${Node.call(node, is_odd, 100_001)}, ${Node.call(node, climb, 3)}")
+  fn climb(n, extra) = n + extra
+  show("overloaded", "${Node.call(node, fn -> climb(climb(1), 10) end)}")
   show("captured local", "${Node.call(node, fn -> (is_even(4), climb(2)) end)}")
 end
 
