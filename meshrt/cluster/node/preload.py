@@ -23,6 +23,7 @@ _ALWAYS: Final = (
     # Connections and admin queries.
     "encodings.idna",
     "meshrt.cluster.formation.handshake_errors",
+    "meshrt.cluster.terms.functions",
     "meshrt.cluster.wire.ca_certificates",
     "meshrt.cluster.wire.dialling",
     "meshrt.process.core.trio_call",

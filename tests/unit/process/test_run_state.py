@@ -49,6 +49,7 @@ PROCESS_WIDE = {
     "web.http.test_client": {"INSTRUMENTS"},
     "process.core.scheduler": {"ON_FINISH"},
     "process.core.named_dictionaries": {"DICTIONARIES"},
+    "process.core.function_references": {"FACTORIES"},
     # `restart_numbers` resets the counters.
     "process.core.spawning": {"FUNCTIONS", "TERMINATING", "_numbers", "_reserved_count"},
     "process.core.run_state": {"REGISTERED"},
