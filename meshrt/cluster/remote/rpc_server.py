@@ -60,7 +60,8 @@ class OpenCalls:
         self, connection: Connection | None, number: int, call: DeferredRequest | _CallTask
     ) -> None:
         """Record a call. If the peer has used its number twice, abandon the earlier call."""
-        self.cancel(connection, number)
+        if number in self._calls.get(connection, ()):
+            self.cancel(connection, number)
         self._calls.setdefault(connection, {})[number] = call
 
     def remove(self, connection: Connection | None, number: int) -> None:
@@ -204,11 +205,6 @@ class _Caller:
         self._request = request
         self.number = number
 
-    def wait_for_room(self) -> None:
-        """Park the running process while the connection to the caller is full."""
-        if self._connection is not None and self._connection.full:
-            self._host.wait_for_room(self._connection)
-
     def reply(self, value: Any) -> None:
         """Reply with `value`, or with an error if it cannot be sent. Runs in the replying
         process.
@@ -251,8 +247,10 @@ class _CallTask(_Caller, CallWorker):
         return self._host.pid(PidTriple(peer.name, peer.creation, self.requester))
 
     def finish(self, value: Any) -> None:
-        """Reply with the function's result, unless the call has been abandoned."""
+        """Reply with the result once the connection has room, unless the call is abandoned."""
         process = self.process
+        if self._connection is not None and self._connection.full:
+            self._host.wait_for_room(self._connection)
         if process.role is self:
             self.reply(value)
             self.release()
@@ -275,7 +273,7 @@ class _CallTask(_Caller, CallWorker):
     def release(self) -> None:
         """Remove all references to the call."""
         self.process.role = None
-        self.track(None)
+        self._host.open_calls.remove(self._connection, self._request)
 
 
 @preemptible_in_callback
@@ -287,5 +285,4 @@ def _perform(
     if value.__class__ is GeneratorType:
         # The function may suspend.
         value = yield from value
-    task.wait_for_room()
     task.finish(value)

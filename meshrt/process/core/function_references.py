@@ -91,9 +91,11 @@ def find_entry(
             return function.generator, arguments[:arity]
         return call_plain, (function, *arguments[:arity])
     entry = _find_named(name, arity, signature, result)
-    local = entry if isinstance(entry, str) else local_arguments(entry, arity, arguments)
-    if isinstance(entry, str) or isinstance(local, str):
-        return str(local)
+    if isinstance(entry, str):
+        return entry
+    local = arguments if len(arguments) == arity else local_arguments(entry, arity, arguments)
+    if isinstance(local, str):
+        return local
     # A call of an actor's value starts the actor.
     return ActorStarter(entry) if result == "" else entry, local
 
