@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-_REUSED_BYTES = 8 << 20
+# glibc does not adapt its thresholds to a block of 32 MiB or more.
+_REUSED_BYTES = 31 << 20
 
 
 def reuse_large_buffers() -> None:
-    """Make glibc reuse freed buffers of up to 8 MiB, which keeps up to 16 MiB for each arena.
+    """Make glibc reuse freed buffers of up to 31 MiB, which keeps up to 62 MiB for each arena.
 
     By default, glibc returns the buffers of each large message to the kernel, and the next message
     pays a page fault for every page. Freeing one larger block raises its dynamic thresholds, unless

@@ -26,6 +26,8 @@ HEADER: Final = 8
 FUNCTION_CACHE_SIZE: Final = 16
 """The capacity of a worker's function cache, which evicts the oldest entry first."""
 
+_LONG_MESSAGE: Final = 1 << 16
+
 
 class WorkerExited(Exception):
     """The exit of the OS process at the other end of a connection."""
@@ -37,8 +39,14 @@ class WorkerExited(Exception):
 
 def frame(message: Any) -> bytes:
     """Encode a message with its length prefix."""
+    return b"".join(frame_parts(message))
+
+
+def frame_parts(message: Any) -> list[bytes]:
+    """Like `frame`, but leave the prefix of a long message separate, which saves a copy."""
     data = marshal.dumps(message)
-    return len(data).to_bytes(HEADER, "little") + data
+    prefix = len(data).to_bytes(HEADER, "little")
+    return [prefix + data] if len(data) < _LONG_MESSAGE else [prefix, data]
 
 
 def read_message(connection: socket) -> Any:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import marshal
 import socket
+from collections import deque
 from collections.abc import Callable
 from contextlib import suppress
 from typing import Any, Final
@@ -11,7 +12,7 @@ from typing import Any, Final
 import trio
 
 from meshrt.process.multicore.fork_server import Connection
-from meshrt.process.multicore.protocol import HEADER, frame
+from meshrt.process.multicore.protocol import HEADER, frame_parts
 from meshrt.process.sockets.reactor import NEVER, READ, WRITE, current_reactor
 
 _READ_SIZE: Final = 1 << 16
@@ -34,7 +35,7 @@ class Link:
         self._socket = connection.socket
         self._on_message = on_message
         self._input = bytearray()
-        self._output = bytearray()
+        self._output: deque[memoryview] = deque()
         self._is_open = self._can_send = True
         self._reactor = current_reactor()
         self._reactor.add(self._socket.fileno(), self, READ)
@@ -43,22 +44,27 @@ class Link:
         """Send a message, or discard it if the worker is stopping or has exited."""
         if self._can_send:
             was_empty = not self._output
-            self._output += frame(message)
+            self._output += map(memoryview, frame_parts(message))
             if was_empty and not self._flush():
                 self._reactor.change(self._socket.fileno(), READ | WRITE)
 
     def _flush(self) -> bool:
+        output = self._output
         try:
-            del self._output[: self._socket.send(self._output)]
+            while output:
+                output[0] = output[0][self._socket.send(output[0]) :]
+                if output[0]:
+                    break
+                output.popleft()
         except BlockingIOError:
             pass
         except OSError:
             # The lifeline reports the exit.
-            self._output.clear()
-        return not self._output
+            output.clear()
+        return not output
 
     def ready(self, events: int) -> None:
-        """Write and read as much as one system call each allows."""
+        """Write until the socket is full, and read as much as one system call allows."""
         if events & WRITE and self._flush():
             self._reactor.change(self._socket.fileno(), READ)
         self._read()

@@ -14,8 +14,8 @@ from meshrt.system.allocator import reuse_large_buffers
 
 def page_faults():
     before = resource.getrusage(resource.RUSAGE_SELF).ru_minflt
-    for _ in range(50):
-        [b"x" * (1 << 20) for _ in range(4)]
+    for _ in range(10):
+        [b"x" * (10 << 20) for _ in range(4)]
     return resource.getrusage(resource.RUSAGE_SELF).ru_minflt - before
 
 print(page_faults())
