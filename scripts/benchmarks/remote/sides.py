@@ -80,7 +80,7 @@ class Side:
         if self.name == "beam":
             return _elixir(resources, role, workload, size)
         if self.name == "ray":
-            script = [_ray_python(), "-m", "scripts.benchmarks.remote.ray_actors"]
+            script = [ray_python(), "-m", "scripts.benchmarks.remote.ray_actors"]
             return [*script, workload, str(size)]
         module = {"mesh": "mesh", "trio": "trio_tls", "xoscar": "xoscar_pools"}[self.name]
         command = [sys.executable, "-m", f"scripts.benchmarks.remote.{module}"]
@@ -107,7 +107,8 @@ SIDES = {
 }
 
 
-def _ray_python() -> str:
+def ray_python() -> str:
+    """Return the Python interpreter that runs Ray."""
     return os.environ.get("MESH_BENCH_RAY_PYTHON", sys.executable)
 
 
@@ -115,7 +116,7 @@ def _ray_version() -> str | None:
     code = "from importlib.metadata import version; print(version('ray'))"
     try:
         done = subprocess.run(
-            [_ray_python(), "-c", code], capture_output=True, text=True, check=False
+            [ray_python(), "-c", code], capture_output=True, text=True, check=False
         )
     except OSError:
         return None

@@ -1,0 +1,1 @@
+"""Benchmark of parallel maps on two workers."""
