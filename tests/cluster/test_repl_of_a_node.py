@@ -227,6 +227,7 @@ pub fn book() -> Name<Event> = Name.of("book")
 import sys
 
 from meshrt.durable.schema.registry import REGISTRATIONS
+from meshrt.process.core.function_references import FACTORIES
 from meshrt.process.core.named_dictionaries import DICTIONARIES
 from meshrt.process.core.spawning import FUNCTIONS
 from meshrt.values import TYPES
@@ -234,7 +235,7 @@ from meshrt.values import TYPES
 
 def entries():
     modules = {name: module for name, module in sys.modules.items() if name.startswith("mesh.")}
-    tables = [modules, TYPES, FUNCTIONS, DICTIONARIES, *map(vars, modules.values())]
+    tables = [modules, TYPES, FUNCTIONS, FACTORIES, DICTIONARIES, *map(vars, modules.values())]
     tables = [table for table in tables if "repl" not in str(table.get("__name__"))]
     found = [(str(key), value) for table in tables for key, value in table.items()]
     return [entry for entry in found if "repl" not in entry[0].lower()], len(REGISTRATIONS)
@@ -295,6 +296,7 @@ USES = {
     'fn both<T>(s :: T) -> String where T: Shape = "${s.name()} ${s.area()}"': (
         "Defined: both :: (A) -> String where A: Shape"
     ),
+    "Node.map([1], fn n -> n + square.side end)": "[Ok(4)] :: List<Result<Int, String>>",
     "both(square)": '"square 9" :: String',
     "let book = Name.whereis(Ledger.book()).unwrap()": "Defined: book :: Pid<Event>",
     "send(book, Ledger.Sold(2))": "",

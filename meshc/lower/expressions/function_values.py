@@ -150,8 +150,7 @@ def registrations(module: ModuleContext) -> Statements:
         for factory in module.factories.values()
         for digest in factory.digests
     }
-    # A remote session must not replace the closures of the node's program.
-    if rows and module.effects.node_modules is None:
+    if rows:
         table = ast.Dict([*map(py.constant, rows)], [*rows.values()], **py.place)
         calls.append(py.call(f.runtime(_REFERENCES, "register_factories"), [table]))
     return [*map(py.expression, calls)]
@@ -215,7 +214,9 @@ def _lift(
     loaded = set().union(*map(loaded_names, [*body, *(function for function, _ in lowered)]))
     taken = [(name, needed) for name, needed in in_scope.items() if name in loaded]
     keys = keys_for(source.types, [needed for _, needed in taken])
-    digests = [f"{source.digest}.{at}" for at in range(len(lowered))]
+    # A remote session must not replace the closures of the node's program.
+    session = "" if module.effects.node_modules is None else module.typed.name
+    digests = [f"{source.digest}{session}.{at}" for at in range(len(lowered))]
     values = []
     for (function, colour), title, digest in zip(lowered, titles, digests, strict=True):
         bound = [py.tuple_([*map(py.name, params)])]

@@ -131,7 +131,7 @@ def _create(digest: str, bound: tuple[Any, ...]) -> Callable[..., Any] | str:
     if isinstance(arguments, str):
         return arguments
     created: Callable[..., Any] | tuple[Callable[..., Any], ...] = factory(*arguments)
-    return created[int(digest.partition(".")[2])] if isinstance(created, tuple) else created
+    return created[int(digest.rpartition(".")[2])] if isinstance(created, tuple) else created
 
 
 def _find_named(
