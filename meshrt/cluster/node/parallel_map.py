@@ -4,16 +4,17 @@ Each node has up to `concurrency` *slots*. A slot is a job of the caller, which 
 the queue, calls the function on its node, and repeats that. A faster node therefore takes more
 items, and the caller's exit stops all of them.
 
-A slot exits when the queue is empty or its node has become unsuitable. Whenever that happens or the
-cluster changes, the caller starts the slots that are missing.
+A slot exits when no item is left for its node. Whenever that happens or the cluster changes,
+the caller starts the slots that are missing.
 """
 
 from __future__ import annotations
 
-from collections import Counter, deque
+from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Generator
+from itertools import chain
 from math import inf
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import trio
 
@@ -44,6 +45,19 @@ _CELLS: Final = 20
 _REDRAW_SECONDS: Final = 0.1
 
 
+class _Restriction(NamedTuple):
+    """The limits on where a queued item may run.
+
+    Attributes:
+        refused_by: The nodes whose builds lack a type or a function in the item.
+        is_last_run: Whether another loss fails the item. A node runs one such item at a time, so
+            an item that kills its node does not take its neighbours with it in every run.
+    """
+
+    refused_by: frozenset[Session | None] = frozenset()
+    is_last_run: bool = False
+
+
 class ParallelMap:
     """One call of `Node.map`. A node is represented by its session, and this node by None."""
 
@@ -52,10 +66,12 @@ class ParallelMap:
         self._items, self._function, self._role = [*items], function, role
         # An item keeps this result if a tool kills its slot.
         self._results: list[Any] = [Err("exit: killed")] * len(items)
-        self._queue = deque(range(len(items)))
+        self._queues = defaultdict(deque, {_Restriction(): deque(range(len(items)))})
+        self._in_last_run: set[Session | None] = set()
         self._losses: Counter[int] = Counter()
         self._slots: dict[Process, Session | None] = {}
-        self._refusals: dict[Session | None, str] = {}
+        self._without_function: set[Session | None] = set()
+        self._refusal = ""
         self._finished = self._failed = 0
         self._started_at = self._active_at = self._node.now
 
@@ -64,7 +80,7 @@ class ParallelMap:
         self._check_function()
         redraw_at = self._started_at if progress and self._items and can_show_status() else inf
         try:
-            while self._queue or self._slots:
+            while self._slots or any(self._queues.values()):
                 self._start_slots(caller, concurrency)
                 deadline = inf if self._slots else self._active_at + _NODE_TIMEOUT
                 if (now := self._node.now) >= deadline:
@@ -99,7 +115,8 @@ class ParallelMap:
         is_waiting = finished < total and not self._slots
         return f"{text}, waiting for a node" if is_waiting else f"{text}, {seconds:.0f} s"
 
-    def _is_suitable(self, session: Session | None) -> bool:
+    def _next_queue(self, session: Session | None) -> _Restriction | None:
+        """Return the key of the queue whose first item the node can take now, or None."""
         cluster = self._node.cluster
         if session is None:
             # Even while this node stops, it serves the work that it is finishing.
@@ -107,13 +124,19 @@ class ParallelMap:
         elif session.is_listed and cluster.sessions.of(session.connection) is session:
             roles = session.roles
         else:
-            return False
-        return (self._role is None or self._role in roles) and session not in self._refusals
+            return None
+        if (self._role is None or self._role in roles) and session not in self._without_function:
+            for key, queue in self._queues.items():
+                is_busy = key.is_last_run and session in self._in_last_run
+                if queue and session not in key.refused_by and not is_busy:
+                    return key
+        return None
 
     def _start_slots(self, caller: Process, concurrency: int) -> None:
         """Start a slot for each queued item, in turn on each suitable node that has room."""
-        counts, limit = Counter(self._slots.values()), len(self._slots) + len(self._queue)
-        nodes = deque(filter(self._is_suitable, [*self._node.cluster.sessions.all(), None]))
+        counts = Counter(self._slots.values())
+        limit = len(self._slots) + sum(map(len, self._queues.values()))
+        nodes = deque(filter(self._next_queue, [*self._node.cluster.sessions.all(), None]))
         while nodes and len(self._slots) < limit:
             if counts[session := nodes.popleft()] < concurrency:
                 slot = job.start(caller, Suspending(self._work), session)
@@ -128,15 +151,21 @@ class ParallelMap:
 
     def _work(self, me: Process, session: Session | None) -> Generator[Any, Any, None]:
         where = None if session is None else session.name
-        while self._queue and self._is_suitable(session):
-            at = self._queue.popleft()
+        while key := self._next_queue(session):
+            at = self._queues[key].popleft()
+            if key.is_last_run:
+                self._in_last_run.add(session)
             try:
                 result = yield from api.call(me, where, inf, self._function, (self._items[at],))
             except Panic as failure:
                 result = Err(f"panic: {failure.message}")
                 yield me.yield_turn()
+            if key.is_last_run:
+                self._in_last_run.remove(session)
             if result.__class__ is Err and self._runs_again(at, session, result._0):
-                self._queue.appendleft(at)
+                refused_by = key.refused_by | ({session} if has_not_begun(result._0) else set())
+                is_last_run = self._losses[at] == _MAX_RUNS - 1
+                self._queues[_Restriction(refused_by, is_last_run)].appendleft(at)
             else:
                 self._finish(at, result)
 
@@ -149,7 +178,9 @@ class ParallelMap:
     def _runs_again(self, at: int, session: Session | None, error: str) -> bool:
         """Record the error of the item `at`, and return whether the item goes back to the queue."""
         if has_not_begun(error):
-            self._refusals[session] = error
+            self._refusal = error
+            if not error.endswith(" in an argument"):
+                self._without_function.add(session)
             return True
         has_stopped = error == INTERRUPTED and session is not None and session.is_leaving
         if not has_stopped and error != NOCONNECTION.text:
@@ -161,7 +192,7 @@ class ParallelMap:
     def _fail_remaining(self) -> None:
         role = "" if self._role is None else f" with the role `{self._role}`"
         text = f"nonode: no node{role} has accepted an item for {_NODE_TIMEOUT:g} s"
-        if self._refusals:
-            text += f" ({[*self._refusals.values()][-1]})"
-        for at in self._queue:
+        if self._refusal:
+            text += f" ({self._refusal})"
+        for at in chain(*self._queues.values()):
             self._finish(at, Err(text))

@@ -92,6 +92,15 @@ test("an item runs at most three times") do
   end)
 end
 
+test("an item that kills its node does not fail its neighbours") do
+  cluster(["a"], fn ->
+    let results = on_driver(fn ->
+      Node.map([0, 1, 2], fn n -> work(100 * n) + kill_node(n) end, role: "worker", concurrency: 3)
+    end)
+    assert_eq(results, [Err("noconnection"), Ok(101), Ok(202)])
+  end)
+end
+
 # Returns the error of a map without a node. `Sim.on` would time out first.
 fn error_without_node() -> String do
   on_driver(fn ->
@@ -115,6 +124,20 @@ test("a node of another build is asked once") do
   cluster([], fn ->
     later(20000, fn -> Sim.start("old", %{"MESH_NODE_ROLES" => "worker"}, Sim.build("v1")) end)
     assert(error_without_node().contains("for 60 s (refused: undefined function"))
+  end)
+end
+
+pub fn run_item(item :: Fun() -> Int) -> Int = item()
+
+pub fn one() -> Int = 1
+
+test("a node that refuses an item gets the other items") do
+  cluster([], fn ->
+    Sim.start("old", %{"MESH_NODE_ROLES" => "worker"}, Sim.build("v1"))
+    later(20000, fn -> start("new") end)
+    later(15000, fn -> Sim.crash("old") end)
+    let results = on_driver(fn -> Node.map([fn -> work(2) end, one], run_item, role: "worker") end)
+    assert_eq((results, machines("begun")), ([Ok(2), Ok(1)], ["new"]))
   end)
 end
 
