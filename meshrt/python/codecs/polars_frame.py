@@ -12,7 +12,8 @@ def encode(frame: pl.DataFrame) -> bytes:
     check_class(frame, pl.DataFrame)
     if pl.Object in frame.dtypes:
         raise ValueError("a column of the type `Object` holds Python objects")
-    data = frame.write_ipc_stream(None).getvalue()
+    # With string views, a slice of a nested column would carry the strings of the whole frame.
+    data = frame.write_ipc_stream(None, compat_level=pl.CompatLevel.oldest()).getvalue()
     check_stream(data)
     return data
 

@@ -47,6 +47,7 @@ def test_array_is_npy_and_is_decoded_without_a_copy(expression: str) -> None:
         ("arrow_table", "pa.table({'a': [[1], None], 'b': pa.array('xy').dictionary_encode()})"),
         ("pandas_frame", "pd.DataFrame({'a': ['x', None]}, pd.date_range('2020', periods=2))"),
         ("pandas_frame", "pd.DataFrame({'a': [1], 'b': 2.5, 'c': 'x'}).set_index(['a', 'c'])"),
+        ("pandas_frame", "pd.DataFrame({'a': ['x', None]}, [3, 3], dtype=object)"),
         ("polars_frame", "pl.DataFrame({'a': [{'x': [1]}, None], 'b': ['x' * 30, None]})"),
     ],
 )
@@ -57,6 +58,27 @@ def test_frame_is_restored_exactly(name: str, expression: str) -> None:
     assert repr(getattr(decoded, "index", None)) == repr(getattr(frame, "index", None))
 
 
+def test_periods_are_decoded_in_an_os_process_that_has_not_encoded_any() -> None:
+    months = "pd.period_range('2020', periods=1, freq='M')"
+    codec, frame = codec_and_value("pandas_frame", f"pd.DataFrame({{'a': 1}}, [{months}, ['x']])")
+    script = f"import sys, {codec.__name__} as c; print([*c.decode(sys.stdin.buffer.read()).index])"
+    output = subprocess.check_output([sys.executable, "-c", script], input=codec.encode(frame))
+    assert output.decode().strip() == "[(Period('2020-01', 'M'), 'x')]"
+
+
+def test_categorical_column_is_writable() -> None:
+    codec, frame = codec_and_value("pandas_frame", "pd.DataFrame({'a': pd.Categorical([*'xy'])})")
+    decoded = codec.decode(codec.encode(frame))
+    decoded.loc[0, "a"] = "y"
+    assert [*decoded["a"]] == ["y", "y"]
+
+
+def test_slice_does_not_carry_the_strings_of_its_frame() -> None:
+    rows = "[[f'{n:100}'] for n in range(1000)]"
+    codec, frame = codec_and_value("polars_frame", f"pl.DataFrame({{'a': {rows}}})")
+    assert len(codec.encode(frame.slice(5, 1))) < 2000
+
+
 @pytest.mark.filterwarnings("ignore:The DataFrame has column names of mixed type")
 @pytest.mark.parametrize(
     ("name", "expression", "problem"),
@@ -64,9 +86,10 @@ def test_frame_is_restored_exactly(name: str, expression: str) -> None:
         ("numpy_array", "np.array([{}])", "not plain data"),
         ("numpy_array", "np.ma.array([1])", "subclass"),
         ("pandas_frame", "pd.DataFrame([[1, 2]], columns=['a', 'a'])", "Duplicate"),
-        ("pandas_frame", "pd.DataFrame({1: [1], 'a': [2]})", "labels or dtypes"),
-        ("pandas_frame", "pd.DataFrame({'a': [1, 2.5]}, dtype=object)", "labels or dtypes"),
-        ("pandas_frame", "pd.DataFrame({'a': [Decimal('1.5'), Decimal('1.25')]})", "would change"),
+        ("pandas_frame", "pd.DataFrame({'a': 1, 'b': pd.cut([1, 9], 2)})", "the column 'b'"),
+        ("pandas_frame", "pd.DataFrame({1: [1], 'a': [2]})", "labels"),
+        ("pandas_frame", "pd.DataFrame({'a': [1, 2.5]}, dtype=object)", "the column 'a'"),
+        ("pandas_frame", "pd.DataFrame({'a': [Decimal('1.5'), Decimal('1.25')]})", "Convert it"),
         ("polars_frame", "pl.DataFrame({'a': [object()]})", "holds Python objects"),
     ],
 )
