@@ -3,7 +3,7 @@
 ide                 incremental queries over a workspace
 lsp                 the language server
 formatter           the source formatter
-highlighting        syntax highlighting for editors and websites
+highlighting        syntax highlighting for websites
 repl                the REPL
 testing             the test runner
 dashboard           the dashboard of `meshc observe --web`

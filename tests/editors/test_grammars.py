@@ -17,9 +17,10 @@ from pygments.lexers import get_lexer_by_name
 from pygments.token import Comment, Keyword, Name, Number, String
 
 from meshc.syntax.token_kinds import KEYWORDS
-from meshc.tools.highlighting import token_classes, treesitter, vim
+from meshc.tools.highlighting import token_classes
 from meshc.tools.highlighting.pygments_lexer import MeshLexer
-from meshc.tools.highlighting.textmate import grammar
+from tests.editors.generators import treesitter, vim
+from tests.editors.generators.textmate import grammar
 from tests.editors.programs import neovim, textmate
 from tests.editors.samples import ROOT, SAMPLES, tokens
 from tests.editors.token_classes import misclassified

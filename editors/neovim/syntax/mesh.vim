@@ -1,4 +1,4 @@
-" Generated from the lexer tables by meshc.tools.highlighting.vim.
+" Generated from the lexer tables by tests.editors.generators.vim.
 if exists("b:current_syntax")
   finish
 endif

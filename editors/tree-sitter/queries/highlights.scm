@@ -1,4 +1,4 @@
-; Generated from the lexer tables by meshc.tools.highlighting.treesitter.
+; Generated from the lexer tables by tests.editors.generators.treesitter.
 (identifier) @variable
 (type) @type
 ((type) @type.builtin (#any-of? @type.builtin "Int" "Float" "String" "Bool" "Unit" "Pid" "Option" "Result" "List" "Map" "Set" "Queue" "Json"))

@@ -29,8 +29,3 @@ TYPES: Final = (
     *("Queue", "Json"),
 )
 VARIANTS: Final = ("Some", "None", "Ok", "Err")
-
-
-def one_of(words: tuple[str, ...]) -> str:
-    """Return a regular expression that matches any of the words."""
-    return rf"\b(?:{'|'.join(words)})\b"

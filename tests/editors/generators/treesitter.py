@@ -39,7 +39,7 @@ def highlights() -> str:
         "constant.builtin": token_classes.CONSTANTS,
     }
     lines = [
-        "; Generated from the lexer tables by meshc.tools.highlighting.treesitter.",
+        "; Generated from the lexer tables by tests.editors.generators.treesitter.",
         "(identifier) @variable",
         "(type) @type",
         *(

@@ -153,12 +153,12 @@ def _names() -> list[Rule]:
 
 def _words() -> list[Rule]:
     return [
-        _match(token_classes.one_of(token_classes.CONTROL), "keyword.control"),
-        _match(token_classes.one_of(token_classes.DECLARATIONS), "keyword.declaration"),
-        _match(token_classes.one_of(token_classes.OPERATORS), "keyword.operator"),
-        _match(token_classes.one_of(token_classes.CONSTANTS), "constant.language"),
-        _match(token_classes.one_of(token_classes.TYPES), "support.type"),
-        _match(token_classes.one_of(token_classes.VARIANTS), "support.function"),
+        _match(_one_of(token_classes.CONTROL), "keyword.control"),
+        _match(_one_of(token_classes.DECLARATIONS), "keyword.declaration"),
+        _match(_one_of(token_classes.OPERATORS), "keyword.operator"),
+        _match(_one_of(token_classes.CONSTANTS), "constant.language"),
+        _match(_one_of(token_classes.TYPES), "support.type"),
+        _match(_one_of(token_classes.VARIANTS), "support.function"),
         _match(r"\b[A-Z]\w*", "entity.name.type"),
         _match(r"\b[a-z_]\w*", "variable.other"),
     ]
@@ -181,3 +181,8 @@ def _operators() -> list[Rule]:
         r"\?": "try",
     }
     return [_match(pattern, f"keyword.operator.{kind}") for pattern, kind in kinds.items()]
+
+
+def _one_of(words: tuple[str, ...]) -> str:
+    """Return a regular expression that matches any of the words."""
+    return rf"\b(?:{'|'.join(words)})\b"

@@ -65,7 +65,7 @@ def syntax() -> str:
         ("Documentation", r"##.*"),
     ]
     lines = [
-        '" Generated from the lexer tables by meshc.tools.highlighting.vim.',
+        '" Generated from the lexer tables by tests.editors.generators.vim.',
         'if exists("b:current_syntax")',
         "  finish",
         "endif",
