@@ -36,7 +36,6 @@ from meshrt.system.terminal import apply_style
 
 _PAGES = Path(__file__).with_name("pages")
 _ORDER = ("E", "W", "P", "C", "CFG", "H")
-_FENCE = re.compile(r"^```mesh ?([^\n]*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 _LANGUAGE = re.compile(r"^```\w*")
 _RULE = "─"
 
@@ -48,17 +47,6 @@ class Page:
     code: str
     title: str
     text: str
-
-    def example(self, name: str) -> dict[str, str]:
-        """Return the files of the `Wrong` or `Right` example by path, or an empty dict."""
-        _, heading, rest = self.text.partition(f"## {name}\n")
-        section = rest.partition("\n## ")[0] if heading else ""
-        return {path or "main.mpl": text for path, text in _FENCE.findall(section)}
-
-    @property
-    def has_wrong_example(self) -> bool:
-        """Whether the page has an example program that triggers the code."""
-        return bool(self.example("Wrong"))
 
 
 @cache

@@ -18,16 +18,6 @@ PORTABLE_MODULES = frozenset(
     }
 )
 
-# The modules that depend on the main OS process: they print, wait, use connections or exit.
-LOCAL_MODULES = frozenset(
-    {
-        *("Command", "Continuity", "Entity", "Expr", "Global", "Group", "HTTP", "Http", "IO"),
-        *("Job", "Lease", "Log", "Migration", "Name", "Node", "Orm", "Pg", "Pool", "Process"),
-        *("Query", "Repo", "Request", "Response", "Service", "Sqlite", "Supervisor", "Test"),
-        *("Health", "Metric", "Signal", "Sim", "Singleton", "Stream", "Timer", "Trace"),
-        *("Tcp", "Workflow", "Ws"),
-    }
-)
 
 # The portable functions of the prelude.
 _PRELUDE = frozenset({"panic", "compare", "map", "filter", "reduce", "head", "tail"})

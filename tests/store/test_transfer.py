@@ -16,7 +16,7 @@ import trio
 
 from meshc.cli import main
 from meshrt.durable.store.bulk import export_format
-from meshrt.durable.store.bulk.contents import DERIVED, TABLES
+from meshrt.durable.store.bulk.contents import TABLES
 from meshrt.durable.store.conformance.rows import message
 from meshrt.durable.store.interface import (
     Claim,
@@ -33,6 +33,31 @@ from tests.support import forking
 from tests.support.full_disk import file_size_limit
 from tests.support.postgres.gate import Gate
 from tests.support.postgres.pooler import pgbouncer
+
+DERIVED = {
+    # An export has only the package name. The store that receives it has its own identity.
+    "_mesh_store": (
+        "schema_version",
+        "identifier",
+        "claims_version",
+        "leases_version",
+        "schemas_version",
+        "controls_version",
+    ),
+    # No program of the old store is a member of the new one. A claim that had an owner is not
+    # `released`, so the next holder of a lease waits as it does after an eviction.
+    "_mesh_store_members": None,
+    "_mesh_store_claims": ("owner",),
+    "_mesh_store_stamps": None,
+    # See `with_derived_columns`. The default of `view_id` makes the nodes fill the views again.
+    "_mesh_store_states": ("life", "age", "deleted", "view_id"),
+    "_mesh_store_views": None,
+    "_mesh_store_view_hosts": None,
+    "_mesh_store_view_failures": None,
+    # These rows only skip the index entries of deleted rows, and a new table has none.
+    "_mesh_store_trims": None,
+}
+"""The columns that an export leaves out, by table. None means all columns."""
 
 
 def test_every_column_is_exported_or_listed_as_derived(tmp_path: Path) -> None:

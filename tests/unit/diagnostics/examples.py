@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from meshc.build.pipeline import CompilationFailed, analyse_program
 from meshc.diagnostics import catalogue
 from meshc.diagnostics.diagnostic import Diagnostic
@@ -9,10 +11,18 @@ from meshc.discovery import InputFile, Inputs
 from meshc.syntax.soft_keywords import is_test_file
 from meshc.tools.python_signatures.checking import check_signatures
 
+_FENCE = re.compile(r"^```mesh ?([^\n]*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+
+
+def example_files(code: str, name: str) -> dict[str, str]:
+    """Return the files of a page's `Wrong` or `Right` example by path, or an empty dict."""
+    _, heading, rest = catalogue.page(code).text.partition(f"## {name}\n")
+    section = rest.partition("\n## ")[0] if heading else ""
+    return {path or "main.mpl": text for path, text in _FENCE.findall(section)}
+
+
 EMITTED_CODES = [
-    code
-    for code in catalogue.codes()
-    if catalogue.page(code).has_wrong_example and not code.startswith("H")
+    code for code in catalogue.codes() if example_files(code, "Wrong") and not code.startswith("H")
 ]
 
 

@@ -16,7 +16,7 @@ import pytest
 import meshc
 from meshc.diagnostics import catalogue
 from tests.support import forking
-from tests.unit.diagnostics.examples import EMITTED_CODES, reported
+from tests.unit.diagnostics.examples import EMITTED_CODES, example_files, reported
 
 COMPILER = Path(meshc.__file__).parent
 DOCUMENT = Path(__file__).parents[3] / "docs/reference/errors.md"
@@ -34,13 +34,13 @@ REASONS_FOR_NO_EXAMPLE = (
 
 @pytest.mark.parametrize("code", EMITTED_CODES)
 def test_wrong_example_gets_exactly_its_code(code: str) -> None:
-    found = [d.code for d in reported(catalogue.page(code).example("Wrong"))]
+    found = [d.code for d in reported(example_files(code, "Wrong"))]
     assert found == [code]
 
 
 @pytest.mark.parametrize("code", EMITTED_CODES)
 def test_right_example_gets_no_diagnostics(code: str) -> None:
-    files = catalogue.page(code).example("Right")
+    files = example_files(code, "Right")
     assert files
     found = [(d.code, d.message) for d in reported(files)]
     assert found == []

@@ -18,14 +18,14 @@ import pytest
 
 from meshc.diagnostics import catalogue, render, render_json
 from tests.support.tiers import sampled
-from tests.unit.diagnostics.examples import EMITTED_CODES, reported
+from tests.unit.diagnostics.examples import EMITTED_CODES, example_files, reported
 
 REPORTS = Path(__file__).parent / "reports"
 
 
 def snapshot(code: str) -> str:
     page = catalogue.page(code)
-    files = page.example("Wrong")
+    files = example_files(code, "Wrong")
     diagnostics = reported(files)
     parts = [f"# {code}: {page.title}"]
     for path, text in files.items():
@@ -50,7 +50,7 @@ def test_every_snapshot_belongs_to_a_code() -> None:
 
 @pytest.mark.parametrize("code", sampled(EMITTED_CODES, 8))
 def test_text_and_json_output_agree(code: str) -> None:
-    files = catalogue.page(code).example("Wrong")
+    files = example_files(code, "Wrong")
     for diagnostic in reported(files):
         record = json.loads(render_json(diagnostic))
         assert list(record) == ["code", "severity", "message", "file", "spans", "fix", "notes"]

@@ -10,7 +10,7 @@ from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
 from meshrt.library.functions import LIBRARY
-from meshrt.library.portable_stdlib import LOCAL_MODULES, PORTABLE_MODULES
+from meshrt.library.portable_stdlib import PORTABLE_MODULES
 from meshrt.std import load
 
 
@@ -220,6 +220,18 @@ def test_functions_that_need_a_process_are_detected(text: str, names: set[str]) 
 
 def test_portability_is_not_analysed_without_jobs() -> None:
     assert effects_of("fn f(n) = n + 1\nfn main() do f(1) end").portable == set()
+
+
+# The modules that depend on the main OS process: they print, wait, use connections or exit.
+LOCAL_MODULES = frozenset(
+    {
+        *("Command", "Continuity", "Entity", "Expr", "Global", "Group", "HTTP", "Http", "IO"),
+        *("Job", "Lease", "Log", "Migration", "Name", "Node", "Orm", "Pg", "Pool", "Process"),
+        *("Query", "Repo", "Request", "Response", "Service", "Sqlite", "Supervisor", "Test"),
+        *("Health", "Metric", "Signal", "Sim", "Singleton", "Stream", "Timer", "Trace"),
+        *("Tcp", "Workflow", "Ws"),
+    }
+)
 
 
 def test_every_stdlib_module_is_either_portable_or_local() -> None:

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from meshc.diagnostics import catalogue
 from meshc.tools.ide.call_deadlocks import call_cycle_hints
 from meshc.tools.ide.message_flow import lost_messages
 from meshc.tools.ide.unused_names import unused_names
+from tests.unit.diagnostics.examples import example_files
 from tests.unit.ide.analysed_projects import WorkspaceFactory
 
 OTHER = "pub type Colour do\n  Red\n  Blue\nend\n\npub fn one() = 1\n\npub fn two() = 2\n"
@@ -48,7 +48,7 @@ def test_unused_name_gets_a_hint(workspace: WorkspaceFactory, main: str, unused:
 def test_catalogue_examples_get_the_documented_hints(
     workspace: WorkspaceFactory, code: str, example: str
 ) -> None:
-    files = catalogue.page(code).example(example)
+    files = example_files(code, example)
     analysis = workspace(files["main.mpl"]).analysis("main.mpl")
     assert analysis is not None
     assert analysis.diagnostics == []

@@ -121,30 +121,6 @@ CONTROLS: Final = table("controls", 1, name=_TEXT, value=_INTEGER)
 TABLES: Final = (SCHEMAS, CLAIMS, STATES, MESSAGES, REQUESTS, RUNS, JOURNAL, CONTROLS)
 """The exported tables, in the order of an export. Any change needs a new version of its format."""
 
-DERIVED: Final = {
-    # An export has only the package name. The store that receives it has its own identity.
-    "_mesh_store": (
-        "schema_version",
-        "identifier",
-        "claims_version",
-        "leases_version",
-        "schemas_version",
-        "controls_version",
-    ),
-    # No program of the old store is a member of the new one. A claim that had an owner is not
-    # `released`, so the next holder of a lease waits as it does after an eviction.
-    "_mesh_store_members": None,
-    "_mesh_store_claims": ("owner",),
-    "_mesh_store_stamps": None,
-    # See `with_derived_columns`. The default of `view_id` makes the nodes fill the views again.
-    "_mesh_store_states": ("life", "age", "deleted", "view_id"),
-    "_mesh_store_views": None,
-    "_mesh_store_view_hosts": None,
-    "_mesh_store_view_failures": None,
-    # These rows only skip the index entries of deleted rows, and a new table has none.
-    "_mesh_store_trims": None,
-}
-"""The columns that an export leaves out, by table. None means all columns."""
 
 STORED_STATES: Final = STATES.extended(life=_INTEGER, age=_INTEGER, deleted=_INTEGER)
 """The table of states with the columns that `with_derived_columns` adds."""
