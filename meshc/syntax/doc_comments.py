@@ -22,7 +22,7 @@ def _comment_lines(gap: str) -> list[str]:
             break
         pieces.append(gap[pos:mark])
         if gap.startswith("#=", mark):
-            pos = _block_end(gap, mark)
+            pos = block_comment_end(gap, mark)
         else:
             end = _LINE_END.search(gap, mark)
             pos = end.start() if end else len(gap)
@@ -30,7 +30,8 @@ def _comment_lines(gap: str) -> list[str]:
     return [line.strip(" \t") for line in _LINE_END.split("".join(pieces))]
 
 
-def _block_end(gap: str, mark: int) -> int:
+def block_comment_end(gap: str, mark: int) -> int:
+    """Return the offset after the block comment that starts at `mark`. Block comments nest."""
     depth, pos = 1, mark + 2
     while depth:
         m = _BLOCK_EDGE.search(gap, pos)

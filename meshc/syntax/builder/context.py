@@ -82,6 +82,10 @@ class TreeBuilder:
             return Span(self.starts[start], self.starts[start])
         return Span(self.starts[start], self.ends[end - 1])
 
+    def header(self, n: Node, name: Node) -> tuple[Span, str, Span]:
+        """Return the first fields of a definition: its span, its name and the span of the name."""
+        return self.span(n), self.word(name.start), self.token_span(name.start)
+
     def spread(self, n: Node) -> list[Any]:
         """Build the AST nodes of a comma-separated list: `x x_more*`, where `x_more = "," x`."""
         first, more = n.children[0], n.children[1]

@@ -133,9 +133,7 @@ def _fn_def(cx: TreeBuilder, n: Node) -> FunctionDef:
     clause_span = Span(cx.starts[name.end], cx.ends[n.end - 1])
     clause = Clause(clause_span, build_clause_params(cx, params), build_guard(cx, guard), block)
     return FunctionDef(
-        cx.span(n),
-        cx.word(name.start),
-        cx.token_span(name.start),
+        *cx.header(n, name),
         bool(public.children),
         build_type_params(cx, generics),
         _result_type(cx, result),
@@ -182,9 +180,7 @@ def _python_fn(cx: TreeBuilder, n: Node) -> FunctionDef:
     body = _python_code(cx, code, names if params.children else None)
     result_type = _result_type(cx, result) or TypeTuple(body.span, ())
     return FunctionDef(
-        cx.span(n),
-        cx.word(name.start),
-        cx.token_span(name.start),
+        *cx.header(n, name),
         bool(public.children),
         build_type_params(cx, generics),
         result_type,
@@ -204,7 +200,7 @@ def _python_type(cx: TreeBuilder, n: Node) -> SumDef | StructDef:
     """Build an opaque type, or the struct that holds the encoding of a `:data` value."""
     decorators, code, public, _, name, generics = n.children
     python, doc = _python_code(cx, code), doc_comment(cx, n)
-    header = cx.span(n), cx.word(name.start), cx.token_span(name.start), bool(public.children)
+    header = *cx.header(n, name), bool(public.children)
     params, traits = build_type_params(cx, generics), ("Display", "Debug", "Eq", "Hash")
     if "data" not in python.options:
         if decorators.children:
@@ -246,9 +242,7 @@ def _struct_def(cx: TreeBuilder, n: Node) -> StructDef:
             _member(cx, line, fields, options)
     classes = [node for node in decorators.children if node.expr.name == "python_code"]
     return StructDef(
-        cx.span(n),
-        cx.word(name.start),
-        cx.token_span(name.start),
+        *cx.header(n, name),
         bool(public.children),
         build_type_params(cx, generics),
         tuple(fields),
@@ -331,9 +325,7 @@ def _schema_option(cx: TreeBuilder, n: Node, word: str, options: list[SchemaOpti
 def _sum_def(cx: TreeBuilder, n: Node) -> SumDef:
     decorators, public, _, name, generics, _, variants, _, deriving = n.children
     return SumDef(
-        cx.span(n),
-        cx.word(name.start),
-        cx.token_span(name.start),
+        *cx.header(n, name),
         bool(public.children),
         build_type_params(cx, generics),
         tuple(_variant(cx, v) for v in variants.children if v.expr.name == "variant"),
@@ -364,9 +356,7 @@ def _variant(cx: TreeBuilder, n: Node) -> Variant:
 def _alias(cx: TreeBuilder, n: Node) -> AliasDef:
     public, _, name, generics, _, target = n.children
     return AliasDef(
-        cx.span(n),
-        cx.word(name.start),
-        cx.token_span(name.start),
+        *cx.header(n, name),
         bool(public.children),
         build_type_params(cx, generics),
         cx.walk(target),
@@ -383,9 +373,7 @@ def _interface(cx: TreeBuilder, n: Node) -> InterfaceDef:
     methods = [_signature(cx, s) for s in lines.children if s.expr.name == "signature"]
     associated = [s.start + 1 for s in lines.children if s.expr.name == "associated"]
     return InterfaceDef(
-        cx.span(n),
-        cx.word(name.start),
-        cx.token_span(name.start),
+        *cx.header(n, name),
         bool(public.children),
         build_type_params(cx, generics),
         tuple(cx.word(index) for index in associated),
@@ -397,9 +385,7 @@ def _interface(cx: TreeBuilder, n: Node) -> InterfaceDef:
 def _signature(cx: TreeBuilder, n: Node) -> MethodSignature:
     _, name, generics, params, result, where, body = n.children
     return MethodSignature(
-        cx.span(n),
-        cx.word(name.start),
-        cx.token_span(name.start),
+        *cx.header(n, name),
         build_plain_params(cx, params, "an interface method"),
         _result_type(cx, result),
         cx.optional(body),
@@ -442,9 +428,7 @@ def _impl(cx: TreeBuilder, n: Node) -> ImplDef:
 def _module(cx: TreeBuilder, n: Node) -> ModuleDef:
     public, _, name, body = n.children
     return ModuleDef(
-        cx.span(n),
-        cx.word(name.start),
-        cx.token_span(name.start),
+        *cx.header(n, name),
         bool(public.children),
         build_do_block(cx, body),
         doc_comment(cx, n),

@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
+from meshc.syntax.doc_comments import block_comment_end
 from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tokens import Tokens
 
@@ -16,7 +17,6 @@ _SEPARATORS = frozenset((CODE["NL"], CODE[";"]))
 # These tokens join the previous line, unless a comment prevents it.
 _JOINING = frozenset(CODE[text] for text in ")]},")
 _PIECE = re.compile(r"\r\n?|\n|\#=|\#[^\r\n]*")
-_BLOCK_EDGE = re.compile(r"#=|=#")
 _LINE_END = re.compile(r"\r\n?")
 
 
@@ -109,7 +109,7 @@ class Comments:
                 newlines += 1
                 continue
             if piece == "#=":
-                at = _block_end(gap, piece_match.start())
+                at = block_comment_end(gap, piece_match.start())
             text = _LINE_END.sub("\n", gap[piece_match.start() : at]).rstrip(" \t")
             line.append((text, offset + piece_match.start(), offset + at))
         finish(at_token=self.last != following and kind not in _JOINING)
@@ -143,13 +143,3 @@ class Comments:
 
 def _has_blank_line(gap: str) -> bool:
     return gap.count("\n") > 1 or len(_LINE_END.findall(gap)) > 1
-
-
-def _block_end(gap: str, start: int) -> int:
-    depth, at = 1, start + 2
-    while depth:
-        edge = _BLOCK_EDGE.search(gap, at)
-        assert edge is not None, "an unterminated block comment is a syntax error"
-        depth += 1 if edge.group() == "#=" else -1
-        at = edge.end()
-    return at
