@@ -167,7 +167,7 @@ def discover(path: str, *, packages: bool = True) -> Inputs:
         raise ProjectError(f"{kind} '{path}' does not exist")
     if not path.endswith(".mpl"):
         raise ProjectError(f"'{path}' is not a directory or a .mpl file")
-    file = InputFile(os.path.basename(path), path, _read(path, path))
+    file = InputFile(os.path.basename(path), path, read_file(path, path))
     root = project_root(os.path.dirname(os.path.abspath(path)))
     try:
         manifest = None if root is None else _manifest(root)
@@ -320,7 +320,7 @@ def _path_of(root: str, module: list[str]) -> tuple[str, ...] | None:
 
 def _manifest(root: str) -> bytes | None:
     path = os.path.join(root, MANIFEST)
-    return _read(readable(root, MANIFEST), path) if os.path.isfile(path) else None
+    return read_file(readable(root, MANIFEST), path) if os.path.isfile(path) else None
 
 
 def _packages_of(root: str, manifest: bytes | None) -> list[Package]:
@@ -391,10 +391,11 @@ def _modules(root: str) -> list[tuple[str, ...]]:
 
 def _read_input(root: str, parts: tuple[str, ...], package: Package | None = None) -> InputFile:
     display_path = os.path.join(root, *parts)
-    return InputFile("/".join(parts), display_path, _read(display_path, display_path), package)
+    return InputFile("/".join(parts), display_path, read_file(display_path, display_path), package)
 
 
-def _read(path: str, display_path: str) -> bytes:
+def read_file(path: str, display_path: str) -> bytes:
+    """Return the contents of a file. Raises ProjectError, which names `display_path`."""
     try:
         with open(path, "rb") as file:
             return file.read()

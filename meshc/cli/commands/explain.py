@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-import os
 import sys
 
+from meshc.cli.output.text import try_write
 from meshc.diagnostics import catalogue
 from meshc.reporting.reporter import Reporter, wants_colour
 
@@ -29,10 +29,5 @@ def explain(code: str | None, *, no_color: bool = False) -> int:
 
 def print_page(text: str) -> int:
     """Print `text` to standard output, which may be a pager, and return the exit status 0."""
-    try:
-        sys.stdout.write(text)
-        sys.stdout.flush()
-    except BrokenPipeError:
-        # The pager or `head` has closed the pipe. Prevent a second error when Python exits.
-        os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
+    try_write(text)
     return 0

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from meshc.cli.commands.fmt_cache import FormattedSources
 from meshc.confinement import find_files
-from meshc.discovery import TEST_SUFFIX, ProjectError, project_root
+from meshc.discovery import TEST_SUFFIX, ProjectError, project_root, read_file
 from meshc.reporting.reporter import Reporter
 from meshrt.system.atomic_files import overwrite
 from meshrt.system.terminal import ERASE_TO_END_OF_LINE, escape_controls, escape_lines
@@ -114,7 +114,7 @@ class _Run:
             if self.reporter.terminal and monotonic() - begin > _PROGRESS_DELAY:
                 # The next output overwrites this line.
                 _show(f"{number} of {len(files)} files{ERASE_TO_END_OF_LINE}\r")
-            data = _read(path)
+            data = read_file(path, path)
             new = self.format_data(path, data)
             if new is not None and new != data:
                 self.report_change(path, data, new)
@@ -209,14 +209,6 @@ def _print(data: bytes) -> None:
     except BrokenPipeError:
         # The reader has closed the pipe. Prevent a second error when Python exits.
         os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
-
-
-def _read(path: str) -> bytes:
-    try:
-        with open(path, "rb") as file:
-            return file.read()
-    except OSError as error:
-        raise ProjectError(f"Failed to read '{path}': {error.strerror or error}") from None
 
 
 def _write(path: str, data: bytes) -> None:
