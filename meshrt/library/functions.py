@@ -113,7 +113,7 @@ class LibraryFunction:
     @property
     def arity(self) -> int:
         """The number of parameters in the signature, which does not include the options."""
-        return len(_parameters(self.signature)[0])
+        return len(split_signature(self.signature)[0])
 
     @property
     def heading(self) -> str:
@@ -127,7 +127,7 @@ class LibraryFunction:
             return f"{name} :: {self.signature}"
         required_count = code.co_argcount - len(self.function.__defaults__ or ())
         names = code.co_varnames[1 if self.suspends else 0 : required_count]
-        types, rest = _parameters(self.signature)
+        types, rest = split_signature(self.signature)
         if len(names) != len(types):
             return f"{name} :: {self.signature}"
         listing = ", ".join(f"{n} :: {t}" for n, t in zip(names, types, strict=True))
@@ -152,7 +152,7 @@ class LibraryFunction:
         return " ".join(text.split())
 
 
-def _parameters(signature: str) -> tuple[list[str], str]:
+def split_signature(signature: str) -> tuple[list[str], str]:
     """Split a signature into its parameter types and the text after the parameter list."""
     types: list[str] = []
     depth = 0

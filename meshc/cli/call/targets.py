@@ -13,7 +13,7 @@ from meshc.diagnostics.suggest import suggest
 from meshc.lower.pyast.global_names import Key
 from meshc.types.environment.declarations import ServiceInfo
 from meshc.types.terms.print import show
-from meshc.types.terms.term import STRING, UNIT, Scheme, TCon, TFun, Type, prune
+from meshc.types.terms.term import STRING, UNIT, TCon, Type, function_type
 from meshc.types.typed import TypedModule
 
 
@@ -78,7 +78,7 @@ def _module_targets(module: TypedModule) -> Iterator[Target]:
         yield from _handlers(module, module.interface.services[service.definition.name])
     for function in module.functions:
         if function.kind == "workflow":
-            type_ = _function_type(function.scheme)
+            type_ = function_type(function.scheme)
             clauses = [clause.clause.params for clause in function.clauses]
             parameters = [("run_id", STRING), *name_parameters(clauses, type_.params)]
             key = ("fn", function.name, function.arity)
@@ -106,7 +106,7 @@ def _run_operations(workflow: Target) -> Iterator[Target]:
 
 def _handlers(module: TypedModule, service: ServiceInfo) -> Iterator[Target]:
     for name, client in service.clients.items():
-        type_, handler = _function_type(client.type), client.handler
+        type_, handler = function_type(client.type), client.handler
         if handler is None:
             if service.entity is None:
                 continue
@@ -120,12 +120,6 @@ def _handlers(module: TypedModule, service: ServiceInfo) -> Iterator[Target]:
             parameters = [*key, *name_parameters([handler.params], type_.params[len(key) :])]
         title, definition = f"{service.name}.{name}", ("client", service.name, name)
         yield Target(module, title, kind, definition, parameters, type_.result, service.is_keyless)
-
-
-def _function_type(declared: Scheme | Type) -> TFun:
-    type_ = prune(declared.type if isinstance(declared, Scheme) else declared)
-    assert isinstance(type_, TFun)
-    return type_
 
 
 def find_target(name: str, targets: dict[str, Target], signals: Container[str]) -> Target:

@@ -16,7 +16,7 @@ from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.environment.traits import head_of
 from meshc.types.resolution.methods_by_receiver import takes
 from meshc.types.terms.print import show
-from meshc.types.terms.term import Scheme, TCon, TVar, Type, prune
+from meshc.types.terms.term import Scheme, TCon, TVar, Type, monotype
 from meshrt.library.functions import LIBRARY
 
 
@@ -88,7 +88,7 @@ def library_members(module: str) -> list[Member]:
 
 def members_of_value(analysis: Analysis, type_: Type | Scheme | None) -> list[Member]:
     """Return the fields of a type, followed by its methods."""
-    pruned = prune(type_.type if isinstance(type_, Scheme) else type_) if type_ else None
+    pruned = monotype(type_) if type_ else None
     if pruned is None or isinstance(pruned, TVar):
         return []
     members: list[Member] = []

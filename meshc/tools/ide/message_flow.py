@@ -16,7 +16,7 @@ from meshc.syntax.walk import children
 from meshc.tools.ide.symbols import Symbol
 from meshc.tools.ide.workspace import Analysis
 from meshc.types.environment.refs import Ref, VariantRef
-from meshc.types.terms.term import Scheme, TCon, TFun, Type, message_of, prune
+from meshc.types.terms.term import Scheme, TCon, TFun, Type, message_of, monotype, prune
 from meshc.types.typed import TypedModule
 
 LOST = "H0002"
@@ -71,7 +71,7 @@ def mailboxes(typed: TypedModule) -> Iterator[Mailbox]:
 
 def _messages_of(starting: Scheme | Type) -> Type | None:
     """Return the message type of the pid that a start function returns."""
-    type_ = prune(starting.type if isinstance(starting, Scheme) else starting)
+    type_ = monotype(starting)
     pid = prune(type_.result) if isinstance(type_, TFun) else type_
     return pid.args[0] if isinstance(pid, TCon) and pid.args else None
 

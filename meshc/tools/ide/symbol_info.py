@@ -13,9 +13,9 @@ from meshc.types.environment.declarations import BUILT_IN_SUMS, Interface, Struc
 from meshc.types.environment.functions import Overload
 from meshc.types.expressions.request_options import entity_options
 from meshc.types.terms.print import show, show_header, show_scheme
-from meshc.types.terms.term import Scheme, TCon, TFun, Type, prune
+from meshc.types.terms.term import Scheme, TCon, TFun, Type, monotype
 from meshc.types.typed import DurableFunction, TypedModule
-from meshrt.library.functions import LIBRARY, LibraryFunction
+from meshrt.library.functions import LIBRARY, LibraryFunction, split_signature
 
 
 class Description(NamedTuple):
@@ -181,7 +181,7 @@ def _overload(name: str, overload: Overload) -> Signature:
 def _plain(
     name: str, names: tuple[str, ...] | list[str], type_: Scheme | Type, doc: str = ""
 ) -> Signature:
-    pruned = prune(type_.type if isinstance(type_, Scheme) else type_)
+    pruned = monotype(type_)
     if not isinstance(pruned, TFun):
         return Signature(name, [], show_scheme(type_), doc)
     count = len(pruned.params)
@@ -191,21 +191,9 @@ def _plain(
 
 def _split(name: str, header: str, doc: str) -> Signature:
     """Parse a header of the form `(a :: A, b :: B) -> R` into a signature."""
-    parts: list[str] = []
-    depth = start = at = 0
-    for at, letter in enumerate(header):
-        if letter in "(<":
-            depth += 1
-            start = start or 1
-        elif letter == ")" or (letter == ">" and header[at - 1] != "-"):
-            depth -= 1
-        if depth == 0 or (depth == 1 and letter == ","):
-            parts.append(header[start:at].strip())
-            start = at + 1
-        if depth == 0:
-            break
-    named = [part.partition(" :: ")[::2] for part in parts if part]
-    return Signature(name, named, header[at + 1 :].strip().removeprefix("-> "), doc)
+    parts, rest = split_signature(header)
+    named = [part.partition(" :: ")[::2] for part in parts]
+    return Signature(name, named, rest.strip().removeprefix("-> "), doc)
 
 
 # ---------------------------------------------------------------- the standard library

@@ -31,7 +31,7 @@ from meshc.types.environment.refs import (
     target_of,
 )
 from meshc.types.environment.traits import TraitInfo
-from meshc.types.terms.term import Scheme, TCon, Type, prune
+from meshc.types.terms.term import Scheme, TCon, Type, monotype
 from meshrt.library.types import LIBRARY_TYPES
 
 
@@ -140,7 +140,7 @@ class SymbolResolver:
 
     def type_info(self, type_: Type | Scheme | None) -> TypeInfo | None:
         """Return the declaration of a named type, or None."""
-        pruned = prune(type_.type if isinstance(type_, Scheme) else type_) if type_ else None
+        pruned = monotype(type_) if type_ else None
         if not isinstance(pruned, TCon):
             return None
         if pruned.module is None:
@@ -150,7 +150,7 @@ class SymbolResolver:
 
     def type_symbol(self, type_: Type | Scheme | None) -> Symbol | None:
         """Return the symbol of a named type, or None."""
-        pruned = prune(type_.type if isinstance(type_, Scheme) else type_) if type_ else None
+        pruned = monotype(type_) if type_ else None
         if not isinstance(pruned, TCon):
             return None
         info = self.type_info(pruned)

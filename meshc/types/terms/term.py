@@ -375,6 +375,13 @@ def monotype(scheme: Scheme | Type) -> Type:
     return prune(scheme.type if isinstance(scheme, Scheme) else scheme)
 
 
+def function_type(scheme: Scheme | Type) -> TFun:
+    """Return the `monotype` of a function's scheme."""
+    type_ = monotype(scheme)
+    assert isinstance(type_, TFun)
+    return type_
+
+
 def message_of(scheme: Scheme | Type) -> Type | None:
     """Return the message type of a function, or None if it works with every mailbox."""
     need = scheme.mailbox if isinstance(scheme, Scheme) else None

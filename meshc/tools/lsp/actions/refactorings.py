@@ -24,7 +24,7 @@ from meshc.tools.lsp.actions.state_field import add_state_field
 from meshc.tools.lsp.projects import View
 from meshc.types.declarations.services import client_name
 from meshc.types.environment.refs import ClientRef, MethodRef
-from meshc.types.terms.term import Scheme, TFun, prune
+from meshc.types.terms.term import TFun, monotype
 
 
 def rewriting(view: View, span: Span) -> Iterator[CodeAction]:
@@ -71,7 +71,7 @@ def _types_of(view: View, node: tree.FunctionDef) -> list[Edit]:
     if overload is None or overload.clauses != (node,) or node.name == "main":
         return []
     type_ = overload.type
-    pruned = prune(type_.type if isinstance(type_, Scheme) else type_)
+    pruned = monotype(type_)
     if not isinstance(pruned, TFun):
         return []
     edits: list[Edit] = []

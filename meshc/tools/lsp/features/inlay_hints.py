@@ -10,7 +10,7 @@ from meshc.syntax.walk import children
 from meshc.tools.lsp.projects import View
 from meshc.types.environment.functions import Functions
 from meshc.types.terms.print import show
-from meshc.types.terms.term import Scheme, TFun, prune
+from meshc.types.terms.term import TFun, monotype
 
 _LITERALS = (
     *(tree.Int, tree.Float, tree.String, tree.Interpolation, tree.Bool, tree.Atom, tree.Unit),
@@ -66,7 +66,7 @@ def _result(view: View, node: tree.FunctionDef) -> dict[str, Any] | None:
     if overload is None or overload.clauses[0] is not node:
         return None
     type_ = overload.type
-    pruned = prune(type_.type if isinstance(type_, Scheme) else type_)
+    pruned = monotype(type_)
     text = show(pruned.result) if isinstance(pruned, TFun) else "?"
     if "?" in text or "<error>" in text:
         return None
