@@ -27,7 +27,7 @@ class ExactPrinter(Printer):
             return None
         from hashlib import sha256
 
-        # A `:data` value can have megabytes, so a digest stands for its content.
+        # A `:data` value can have megabytes, so a digest represents its content.
         digest = sha256(value.bytes).hexdigest()[:32]
         return f"{value.mesh_name}({len(value.bytes)} bytes, SHA-256 {digest})"
 

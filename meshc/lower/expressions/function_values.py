@@ -238,7 +238,7 @@ def _lift(
 
 
 def _dictionary_names(scope: DictionaryScope) -> dict[str, Dictionary]:
-    """Return what each of the hidden variables in scope provides, by its Python name."""
+    """Return the dictionary in each hidden variable in scope, by the variable's Python name."""
     names = {name: needed for needed, name in scope.methods.items()}
     # The process that has received a value has no trait, and its default is None.
     for trait, table in (*zip(EVIDENCE, scope.evidence(), strict=True), ("", scope.received)):

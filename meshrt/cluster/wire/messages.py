@@ -420,7 +420,7 @@ class Request(Message):
 
 @message(0x42)
 class CancelCall(Message):
-    """The caller has left `request`, so its function or its reply address must exit."""
+    """The caller has abandoned `request`, so its function or its reply address must exit."""
 
     request: U64
 

@@ -15,7 +15,7 @@ def call_plain(_process: object, function: Callable[..., Any], *arguments: Any) 
 def adapted_function(entry: Callable[..., Any]) -> Callable[..., Any]:
     """Return the function for an entry point of `FUNCTIONS`.
 
-    That of a non-suspending function is a generated lambda, which only drops the process.
+    The entry point of a non-suspending function is a generated lambda that drops the process.
     """
     if entry.__name__ != "<lambda>":
         return entry

@@ -119,7 +119,10 @@ CONTROLS: Final = table("controls", 1, name=_TEXT, value=_INTEGER)
 # fmt: on
 
 TABLES: Final = (SCHEMAS, CLAIMS, STATES, MESSAGES, REQUESTS, RUNS, JOURNAL, CONTROLS)
-"""The exported tables, in the order of an export. Any change needs a new version of its format."""
+"""The exported tables, in the order of an export. Any change needs a new version of its format.
+
+`DERIVED` in tests/store/test_transfer.py lists the columns that an export leaves out, and why.
+"""
 
 
 STORED_STATES: Final = STATES.extended(life=_INTEGER, age=_INTEGER, deleted=_INTEGER)
