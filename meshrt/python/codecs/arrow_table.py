@@ -13,7 +13,12 @@ def encode(table: Any) -> bytes:
     """Return the stream of a table, with its schema and its metadata."""
     sink = pa.BufferOutputStream()
     with pa.ipc.new_stream(sink, table.schema) as writer:
-        writer.write_table(table)
+        if table.num_rows:
+            writer.write_table(table)
+        else:
+            # `write_table` would write no batch, and so lose the dictionaries of the columns.
+            columns = [column.combine_chunks() for column in table.columns]
+            writer.write_batch(pa.RecordBatch.from_arrays(columns, schema=table.schema))
     data = bytes(sink.getvalue())
     check_stream(data)
     return data

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+import math
 from typing import Any
 
 import pandas as pd
@@ -15,6 +17,9 @@ from meshrt.python.codecs.checks import check_class, check_time_units
 
 # pyarrow does not record the frequency of a time index.
 _FREQUENCY = b"mesh.frequency"
+# Nor does it record which object marks a missing value in a column of Python scalars.
+_MARKERS = b"mesh.markers"
+_MISSING = {repr(marker): marker for marker in (None, math.nan, pd.NaT, pd.NA)}
 
 
 def encode(frame: Any) -> bytes:
@@ -37,36 +42,54 @@ def encode(frame: Any) -> bytes:
 
 def _encode_exactly(frame: Any) -> bytes:
     table = pa.Table.from_pandas(frame, nthreads=1)
+    markers = [
+        (at, repr(next(iter(column[column.isna()]), None)))
+        for at, (_label, column) in enumerate(frame.items())
+        if column.dtype == object and not pa.types.is_nested(table[at].type)
+    ]
+    if markers:
+        table = _with_metadata(table, _MARKERS, json.dumps(markers))
     if frequency := getattr(frame.index, "freqstr", None):
-        table = table.replace_schema_metadata(table.schema.metadata | {_FREQUENCY: frequency})
+        table = _with_metadata(table, _FREQUENCY, frequency)
     data = arrow_table.encode(table)
     copy = decode(data)
     pd.testing.assert_frame_equal(frame.iloc[:0], copy.iloc[:0])
-    if _objects(frame) != _objects(copy) or not frame.equals(copy):
+    # `MultiIndex.equals` distinguishes two representations of the same missing label.
+    is_equal = all(a.equals(b) for a, b in zip(_levels(frame), _levels(copy), strict=True))
+    is_equal = is_equal and frame.equals(copy.set_axis(frame.index))
+    if not is_equal or _objects(frame) != _objects(copy):
         raise ValueError("its index or its `attrs` would change")
     return data
+
+
+def _with_metadata(table: Any, key: bytes, text: str) -> Any:
+    return table.replace_schema_metadata(table.schema.metadata | {key: text})
 
 
 def decode(data: bytes) -> Any:
     """Return a new frame, which has a copy of the columns that pandas keeps in NumPy arrays."""
     table = arrow_table.decode(data)
-    metadata = table.schema.pandas_metadata or {}
-    check_time_units(metadata)
+    check_time_units(table.schema.pandas_metadata)
     frame = table.to_pandas(use_threads=False)
-    for at, column in enumerate(metadata.get("columns", ())[: frame.shape[1]]):
-        if column["pandas_type"] == "categorical":
+    metadata = table.schema.metadata or {}
+    for at, dtype in enumerate(frame.dtypes):
+        if isinstance(dtype, pd.CategoricalDtype):
             # Its codes would be a read-only view of `data`.
             frame.isetitem(at, frame.iloc[:, at].copy())
-        elif (column["pandas_type"], column["numpy_type"]) == ("unicode", "object"):
-            # pandas 3 would infer the dtype `str`.
-            frame.isetitem(at, pd.Series(table[at].to_numpy(), frame.index, dtype=object))
-    if frequency := (table.schema.metadata or {}).get(_FREQUENCY):
+    for at, name in json.loads(metadata.get(_MARKERS, "[]")):
+        marker = _MISSING.get(name)
+        values = [marker if value is None else value for value in table[at].to_pylist()]
+        frame.isetitem(at, pd.Series(values, frame.index, dtype=object))
+    if frequency := metadata.get(_FREQUENCY):
         return frame.set_axis(type(frame.index)(frame.index, freq=frequency.decode()))
     return frame
 
 
+def _levels(frame: Any) -> list[Any]:
+    return [*map(frame.index.get_level_values, range(frame.index.nlevels))]
+
+
 def _objects(frame: Any) -> str:
     """Return the text of a frame's Python objects, in which a list differs from an array."""
-    levels = map(frame.index.get_level_values, range(frame.index.nlevels))
-    columns = [*levels, *(column for _name, column in frame.items())]
+    columns = [*_levels(frame), *(column for _name, column in frame.items())]
     return repr([frame.attrs, *(list(column) for column in columns if column.dtype == object)])

@@ -48,6 +48,9 @@ def test_array_is_npy_and_is_decoded_without_a_copy(expression: str) -> None:
         ("pandas_frame", "pd.DataFrame({'a': ['x', None]}, pd.date_range('2020', periods=2))"),
         ("pandas_frame", "pd.DataFrame({'a': [1], 'b': 2.5, 'c': 'x'}).set_index(['a', 'c'])"),
         ("pandas_frame", "pd.DataFrame({'a': ['x', None]}, [3, 3], dtype=object)"),
+        ("pandas_frame", "pd.DataFrame({'a': [True, np.nan], 'b': ['x', pd.NA]}, dtype=object)"),
+        ("pandas_frame", "pd.DataFrame({'a': pd.to_datetime(['2020', None]).date})"),
+        ("pandas_frame", "pd.DataFrame({'a': pd.Categorical(['x'])}).iloc[:0]"),
         ("polars_frame", "pl.DataFrame({'a': [{'x': [1]}, None], 'b': ['x' * 30, None]})"),
     ],
 )
@@ -64,6 +67,12 @@ def test_periods_are_decoded_in_an_os_process_that_has_not_encoded_any() -> None
     script = f"import sys, {codec.__name__} as c; print([*c.decode(sys.stdin.buffer.read()).index])"
     output = subprocess.check_output([sys.executable, "-c", script], input=codec.encode(frame))
     assert output.decode().strip() == "[(Period('2020-01', 'M'), 'x')]"
+
+
+def test_missing_key_of_a_group_is_kept() -> None:
+    groups = "pd.DataFrame({'a': ['x', None], 'b': 1, 'c': 2}).groupby(['a', 'b'], dropna=False)"
+    codec, frame = codec_and_value("pandas_frame", f"{groups}.sum()")
+    assert codec.decode(codec.encode(frame)).reset_index().equals(frame.reset_index())
 
 
 def test_categorical_column_is_writable() -> None:
