@@ -93,7 +93,10 @@ def _check_never_waits(cx: Context, function: tree.FunctionDef, modules: Modules
                 "E0058",
                 f"`{function.name}` of an entity cannot wait",
                 labels,
-                helps=[f"`{function.name}` may only compute the state; move this into a handler"],
+                helps=[
+                    f"`{function.name}` may only compute the state; move this into a handler, "
+                    "or declare a quick Python function with `:here`"
+                ],
             )
             return
 
