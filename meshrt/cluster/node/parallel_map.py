@@ -20,7 +20,7 @@ import trio
 
 from meshrt.cluster.node import api
 from meshrt.cluster.remote.sending import unsendable_message
-from meshrt.cluster.state.calls import INTERRUPTED, has_not_begun
+from meshrt.cluster.state.calls import INTERRUPTED, STOPPING, has_not_begun
 from meshrt.cluster.state.effects import NOCONNECTION
 from meshrt.cluster.wire.messages import Send
 from meshrt.process.behaviours import job
@@ -178,6 +178,10 @@ class ParallelMap:
     def _runs_again(self, at: int, session: Session | None, error: str) -> bool:
         """Record the error of the item `at`, and return whether the item goes back to the queue."""
         if has_not_begun(error):
+            if error not in (self._refusal, STOPPING):
+                # The results would show the reason only after a minute, or not at all.
+                name = self._node.cluster.name if session is None else session.name
+                self._node.report(f"Node.map: {name} {error[:1000]}")
             self._refusal = error
             if not error.endswith(" in an argument"):
                 self._without_function.add(session)
