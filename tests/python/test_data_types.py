@@ -109,7 +109,7 @@ def test_failure_of_a_codec_is_a_mismatch(data: Any) -> None:
         (
             SHARED + 'fn g(_a :: Array) = 1\nfn f(a :: Array) = Node.call("n", g, a)',
             "E0014",
-            "`:data`",
+            ", :data) type",
         ),
     ],
 )

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from types import SimpleNamespace
 from typing import Any
 
-from meshrt.cluster.remote.rpc_server import DeferredCalls
+from meshrt.cluster.remote.rpc_server import OpenCalls
 
 Program = Callable[..., Any]
 
@@ -69,7 +69,7 @@ def main(me):
 
 
 def test_peer_that_repeats_a_request_number_abandons_the_earlier_call() -> None:
-    calls, abandoned = DeferredCalls(), []
+    calls, abandoned = OpenCalls(), []
     connection: Any = object()
 
     def request(name: str) -> Any:
