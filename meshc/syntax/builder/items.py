@@ -207,7 +207,8 @@ def _python_type(cx: TreeBuilder, n: Node) -> SumDef | StructDef:
             cx.problem(decorators, "a `@python` type without `:data` takes no other decorator")
         return SumDef(*header, params, (), traits, doc, python)
     # The field is stored under the name of its format, so no build decodes another codec's bytes.
-    format_ = StoredName(python.span, f"data:{python.codec or python.text.strip()}")
+    before = python.span._replace(end=python.span.start)
+    format_ = StoredName(before, f"data:{python.codec or python.text.strip()}")
     field = StructField(python.span, "bytes", TypeName(python.span, ("Bytes",), ()), None, format_)
     stored = build_stored_name(cx, decorators, "a struct")
     return StructDef(*header, params, (field,), (), (*traits, "Ord"), doc, stored, python, True)
