@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import resource
 import select
@@ -12,6 +13,7 @@ import time
 from collections.abc import Sequence
 from functools import cache, partial
 from importlib import import_module
+from pathlib import Path
 from typing import NamedTuple
 
 import trio
@@ -109,7 +111,11 @@ def _isolate() -> None:
     resource.setrlimit(resource.RLIMIT_FSIZE, (_MAX_OUTPUT_BYTES, _MAX_OUTPUT_BYTES))
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     if sys.platform == "linux":
-        resource.setrlimit(resource.RLIMIT_AS, (_MAX_MEMORY_BYTES, _MAX_MEMORY_BYTES))
+        # The address space of a test's OS process depends on the libraries of earlier tests.
+        inherited = int(Path("/proc/self/statm").read_text().split()[0]) * resource.getpagesize()
+        resource.setrlimit(resource.RLIMIT_AS, (inherited + _MAX_MEMORY_BYTES,) * 2)
+    # A collection would copy the parent's heap, which can take longer than the run may.
+    gc.freeze()
     for number in (signal.SIGPROF, signal.SIGXFSZ):
         signal.signal(number, signal.SIG_DFL)
     # Preemption depends on real time, so it would make the order of processes unrepeatable.
