@@ -39,7 +39,9 @@ def run() -> Iterator[Callable[..., Program]]:
 
     def start(name: str, *arguments: str) -> Program:
         project = folder / name
-        return Program(project if project.is_dir() else folder / f"{name}.mpl", *arguments)
+        path = project if project.is_dir() else folder / f"{name}.mpl"
+        # Tests suspend these nodes, which must stay connected even on a busy machine.
+        return Program(path, *arguments, ticktime=60.0)
 
     with killing_programs():
         yield start

@@ -58,7 +58,7 @@ end
 def test_nodes_detect_failures_and_recover() -> None:
     trace = traces(MEMBERSHIP, "--sim-seed", "0")
     assert (
-        "lost b@b:4370: heartbeat timeout: no data received for 60 s"
+        "lost b@b:4370: heartbeat timeout: no data received for 15 s"
         in trace["an unresponsive node is lost after the tick time and reconnects"]
     )
     assert (

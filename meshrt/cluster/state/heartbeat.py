@@ -1,8 +1,9 @@
 """Heartbeats and failure detection.
 
 The design follows Erlang's `net_kernel`. With a tick time of T, a node sends a ping on a connection
-that has been idle for T/4, and any received byte counts as a heartbeat. A peer is considered lost
-if nothing arrives from it for T, or if it accepts no data for T while its send queue is full.
+on which it has sent nothing, or received nothing, for T/4. Any received byte counts as a heartbeat.
+A peer is considered lost if nothing arrives from it for T, or if it accepts no data for T while its
+send queue is full. The pongs keep a peer connected even if its own tick time is much longer.
 
 In a large idle cluster, heartbeats are the only work, and wakeups are most of their cost. Normally
 only the dialling side pings. The accepting side uses a longer interval, and its pongs serve as its
@@ -46,7 +47,7 @@ class Heartbeat:
     def wants_ping(self, session: Session, now: float) -> bool:
         """Return whether a ping is due or almost due on this session."""
         early = self.ticktime / TICKS / (2 if session.connection.peer.dialled else 4)
-        return now - _last_sent(session) >= self._ping_interval(session) - early
+        return now - _idle_from(session) >= self._ping_interval(session) - early
 
     def _ping_interval(self, session: Session) -> float:
         quarter = self.ticktime / TICKS
@@ -64,7 +65,7 @@ class Heartbeat:
         for session in sessions:
             received_at = max(session.connection.last_received, session.alive_from)
             due = min(
-                due, _last_sent(session) + self._ping_interval(session), received_at + self.ticktime
+                due, _idle_from(session) + self._ping_interval(session), received_at + self.ticktime
             )
         # Enforce a minimum delay. A timer that fires slightly early must not cause a busy loop, and
         # checking many sessions together is cheaper.
@@ -72,5 +73,7 @@ class Heartbeat:
         return self._due
 
 
-def _last_sent(session: Session) -> float:
-    return max(session.connection.last_sent, session.pinged_at)
+def _idle_from(session: Session) -> float:
+    """Return the start of the ping interval. Silence in either direction calls for a ping."""
+    connection = session.connection
+    return max(min(connection.last_sent, connection.last_received), session.pinged_at)

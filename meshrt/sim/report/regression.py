@@ -23,7 +23,8 @@ from meshrt.values.printer import format_value
 _SEEDS: Final = 10
 _MAX_SEEDS: Final = 30
 
-# The milliseconds that make a fault outlast the default lease, and the default heartbeat timeout.
+# The milliseconds that make a fault outlast the default lease and heartbeat timeout. The second
+# also leaves time for what follows them, such as the grace period of a partial partition.
 _EXTENSIONS: Final = (20_000, 90_000)
 
 # The milliseconds that a script leaves for a stop at an event, which it does not wait for.

@@ -46,6 +46,7 @@ _SERVER = DURABLE | {
 
 # A busy machine must not cause an eviction. The heartbeat is the same as with the default lease.
 _LEASE_MS = "30000"
+_TICKTIME_MS = "60000"
 
 # The comment keeps a statement of the benchmark out of the count.
 _OWN = "/* benchmark */"
@@ -245,7 +246,8 @@ def running(size: int, **environment: str) -> Iterator[Meter]:
     """Run `size` nodes on a new server. Raises one of `FAILURES`."""
     with ExitStack() as resources:
         server = resources.enter_context(temporary_server(**_SERVER))
-        cluster = Cluster(resources, server, PROGRAM, MESH_LEASE_MS=_LEASE_MS, **environment)
+        timeouts = {"MESH_LEASE_MS": _LEASE_MS, "MESH_NET_TICKTIME_MS": _TICKTIME_MS}
+        cluster = Cluster(resources, server, PROGRAM, **timeouts, **environment)
         cluster.grow(size)
         yield Meter(cluster, server.process.pid)
 

@@ -1,4 +1,4 @@
-# Failure detection, reconnection and global names. The tick time is 60 seconds.
+# Failure detection, reconnection and global names. The tick time is 15 seconds.
 # `test_cluster.py` also runs this file with an entity type appended, and then sets `ENTITIES`.
 
 from Nodes import await_event, await_start, connect, events, node, on, owner, peers, register, start, start_as, watch
@@ -30,14 +30,61 @@ test("an unresponsive node is lost after the tick time and reconnects") do
   Sim.run(fn ->
     pair(%{})
     Sim.pause("b")
-    Timer.sleep(59000)
+    Timer.sleep(9300)
     assert_eq(events("a"), [])
-    await_event("a", "nodedown ${node("b")}", 17000)
+    await_event("a", "nodedown ${node("b")}", 7000)
     Sim.resume("b")
     await_event("a", "nodeup ${node("b")}", 60000)
     Timer.sleep(1000)
     assert_eq(peers("b"), [node("a")])
   end)
+end
+
+actor drain() do
+  receive do
+    _ -> drain()
+  end
+end
+
+fn stream(from :: String, to :: String) do
+  on(from, fn ->
+    Timer.send_every(Node.spawn(node(to), drain), 500, 1)
+    ()
+  end)
+end
+
+for (sender, receiver) in [("a", "b"), ("b", "a")] do
+  test("a node that only sends keeps a peer with a longer tick time: ${sender}") do
+    Sim.run(fn ->
+      start(sender, %{})
+      start(receiver, %{"MESH_NET_TICKTIME_MS" => "60000"})
+      assert_eq(connect("a", "b"), 0)
+      watch("a", "b")
+      stream(sender, receiver)
+      Timer.sleep(60000)
+      assert_eq(events("a"), [])
+    end)
+  end
+end
+
+for (stalled, has_traffic) in [("a", false), ("b", false), ("a", true), ("b", true)] do
+  test("a stall below 5/8 of the tick time is safe: ${stalled}, ${has_traffic}") do
+    Sim.run(fn ->
+      pair(%{})
+      if has_traffic do
+        stream("a", "b")
+      end
+      # The stalls begin in every phase of the heartbeats.
+      for step in 1..14 do
+        Timer.sleep(step * 460)
+        Sim.pause(stalled)
+        Timer.sleep(9370)
+        Sim.resume(stalled)
+      end
+      Timer.sleep(1000)
+      assert_eq(events("a"), [])
+    end)
+  end
 end
 
 test("a suspended node does not drop its peers on resume") do
@@ -64,7 +111,7 @@ test("a duplicate replaces an unresponsive original before the heartbeat timeout
       Timer.sleep(1000)
     end
     await_event("a", "nodeup ${node("b")}", 1000)
-    assert(Timer.now_ms() - began < 30000)
+    assert(Timer.now_ms() - began < 9000)
     assert_eq(events("a"), ["nodedown ${node("b")}", "nodeup ${node("b")}"])
   end)
 end
@@ -111,8 +158,8 @@ test("the conflicts of a split brain are resolved on reconnect") do
     assert_eq(register("b", "before"), 0)
     Sim.partition(["c"])
     for machine in ["a", "b"] do
-      await_event(machine, "nodedown ${node("c")}", 76000)
-      await_event("c", "nodedown ${node(machine)}", 76000)
+      await_event(machine, "nodedown ${node("c")}", 17000)
+      await_event("c", "nodedown ${node(machine)}", 17000)
     end
     assert_eq(register("a", "svc"), 0)
     # The other side's names have been removed, so they can be registered again.

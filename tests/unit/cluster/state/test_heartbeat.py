@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
+
 from meshrt.cluster.state import effects as do
 from meshrt.cluster.wire.messages import Ping, Pong
 from tests.unit.cluster.state.node_lab import SETTINGS, FakeConnection, Lab
@@ -87,6 +89,21 @@ def test_busy_connection_needs_no_pings() -> None:
         connection.last_sent = lab.now
         lab.hear(connection, Pong(0))
     assert lab.sent(Ping) == []
+
+
+@pytest.mark.parametrize("dialled", [False, True])
+def test_peer_that_only_answers_pings_survives_one_way_traffic_and_a_stall(dialled: bool) -> None:
+    for stalls_at in range(100, 120):
+        lab = Lab()
+        connection = lab.peer(PEER, dialled=dialled)
+        for step in range(200):
+            connection.last_sent = lab.now
+            is_stalled = stalls_at <= step < stalls_at + 24
+            run(lab, connection, T / 40, answers=not is_stalled)
+            if step == stalls_at + 23:
+                # After 3/5 of the tick time, the peer answers the pings that have waited.
+                lab.hear(connection, Pong(0))
+        assert lab.cluster.nodes() == [PEER]
 
 
 def test_ping_triggers_a_pong() -> None:
