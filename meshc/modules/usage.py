@@ -55,9 +55,9 @@ def unused_clients(modules: Graph) -> set[str]:
 
 
 def has_durable_roots(module: tree.Module) -> bool:
-    """Return whether a module defines an entity, a workflow or a `@cluster` function."""
+    """Return whether a module defines a service with keys, a workflow or a `@cluster` function."""
     return any(
-        item.is_entity
+        not item.has_start
         if isinstance(item, tree.ServiceDef)
         else isinstance(item, tree.FunctionDef)
         and (item.kind == "workflow" or item.cluster is not None)

@@ -16,6 +16,7 @@ _KINDS = ("cluster", "step", "workflow")
 DECORATED = {
     **dict.fromkeys(_KINDS, "a function"),
     "entity": "a service",
+    "sharded": "a service",
     "index": "the `view` function of an entity",
     "stored": "a struct, sum type, field, variant, service, handler, workflow or step",
 }
@@ -29,7 +30,11 @@ _FULL_NAME = re.compile(r"\w+(\.\w+)+")
 _ENTITY_NAME = re.compile(r"\w+(\.\w+)*")
 # The count that `@cluster` has when no number is written.
 _DEFAULT_CLUSTER_COUNT = 2
-OPTION_EXAMPLES = {"step": "@step(retries: 3)", "workflow": '@workflow(cron: "0 14 * * *")'}
+OPTION_EXAMPLES = {
+    "step": "@step(retries: 3)",
+    "workflow": '@workflow(cron: "0 14 * * *")',
+    "sharded": "@sharded(idle: 60000)",
+}
 """An example for each decorator that has named options, for error messages."""
 _STORED_EXAMPLES = {
     "a struct": "Main.Cart",
@@ -50,6 +55,14 @@ class FunctionDecorators(NamedTuple):
     durable: Durable | None = None
     stored: StoredName | None = None
     indexes: tuple[ViewIndex, ...] = ()
+
+
+class ServiceDecorators(NamedTuple):
+    """The decorators of a service, as the attributes of `ServiceDef`."""
+
+    is_entity: bool
+    stored: StoredName | None
+    sharded: Durable | None
 
 
 def build_function_decorators(cx: TreeBuilder, decorators: Node, name: str) -> FunctionDecorators:
@@ -79,17 +92,25 @@ def build_function_decorators(cx: TreeBuilder, decorators: Node, name: str) -> F
     )
 
 
-def build_service_decorators(cx: TreeBuilder, decorators: Node) -> tuple[bool, StoredName | None]:
-    """Return whether a service is an entity, and its `@stored("…")` or `@entity("…")`."""
-    by_word = _by_word(cx, decorators, "a service", ("entity", "stored"))
+def build_service_decorators(cx: TreeBuilder, decorators: Node) -> ServiceDecorators:
+    """Build the decorators of a service, and report those that it cannot have."""
+    by_word = _by_word(cx, decorators, "a service", ("entity", "sharded", "stored"))
     entity, stored = by_word.get("entity"), by_word.get("stored")
+    sharded = None
+    if "sharded" in by_word and entity is None:
+        sharded = _durable(cx, by_word["sharded"])
+    elif "sharded" in by_word:
+        help_ = "keep `@entity` to store the state, or `@sharded` to hold it in memory"
+        message = "a service cannot have both `@entity` and `@sharded`"
+        cx.problem(by_word["sharded"], message, help=help_)
     if entity is not None and entity.children[2].children:
         if stored is None:
-            return True, _stored_name(cx, entity, "an entity")
+            return ServiceDecorators(True, _stored_name(cx, entity, "an entity"), None)
         help_ = "write `@entity` without an argument"
         cx.problem(entity, "the entity has two stored names", help=help_)
     target = "a service" if entity is None else "an entity"
-    return entity is not None, None if stored is None else _stored_name(cx, stored, target)
+    name = None if stored is None else _stored_name(cx, stored, target)
+    return ServiceDecorators(entity is not None, name, sharded)
 
 
 def build_stored_name(cx: TreeBuilder, decorators: Node, target: str) -> StoredName | None:

@@ -59,7 +59,7 @@ def mailboxes(typed: TypedModule) -> Iterator[Mailbox]:
             yield _mailbox(actor.definition, typed, message, (actor.definition.body,))
     for service in typed.interface.services.values():
         messages = service.definition.messages
-        message = None if service.entity else _messages_of(service.clients["start"].type)
+        message = service.pid and _messages_of(service.pid)
         if messages is not None and message is not None:
             yield _mailbox(service.definition, typed, message, (messages,))
     for function in typed.functions:

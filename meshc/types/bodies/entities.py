@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.bodies.keyed_services import check_key, request_values, state_value
 from meshc.types.bodies.services import ServiceChecking
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context
@@ -20,12 +21,9 @@ from meshc.types.expressions.functions import declare_signature, function_frame,
 from meshc.types.resolution.stored_types import check_stored
 from meshc.types.terms.print import show, show_stored
 from meshc.types.terms.term import (
-    ERROR,
     INT,
-    STRING,
     TFun,
     Type,
-    free_variables,
     list_of,
     option_of,
     resolve,
@@ -116,49 +114,18 @@ class EntityChecking(ServiceChecking):
             view.result = resolve(view.result)
             view.row = row_struct(cx, view.result)
         # An earlier error may be the reason why a type is unknown.
-        if cx.errors == self._errors and self._check_key(cx):
+        if cx.errors == self._errors and (
+            entity.key is None or check_key(cx, "E0057", self.service, self._init_params)
+        ):
             self._check_stored_types(cx)
             if entity.view is not None:
                 check_relation(cx, self.service, entity.view)
         super().generalise(cx)
 
-    def _check_key(self, cx: Context) -> bool:
-        """Report an invalid key, and return whether the key is valid."""
-        key = self.entity.key
-        if key is None or (key in (STRING, INT, ERROR) and len(self._init_params) == 1):
-            return True
-        params = self.service.init[0].clause.params
-        span = params[0].span
-        label = "the type is unknown" if free_variables([key]) else f"this has type {show(key)}"
-        if len(params) > 1:
-            span, label = params[1].span, "the key is the only parameter of `init`"
-        cx.error(
-            "E0057",
-            f"the key of entity `{self.service.name}` must be one `String` or `Int`",
-            span,
-            label=label,
-            helps=[
-                'write `fn init(key :: String)`; for a compound key, join its parts: `"${a}/${b}"`'
-            ],
-        )
-        return False
-
     def _check_stored_types(self, cx: Context) -> None:
         service, state = self.service, self.entity.state
-        span = (service.init[0] if service.init else service.definition).name_span
-        _check_stored(cx, f"the state of `{service.name}`", state, span, "fn init(…) -> {}")
-        for client in service.clients.values():
-            handler, type_ = client.handler, client.type
-            if handler is None:
-                continue
-            assert isinstance(type_, TFun)
-            types = type_.params[client.ref.arity - len(handler.params) :]
-            for param, part in zip(handler.params, types, strict=True):
-                form = f"{getattr(param.pattern, 'name', '_')} :: {{}}"
-                _check_stored(cx, f"a parameter of `{handler.name}`", part, param.span, form)
-            span = handler.name_span if handler.result is None else handler.result.span
-            form = f"call {handler.name}(…) :: {{}}"
-            _check_stored(cx, f"the reply of `{handler.name}`", type_.result, span, form)
+        for value in (state_value(service, state), *request_values(service)):
+            _check_stored(cx, *value)
         seen: dict[str, Span] = {}
         for upgrade in self.entity.upgrades:
             old, span = upgrade.old, upgrade.clauses[0].clause.params[0].span

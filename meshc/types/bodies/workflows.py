@@ -100,7 +100,9 @@ def _declare(cx: Context, overload: Overload, *, has_all_types: bool) -> None:
     """Check the options and types of a workflow or step, and add it to the typed module."""
     first = overload.clauses[0]
     type_ = monotype(overload.type)
-    options = check_options(cx, first, type_.params if isinstance(type_, TFun) else ())
+    assert first.durable is not None
+    types = type_.params if isinstance(type_, TFun) else ()
+    options = check_options(cx, first.durable, first.clause.params, types)
     if not isinstance(type_, TFun):
         return
     if "cron" in options and not _check_scheduled_parameters(cx, first, type_):

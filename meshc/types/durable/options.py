@@ -1,4 +1,4 @@
-"""The options of `@step` and `@workflow` (E0073 and E0077).
+"""The options of `@step`, `@workflow` and `@sharded` (E0073 and E0077).
 
 An option is evaluated at compile time. Its value is a literal, integer arithmetic, or a top-level
 `let` of the module that is bound to such a value.
@@ -119,6 +119,21 @@ OPTIONS = {
             "The time zone of the schedule. The default is UTC.",
         ),
     },
+    "sharded": {
+        "idle": _Option(
+            int,
+            "a number of milliseconds",
+            "60000",
+            "A key stops after one to two such periods without a request. By default, it stays.",
+            1,
+        ),
+        "role": _Option(
+            str,
+            "a role in a string",
+            '"game"',
+            "The role that a node must have in `MESH_NODE_ROLES` to host keys.",
+        ),
+    },
 }
 """The options of each decorator."""
 
@@ -134,14 +149,15 @@ _NEEDS = {
 
 
 def check_options(
-    cx: Context, function: tree.FunctionDef, types: Sequence[Type]
+    cx: Context,
+    decorator: tree.Durable,
+    params: Sequence[tree.Param] = (),
+    types: Sequence[Type] = (),
 ) -> dict[str, OptionValue]:
-    """Report the invalid options of a function, and return the values of the others.
+    """Report the invalid options of a decorator, and return the values of the others.
 
-    `types` are those of its parameters. The value of `per:` is the position of a parameter.
+    `params` and `types` describe a function's parameters. The value of `per:` is a position.
     """
-    decorator = function.durable
-    assert decorator is not None
     allowed = OPTIONS[decorator.kind]
     options: dict[str, tree.FieldInit] = {}
     values: dict[str, OptionValue] = {}
@@ -154,17 +170,20 @@ def check_options(
         elif name == "timeout" and is_infinity(option.value):
             values[name] = None
         elif name == "per":
-            values[name] = _check_parameter(cx, option, function.clause.params, types)
+            values[name] = _check_parameter(cx, option, params, types)
         elif (value := _check_value(cx, option, allowed[name])) is not None:
             values[name] = value
     for name, (needed, help_) in _NEEDS.items():
         if name in options and options.keys().isdisjoint(needed):
             listing = " or ".join(f"`{other}:`" for other in needed)
             _report_name(cx, options[name], f"`{name}:` needs {listing}", help_)
-    if "on" in values and not Words.is_word(str(values["on"])):
-        help_ = "use 1 to 64 lowercase letters, digits, `_` and `-`"
-        span = options["on"].value.span
-        cx.error("E0073", "`on:` must be a role", span, label="invalid value", helps=[help_])
+    for name in ("on", "role"):
+        if name in values and not Words.is_word(str(values[name])):
+            help_ = "use 1 to 64 lowercase letters, digits, `_` and `-`"
+            span = options[name].value.span
+            cx.error(
+                "E0073", f"`{name}:` must be a role", span, label="invalid value", helps=[help_]
+            )
     if "cron" in values:
         check_schedule(cx, options, str(values["cron"]), str(values.get("zone", "UTC")))
     return values

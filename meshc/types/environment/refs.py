@@ -54,12 +54,16 @@ class ActorRef:
 
 @dataclass(frozen=True, slots=True)
 class ClientRef:
-    """A client function of a service or entity: `start`, `keys`, or the function of a handler."""
+    """A client function of a service or entity: `start`, `keys`, or the function of a handler.
+
+    `is_monitor` marks the function `monitor` of a sharded service.
+    """
 
     module: str
     service: str
     name: str
     arity: int
+    is_monitor: bool = False
 
     @property
     def unit(self) -> tuple[str, str, int]:

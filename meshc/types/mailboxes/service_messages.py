@@ -15,13 +15,10 @@ from meshc.types.terms.print import show
 from meshc.types.terms.service_pids import instance_pairs
 from meshc.types.terms.term import (
     TCon,
-    TFun,
     TVar,
     Type,
     expand_pid,
     free_variables,
-    monotype,
-    prune,
     substitute,
     without_instance,
 )
@@ -51,9 +48,7 @@ def _check(cx: Context, address: tree.Expr, message: tree.Expr) -> None:
         return
     for service in sorted(pid.services, key=show):
         assert service.module is not None
-        start = cx.world.modules[service.module].services[service.name].clients["start"].type
-        function = monotype(start)
-        started = prune(function.result) if isinstance(function, TFun) else None
+        started = cx.world.modules[service.module].services[service.name].pid
         if not isinstance(started, TCon) or (accepted := message_type(started)) is None:
             continue
         # The type arguments of a generic service can determine its message type.

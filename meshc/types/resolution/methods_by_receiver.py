@@ -222,7 +222,7 @@ def _call_of_service(cx: Context, callee: tree.Field) -> str | None:
     """Return the correct call for a service function that was called as a method on a pid."""
     pid = callee.object.name if isinstance(callee.object, tree.Name) else "pid"
     for service in cx.services.values():
-        client = None if service.entity else service.clients.get(callee.name)
+        client = service.clients.get(callee.name) if service.definition.has_start else None
         if client is not None and client.handler is not None:
             more = ", …" if client.handler.params else ""
             return f"{service.name}.{callee.name}({pid}{more})"

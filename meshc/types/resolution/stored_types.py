@@ -21,12 +21,21 @@ def check_stored(
         advice: The help for a type that is not plain data.
     """
     problem = find_unstorable(cx.world, type_)
-    if problem is None and not free_variables([type_]):
-        return True
-    message = f"{subject} cannot be stored, because it contains {problem}"
     if problem is None:
-        message = f"the type of {subject} is not fully known"
-        advice = f"write the complete type: `{annotation.format(show_annotation(type_))}`"
+        return check_known(cx, code, subject, type_, span, annotation)
+    message = f"{subject} cannot be stored, because it contains {problem}"
     helps = [advice, *data_help(cx.world, type_)]
     cx.error(code, message, span, label=f"this has type {show(prune(type_))}", helps=helps)
+    return False
+
+
+def check_known(
+    cx: Context, code: str, subject: str, type_: Type, span: Span, annotation: str
+) -> bool:
+    """Return whether a type has no variables, and report it if it has. See `check_stored`."""
+    if not free_variables([type_]):
+        return True
+    message = f"the type of {subject} is not fully known"
+    help_ = f"write the complete type: `{annotation.format(show_annotation(type_))}`"
+    cx.error(code, message, span, label=f"this has type {show(prune(type_))}", helps=[help_])
     return False

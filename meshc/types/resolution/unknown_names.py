@@ -55,8 +55,9 @@ def _undefined_help(cx: Context, env: Env, node: tree.Name) -> list[str]:
         return [f"`{name}` is a struct: write `{name} {{ … }}`"]
     if declared_sum(cx, name) is not None:
         return [f"`{name}` is a type: write `{name}.` and the name of a variant"]
-    if name in cx.services and cx.services[name].entity is not None:
-        return [f"`{name}` is an entity, not a value: call one of its functions, as in `{name}.…`"]
+    if name in cx.services and not cx.services[name].definition.has_start:
+        kind = "an entity" if cx.services[name].entity else "a sharded service"
+        return [f"`{name}` is {kind}, not a value: call one of its functions, as in `{name}.…`"]
     if name in cx.services:
         return [f"`{name}` is a service: start it with `{name}.start(…)`"]
     if name in env.frame.type_params and not name.startswith("Self"):
@@ -204,6 +205,8 @@ def report_no_member(cx: Context, node: tree.Field, qualifier: str) -> None:
         message = f"{kind} `{qualifier}` has no function `{name}`"
         if kind == "entity" and name == "start":
             helps = ["an entity needs no start, because its first request creates it"]
+        elif cx.services[qualifier].sharding and name == "start":
+            helps = ["a sharded service needs no start or supervisor; any request starts its key"]
     elif module is not None or library_module(qualifier):
         message = f"module `{qualifier}` has no function `{name}`"
     elif trait_info is not None:

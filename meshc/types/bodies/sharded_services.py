@@ -1,0 +1,97 @@
+"""Type inference for sharded services, and the warnings about what cannot move with a key.
+
+A sharded service is checked like a service, with the key in place of the pid. It has no `start`
+that could choose types for an instance, so its own definition must determine them. A request may
+go to another node, and so may the state and the mailbox when a key moves.
+"""
+
+from __future__ import annotations
+
+from meshc.syntax import tree
+from meshc.syntax.tree import Span
+from meshc.types.bodies.keyed_services import DeclaredValue, check_key, request_values, state_value
+from meshc.types.bodies.services import ServiceChecking
+from meshc.types.constraints.solver import Context
+from meshc.types.declarations.reachable_code import Modules, uses
+from meshc.types.durable.options import check_options
+from meshc.types.environment.declarations import ServiceInfo
+from meshc.types.environment.refs import library_name
+from meshc.types.resolution.sendable import data_help, find_local_value, report_remote
+from meshc.types.resolution.stored_types import check_known
+from meshc.types.terms.print import show
+from meshc.types.terms.schemes import is_only_printed
+from meshc.types.terms.term import ERROR, INT, TFun, Type, list_of, resolve
+
+_LINKING = ("Process.link", "Process.spawn_link", "Node.spawn_link")
+
+
+class ShardedChecking(ServiceChecking):
+    """Inference state of one sharded service in a binding group."""
+
+    def __init__(self, cx: Context, service: ServiceInfo) -> None:
+        assert service.sharding is not None
+        self.sharding = service.sharding
+        self._errors = cx.errors
+        super().__init__(cx, service)
+
+    def _declare_address(self, cx: Context) -> tuple[Type, ...]:
+        """Declare `keys` and `monitor`, and return the key parameter."""
+        key = self.sharding.key = self._init_params[0] if self._init_params else ERROR
+        self.service.clients["keys"].type = TFun((), list_of(key))
+        self.service.clients["monitor"].type = TFun((key, cx.fresh()), INT)
+        return (key,)
+
+    def generalise(self, cx: Context) -> None:
+        """Check the types, which are final now."""
+        sharding, service = self.sharding, self.service
+        sharding.key = resolve(sharding.key)
+        sharding.state = resolve(self.state)
+        sharding.message = self.message and resolve(self.message)
+        # An earlier error may be the reason why a type is unknown.
+        if cx.errors == self._errors and check_key(cx, "E0096", service, self._init_params):
+            _check_moved(cx, state_value(service, sharding.state), "restarts from `init`")
+            for value in request_values(service):
+                if check_known(cx, "E0096", *value):
+                    report_remote(cx, value.type, value.span, value.subject)
+            self._check_messages(cx)
+        if self.message is not None:
+            cx.generalise(self.message)
+        super().generalise(cx)
+
+    def _check_messages(self, cx: Context) -> None:
+        messages, type_ = self.service.definition.messages, self.sharding.message
+        # A `receive` that only takes system messages, or prints any message, leaves the type open.
+        if not (messages and type_) or is_only_printed(type_):
+            return
+        span = Span(messages.span.start, messages.span.start + len("receive"))
+        subject = f"a message of `{self.service.name}`"
+        value = DeclaredValue(subject, type_, span, "let typed :: {} = message")
+        _check_moved(cx, value, "loses such messages")
+
+
+def _check_moved(cx: Context, value: DeclaredValue, outcome: str) -> None:
+    """Check a value that moves with its key. `outcome` is what a key does if the value cannot."""
+    if check_known(cx, "E0096", *value) and (local := find_local_value(cx.world, value.type)):
+        message = f"{value.subject} cannot move to another node, because it contains {local}"
+        helps = [f"a key that moves {outcome}", *data_help(cx.world, value.type)]
+        label = f"this has type {show(value.type)}"
+        cx.error("W0015", message, value.span, label=label, helps=helps, warning=True)
+
+
+def check_sharded_services(cx: Context, modules: Modules) -> None:
+    """Evaluate the options of the module's sharded services, and warn about their links."""
+    for service in cx.typed.services:
+        definition = service.definition
+        if service.sharding is None or definition.sharded is None:
+            continue
+        service.sharding.options = check_options(cx, definition.sharded)
+        roots = filter(None, (*service.init, *definition.handlers, definition.messages))
+        for use in () if cx.errors else uses(cx.typed, roots, modules):
+            if isinstance(use.node, tree.Link) or library_name(use.ref) in _LINKING:
+                cx.error_along(
+                    "W0015",
+                    f"a link does not move with a key of `{definition.name}`",
+                    use.labels("this links the key's process"),
+                    helps=["a move exits with the reason `moved`; use `Process.monitor` instead"],
+                    warning=True,
+                )
