@@ -7,7 +7,7 @@ patterns           types, patterns and parameters
 blocks             blocks, closures and control flow
 expressions        operators, calls and literals
 testing            the syntax of test files
-decorators         `@cluster`, `@entity`, `@index`, `@step`, `@stored` and `@workflow`
+decorators         `@cluster`, `@entity`, `@index`, `@sharded`, `@step`, `@stored` and `@workflow`
 generics           type parameters and `where` clauses
 processes          actors, services and supervisors
 items              statements and all other definitions

@@ -120,13 +120,14 @@ def _definition_hint(p: _ErrorContext) -> str | None:
         if hint is not None:
             return hint
     if p.before == _C["pub"]:
-        if p.name == "@" and p.word(p.at + 1) == "entity":
+        if p.name == "@" and p.word(p.at + 1) in ("entity", "sharded"):
             return _PUB_HELP["service"]
         if p.name == "@":
             return f"write `@{p.word(p.at + 1)}` before `pub`"
         return _PUB_HELP.get(p.name)
     if p.name == "@" and p.word(p.at + 1) in OPTION_EXAMPLES and not p.starts_with("FOREIGN"):
-        return f"`@{p.word(p.at + 1)}` is allowed only on a named function, not on a closure"
+        target = "a service" if p.word(p.at + 1) == "sharded" else "a named function"
+        return f"`@{p.word(p.at + 1)}` is allowed only on {target}, not on a closure"
     if p.name == "pub" and p.expects("type FN") and not p.expects("struct"):
         return "methods have the visibility of their interface; remove `pub`"
     if p.name == "do" and p.before in _ARROWS and p.line_has("FN"):
@@ -196,11 +197,12 @@ def _stored_or_index_hint(p: _ErrorContext) -> str | None:
 
 
 def _durable_hint(p: _ErrorContext) -> str | None:
-    """Return a hint for an error between `@workflow` or `@step` and the function."""
+    """Return a hint for an error between a decorator with options and its definition."""
     word = p.word(p.start + 1)
     if p.expects("FN"):
-        return f"`@{word}` must be followed by a named function at the top level of a module"
-    if _C["FN"] not in p.kinds[p.start : p.at]:
+        target = "a service" if word == "sharded" else "a named function"
+        return f"`@{word}` must be followed by {target} at the top level of a module"
+    if {_C["FN"], _C["service"]}.isdisjoint(p.kinds[p.start : p.at]):
         return f"options are written `name: value`, as in `{OPTION_EXAMPLES[word]}`"
     return None
 

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.bodies.keyed_services import check_key, request_values, state_value
 from meshc.types.bodies.services import ServiceChecking
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context
@@ -18,7 +17,7 @@ from meshc.types.environment.declarations import ClientInfo, ServiceInfo, Upgrad
 from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.blocks import tail_span
 from meshc.types.expressions.functions import declare_signature, function_frame, infer_bodies
-from meshc.types.resolution.stored_types import check_stored
+from meshc.types.resolution.stored_types import Declared, check_stored
 from meshc.types.terms.print import show, show_stored
 from meshc.types.terms.term import (
     INT,
@@ -36,7 +35,6 @@ class EntityChecking(ServiceChecking):
     def __init__(self, cx: Context, service: ServiceInfo) -> None:
         assert service.entity is not None
         self.entity = service.entity
-        self._errors = cx.errors
         super().__init__(cx, service)
 
     def _declare_address(self, cx: Context) -> tuple[Type, ...]:
@@ -114,22 +112,22 @@ class EntityChecking(ServiceChecking):
             view.result = resolve(view.result)
             view.row = row_struct(cx, view.result)
         # An earlier error may be the reason why a type is unknown.
-        if cx.errors == self._errors and (
-            entity.key is None or check_key(cx, "E0057", self.service, self._init_params)
-        ):
+        if cx.errors == self._errors and (entity.key is None or self._check_key(cx, "E0057")):
             self._check_stored_types(cx)
             if entity.view is not None:
                 check_relation(cx, self.service, entity.view)
         super().generalise(cx)
 
     def _check_stored_types(self, cx: Context) -> None:
-        service, state = self.service, self.entity.state
-        for value in (state_value(service, state), *request_values(service)):
-            _check_stored(cx, *value)
+        state = self.entity.state
+        advice = "entities store their states and requests; use plain data, such as a key or a name"
+        for value in self._declared_values():
+            check_stored(cx, "E0057", value, advice)
         seen: dict[str, Span] = {}
         for upgrade in self.entity.upgrades:
             old, span = upgrade.old, upgrade.clauses[0].clause.params[0].span
-            if _check_stored(cx, "the old state", old, span, "fn upgrade(old :: {})"):
+            value = Declared("the old state", old, span, "fn upgrade(old :: {})")
+            if check_stored(cx, "E0057", value, advice):
                 _check_upgraded_type(cx, old, state, span, seen.setdefault(show_stored(old), span))
 
 
@@ -148,8 +146,3 @@ def _check_upgraded_type(cx: Context, old: Type, state: Type, span: Span, first:
         cx.redefinition(
             message, span, first, "put all clauses for one type next to each other", "E0056"
         )
-
-
-def _check_stored(cx: Context, subject: str, type_: Type, span: Span, annotation: str) -> bool:
-    advice = "entities store their states and requests; use plain data, such as a key or a name"
-    return check_stored(cx, "E0057", subject, type_, span, annotation, advice)

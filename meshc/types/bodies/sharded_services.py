@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.bodies.keyed_services import DeclaredValue, check_key, request_values, state_value
 from meshc.types.bodies.services import ServiceChecking
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, uses
@@ -17,7 +16,7 @@ from meshc.types.durable.options import check_options
 from meshc.types.environment.declarations import ServiceInfo
 from meshc.types.environment.refs import library_name
 from meshc.types.resolution.sendable import data_help, find_local_value, report_remote
-from meshc.types.resolution.stored_types import check_known
+from meshc.types.resolution.stored_types import Declared, check_known
 from meshc.types.terms.print import show
 from meshc.types.terms.schemes import is_only_printed
 from meshc.types.terms.term import ERROR, INT, TFun, Type, list_of, resolve
@@ -31,7 +30,6 @@ class ShardedChecking(ServiceChecking):
     def __init__(self, cx: Context, service: ServiceInfo) -> None:
         assert service.sharding is not None
         self.sharding = service.sharding
-        self._errors = cx.errors
         super().__init__(cx, service)
 
     def _declare_address(self, cx: Context) -> tuple[Type, ...]:
@@ -43,15 +41,16 @@ class ShardedChecking(ServiceChecking):
 
     def generalise(self, cx: Context) -> None:
         """Check the types, which are final now."""
-        sharding, service = self.sharding, self.service
+        sharding = self.sharding
         sharding.key = resolve(sharding.key)
         sharding.state = resolve(self.state)
         sharding.message = self.message and resolve(self.message)
         # An earlier error may be the reason why a type is unknown.
-        if cx.errors == self._errors and check_key(cx, "E0096", service, self._init_params):
-            _check_moved(cx, state_value(service, sharding.state), "restarts from `init`")
-            for value in request_values(service):
-                if check_known(cx, "E0096", *value):
+        if cx.errors == self._errors and self._check_key(cx, "E0096"):
+            state, *requests = self._declared_values()
+            _check_moved(cx, state, "restarts from `init`")
+            for value in requests:
+                if check_known(cx, "E0096", value):
                     report_remote(cx, value.type, value.span, value.subject)
             self._check_messages(cx)
         if self.message is not None:
@@ -65,13 +64,12 @@ class ShardedChecking(ServiceChecking):
             return
         span = Span(messages.span.start, messages.span.start + len("receive"))
         subject = f"a message of `{self.service.name}`"
-        value = DeclaredValue(subject, type_, span, "let typed :: {} = message")
-        _check_moved(cx, value, "loses such messages")
+        _check_moved(cx, Declared(subject, type_, span, "let _ :: {} = message"), "loses it")
 
 
-def _check_moved(cx: Context, value: DeclaredValue, outcome: str) -> None:
+def _check_moved(cx: Context, value: Declared, outcome: str) -> None:
     """Check a value that moves with its key. `outcome` is what a key does if the value cannot."""
-    if check_known(cx, "E0096", *value) and (local := find_local_value(cx.world, value.type)):
+    if check_known(cx, "E0096", value) and (local := find_local_value(cx.world, value.type)):
         message = f"{value.subject} cannot move to another node, because it contains {local}"
         helps = [f"a key that moves {outcome}", *data_help(cx.world, value.type)]
         label = f"this has type {show(value.type)}"
@@ -85,7 +83,8 @@ def check_sharded_services(cx: Context, modules: Modules) -> None:
         if service.sharding is None or definition.sharded is None:
             continue
         service.sharding.options = check_options(cx, definition.sharded)
-        roots = filter(None, (*service.init, *definition.handlers, definition.messages))
+        init = (function.clause for function in service.init)
+        roots = filter(None, (*init, *definition.handlers, definition.messages))
         for use in () if cx.errors else uses(cx.typed, roots, modules):
             if isinstance(use.node, tree.Link) or library_name(use.ref) in _LINKING:
                 cx.error_along(

@@ -14,7 +14,7 @@ from meshc.types.durable.options import check_options
 from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.refs import FunctionRef, library_name, target_of
 from meshc.types.resolution.sendable import data_help, find_unstorable
-from meshc.types.resolution.stored_types import check_stored
+from meshc.types.resolution.stored_types import Declared, check_stored
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     ERROR,
@@ -134,12 +134,12 @@ def _check_stored_types(cx: Context, first: tree.FunctionDef, type_: TFun) -> No
     for param, part in zip(first.clause.params, type_.params, strict=True):
         form = f"{getattr(param.pattern, 'name', '_')} :: {{}}"
         subject = f"a parameter of `{first.name}`"
-        are_valid &= check_stored(cx, "E0075", subject, part, param.span, form, _STORED)
+        are_valid &= check_stored(cx, "E0075", Declared(subject, part, param.span, form), _STORED)
     # An unknown result often follows from an unknown parameter.
     if are_valid or not free_variables([type_.result]):
         span = first.name_span if first.result is None else first.result.span
         subject, form = f"the result of `{first.name}`", f"fn {first.name}(…) -> {{}}"
-        check_stored(cx, "E0075", subject, type_.result, span, form, _STORED)
+        check_stored(cx, "E0075", Declared(subject, type_.result, span, form), _STORED)
 
 
 # ---------------------------------------------------------------- uses of workflows

@@ -1,7 +1,7 @@
 """The checks of entities, views and workflows that infer no types.
 
 stored_members  collisions between stored names
-options         the options of `@step` and `@workflow`
+options         the options of `@step`, `@workflow` and `@sharded`
 entity_rules    the rules for the code of an entity
 views           the rules for the relation of a view
 determinism     the rules for the bodies of workflows and views

@@ -2,40 +2,44 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
 from meshc.types.resolution.sendable import data_help, find_unstorable
 from meshc.types.terms.print import show, show_annotation
-from meshc.types.terms.term import Type, free_variables, prune
+from meshc.types.terms.term import Type, free_variables
 
 
-def check_stored(
-    cx: Context, code: str, subject: str, type_: Type, span: Span, annotation: str, advice: str
-) -> bool:
-    """Report a type that cannot be stored, and return whether the type is valid.
+class Declared(NamedTuple):
+    """A value whose type its definition must determine.
 
-    Args:
-        code: The error code.
-        subject: A description of the value, such as "the state of `Cart`".
-        annotation: A template that shows how to declare the type.
-        advice: The help for a type that is not plain data.
+    `subject` describes it, as "the state of `Cart`" does. `annotation` is a template that shows how
+    to declare the type.
     """
-    problem = find_unstorable(cx.world, type_)
+
+    subject: str
+    type: Type
+    span: Span
+    annotation: str
+
+
+def check_stored(cx: Context, code: str, value: Declared, advice: str) -> bool:
+    """Return whether a value can be stored. If not, report `code`, with `advice` as the help."""
+    problem = find_unstorable(cx.world, value.type)
     if problem is None:
-        return check_known(cx, code, subject, type_, span, annotation)
-    message = f"{subject} cannot be stored, because it contains {problem}"
-    helps = [advice, *data_help(cx.world, type_)]
-    cx.error(code, message, span, label=f"this has type {show(prune(type_))}", helps=helps)
+        return check_known(cx, code, value)
+    message = f"{value.subject} cannot be stored, because it contains {problem}"
+    helps = [advice, *data_help(cx.world, value.type)]
+    cx.error(code, message, value.span, label=f"this has type {show(value.type)}", helps=helps)
     return False
 
 
-def check_known(
-    cx: Context, code: str, subject: str, type_: Type, span: Span, annotation: str
-) -> bool:
-    """Return whether a type has no variables, and report it if it has. See `check_stored`."""
-    if not free_variables([type_]):
+def check_known(cx: Context, code: str, value: Declared) -> bool:
+    """Return whether the type of a value has no variables. If it has, report `code`."""
+    if not free_variables([value.type]):
         return True
-    message = f"the type of {subject} is not fully known"
-    help_ = f"write the complete type: `{annotation.format(show_annotation(type_))}`"
-    cx.error(code, message, span, label=f"this has type {show(prune(type_))}", helps=[help_])
+    message = f"the type of {value.subject} is not fully known"
+    help_ = f"write the complete type: `{value.annotation.format(show_annotation(value.type))}`"
+    cx.error(code, message, value.span, label=f"this has type {show(value.type)}", helps=[help_])
     return False

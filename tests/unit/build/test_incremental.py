@@ -297,6 +297,27 @@ def test_entity_that_calls_an_entity_of_another_module_is_cached() -> None:
     assert work(built(sources)) == ("", "")
 
 
+def test_edits_that_affect_a_sharded_service_reach_its_code_and_its_callers() -> None:
+    rooms = """\
+import Base
+let period = 5
+@sharded(idle: period) service Room do
+  fn init(_key :: String) = Base.Point { x: Base.unit() }
+  call Get() :: Int do |point| (point, point.x) end
+end
+"""
+    main = 'import Rooms\nfn main() = Room.get("a", timeout: 5)\n'
+    sources = {"base": SOURCES["base"], "rooms": rooms, "main": main}
+    built(sources)
+    assert work(built(sources)) == ("", "")
+    for version in (
+        edited(sources, "rooms", "period = 5", "period = 6"),
+        edited(sources, "base", "pub struct", '@stored("Old.Spot") pub struct'),
+        edited(sources, "rooms", "@sharded(idle: period)", "@entity"),
+    ):
+        assert "Rooms" in verified_build(inputs_of(version)).lowered
+
+
 def test_field_default_from_a_module_with_a_conversion_is_cached() -> None:
     base = """\
 pub struct Page do
