@@ -125,18 +125,37 @@ class _Comparison:
         report, old, new = self._report, self._old.services, self._new.services
         for name, before in old.items():
             subject = f"service {new.get(name, before).source_name}"
-            if name in new:
+            loss = ". Its running keys lose their state" if before.sharded else ""
+            if name in new and bool(before.sharded) != bool(new[name].sharded):
+                text = f"{subject} {'is no longer' if before.sharded else 'became'} sharded"
+                advice = "keep the service while it is in use, and add one with another name"
+                report.add(
+                    new[name], "breaking", text + (loss or ". No process becomes a key"), advice
+                )
+            elif name in new:
                 self._handlers(name, subject, before, new[name], _NOT_STORED, _NOT_STORED)
+                self._sharded_types(subject, before, new[name])
             elif name in self._new.entities:
                 advice = "keep the service while it is in use, and use another name for the entity"
-                text = f"{subject} became an entity"
+                text = f"{subject} became an entity{loss}"
                 report.add(self._new.entities[name], "breaking", text, advice)
             else:
                 advice = f'keep it while it is in use. If it was renamed, write `@stored("{name}")`'
-                report.add(before, "breaking", f"{subject} was removed", advice)
+                report.add(before, "breaking", f"{subject} was removed{loss}", advice)
         for name, after in new.items():
             if name not in old and name not in self._old.entities:
                 report.add(after, "safe", f"service {after.source_name} was added")
+
+    def _sharded_types(self, owner: str, old: Service, new: Service) -> None:
+        advice = "restore the type, or each running key restarts from `init` in the new build"
+        for part, before in old.sharded.items():
+            subject, after = f"{part} type of {owner}", new.sharded[part]
+            if self._report.compare_endpoints(subject, before, after, advice):
+                self._report.follow(before, after, _NOT_STORED, _NOT_STORED)
+                if self._old.wire_names(before.accepts) - self._new.wire_names(after.accepts):
+                    self._report.add(
+                        after, "breaking", f"{subject} contains a changed type", advice
+                    )
 
     def _handlers(
         self, name: str, owner: str, old: Service, new: Service, rows: Use, replies: Use

@@ -141,9 +141,13 @@ class Sum(Definition):
 
 @dataclass(repr=False, kw_only=True)
 class Service(Definition):
-    """A service. `handlers` is keyed by the names in requests, such as `add_item`."""
+    """A service. `handlers` is keyed by the names in requests, such as `add_item`.
+
+    `sharded` has the types "key", "state" and "message" if the service is sharded.
+    """
 
     handlers: dict[str, Endpoint] = field(default_factory=dict)
+    sharded: dict[str, Endpoint] = field(default_factory=dict)
 
 
 @dataclass(repr=False)
@@ -217,6 +221,13 @@ class Schema:
                 reached.add(name)
                 pending += [m for part in member_types(declaration).values() for m in part.mentions]
         return reached
+
+    def wire_names(self, type_: Type) -> set[str]:
+        """Return the wire names of the structs and variants that values of a type can contain."""
+        names = self.reach(type_.mentions)
+        structs = {self.structs[name].wire_name for name in names & self.structs.keys()}
+        sums = (self.sums[name] for name in names & self.sums.keys())
+        return structs | {variant.wire_name for sum_ in sums for variant in sum_.variants.values()}
 
     def to_json(self) -> str:
         """Return the canonical JSON text, which is ASCII."""
