@@ -10,6 +10,10 @@ end deriving(Json, Eq)
 
 @cluster(2) pub fn work() -> Int = 0x1F + 0b101 + 0o17 + 1_000
 
+@sharded(idle: 60000) service Room do
+  fn init(_name :: String) = 0
+end
+
 @entity("Old.Seat") service Seat do
   cast Expire() do |holder|
     Seat.expire(after: 1000)

@@ -7,7 +7,7 @@ token_index        token lookup by offset
 symbol_resolver    maps the type checker's references to symbols
 name_table         the position and meaning of every name in a module
 entity_views       the relations and indexes of views
-decorators         the options of `@workflow`, `@step` and `@python`
+decorators         the options of `@workflow`, `@step`, `@sharded` and `@python`
 stored_names       the edits that keep a stored name in a rename
 symbol_info        the signature and documentation of a symbol
 doc_items          the documented definitions of a module

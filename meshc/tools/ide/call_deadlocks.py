@@ -23,11 +23,11 @@ def call_cycle_hints(analysis: Analysis) -> list[Diagnostic]:
     services = analysis.typed.services
     modules = Modules(analysis.typed, analysis.modules)
     calls = synchronous_calls(modules, [service.definition for service in services])
-    # A cycle of entities is a compile error, and any other cycle is reported at its services.
+    # A cycle of entities is a compile error, and the keys of a sharded service can call each other.
     return [
         hint
         for service in services
-        if service.entity is None
+        if service.definition.has_start
         for hint in _hints(service.definition.name, calls)
     ]
 

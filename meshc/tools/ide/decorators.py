@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Mapping
 
 from meshc.syntax import tree
 from meshc.syntax.token_kinds import CODE
 from meshc.tools.ide.token_index import TokenIndex
 from meshc.types.durable.options import OPTIONS
+from meshc.types.environment.declarations import ServiceInfo
 from meshc.types.typed import DurableFunction, OptionValue, TypedModule
 
 _OPEN, _CLOSE, _COLON, _NL = CODE["("], CODE[")"], CODE[":"], CODE["NL"]
@@ -24,9 +26,21 @@ def durable_function(module: TypedModule, name: str, arity: int) -> DurableFunct
 
 def decorator_of(function: DurableFunction) -> str:
     """Return the source of the decorators, with the stored name and the values of all options."""
-    listed = ", ".join(f"{name}: {_literal(value)}" for name, value in function.options.items())
-    options = f"({listed})" if listed else ""
-    return f'@stored("{function.stored_name}") @{function.definition.kind}{options}'
+    decorator = _with_options(function.definition.kind, function.options)
+    return f'@stored("{function.stored_name}") {decorator}'
+
+
+def service_decorators(service: ServiceInfo) -> str:
+    """Return the source of a service's decorators, each followed by a space."""
+    if service.entity is not None:
+        return f'@entity("{service.entity.stored_name}") '
+    sharded = f"{_with_options('sharded', service.sharding.options)} " if service.sharding else ""
+    return stored_prefix(service.definition.stored) + sharded
+
+
+def _with_options(kind: str, options: Mapping[str, OptionValue]) -> str:
+    listed = ", ".join(f"{name}: {_literal(value)}" for name, value in options.items())
+    return f"@{kind}({listed})" if listed else f"@{kind}"
 
 
 def stored_prefix(stored: tree.StoredName | None) -> str:

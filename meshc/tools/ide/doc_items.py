@@ -7,7 +7,12 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from meshc.syntax import tree
-from meshc.tools.ide.decorators import decorator_of, durable_function, stored_prefix
+from meshc.tools.ide.decorators import (
+    decorator_of,
+    durable_function,
+    service_decorators,
+    stored_prefix,
+)
 from meshc.tools.ide.entity_views import view_lines
 from meshc.types.terms.print import show, show_header
 from meshc.types.typed import Function, TypedModule
@@ -41,15 +46,13 @@ def documented_items(module: TypedModule) -> Iterator[DocItem]:
             parts = item.handlers if isinstance(item, tree.ServiceDef) else ()
             lines = [_first_line(text, item)]
             lines += (f"  {stored_prefix(part.stored)}{_first_line(text, part)}" for part in parts)
-            if isinstance(item, tree.ServiceDef) and item.stored is not None:
-                header = text[item.name_span.start : item.span.end].partition("\n")[0]
-                lines[0] = f"{stored_prefix(item.stored)}service {header.partition(' do')[0]}"
             info = module.interface.services.get(item.name)
-            if info is not None and info.definition is item and info.entity is not None:
-                lines[0] = f'@entity("{info.entity.stored_name}") service {item.name}'
-                if info.entity.key is not None:
-                    lines.insert(1, f"  fn init(key :: {show(info.entity.key)})")
-                lines += [f"  {line}" for line in view_lines(info.entity)]
+            if info is not None and info.definition is item:
+                header = text[item.name_span.start : item.span.end].partition("\n")[0]
+                lines[0] = f"{service_decorators(info)}service {header.partition(' do')[0]}"
+                if (keyed := info.entity or info.sharding) and keyed.key is not None:
+                    lines.insert(1, f"  fn init(key :: {show(keyed.key)})")
+                lines += [f"  {line}" for line in (view_lines(info.entity) if info.entity else ())]
             yield DocItem(item.name, "\n".join(lines), item.doc or "")
 
 

@@ -298,11 +298,12 @@ class _Walk:
 
     def service(self, node: tree.ServiceDef, scope: Scope) -> None:
         self.header(node, "service")
+        self.visit(node.sharded, {})
         scope = dict(scope)
         self.type_parameters(node, scope)
         self.visit_all(node.bounds, scope)
         for function in node.functions:
-            if not node.is_entity:
+            if node.has_start:
                 symbol = self.global_("client", "start", node.name)
                 self.add(function.name_span, symbol, "implementation", function)
             self.indexes(node, function)

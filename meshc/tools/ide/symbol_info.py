@@ -5,7 +5,12 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from meshc.syntax import tree
-from meshc.tools.ide.decorators import decorator_of, durable_function, stored_prefix
+from meshc.tools.ide.decorators import (
+    decorator_of,
+    durable_function,
+    service_decorators,
+    stored_prefix,
+)
 from meshc.tools.ide.symbols import TYPES, Occurrence, Symbol
 from meshc.tools.ide.workspace import Analysis
 from meshc.tools.library_index import type_declaration
@@ -140,13 +145,19 @@ def signatures(analysis: Analysis, symbol: Symbol) -> list[Signature]:
             return []
         doc = service.definition.doc or ""
         if client.handler is not None:
-            address = [] if service.is_keyless else ["key" if service.entity else "service"]
+            address = (
+                [] if service.is_keyless else ["service" if service.definition.has_start else "key"]
+            )
             names = address + _names(client.handler.params)
             if service.entity:
                 options = ", ".join(f"`{option}:`" for option in entity_options(client.handler))
                 doc = f"{doc}\n\nOptions: {options}.".lstrip()
         elif service.entity:
             names, doc = ["after", "limit"], "Return up to `limit` stored keys after `after`."
+        elif client.ref.is_monitor:
+            names, doc = ["key", "message"], "Start a key, and receive `message` when it stops."
+        elif service.sharding:
+            names, doc = [], "Return the running keys of all nodes."
         else:
             names = _names(service.init[0].clause.params) if service.init else []
         return [_plain(f"{symbol.owner}.{symbol.name}", names, client.type, doc)]
@@ -299,10 +310,7 @@ def _process(analysis: Analysis, interface: Interface, symbol: Symbol) -> Descri
         service = interface.services.get(symbol.name)
         if service is None:
             return None
-        decorator = stored_prefix(service.definition.stored)
-        if service.entity is not None:
-            decorator = f'@entity("{service.entity.stored_name}") '
-        lines = [f"{decorator}service {symbol.name}"]
+        lines = [f"{service_decorators(service)}service {symbol.name}"]
         for name in service.clients:
             client = Symbol("client", symbol.module, name, symbol.name)
             lines += [f"  {header_of(overload)}" for overload in signatures(analysis, client)]

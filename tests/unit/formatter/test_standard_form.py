@@ -352,6 +352,13 @@ def test_stored_name_stays_on_its_line_and_keeps_its_comments() -> None:
     )
 
 
+def test_sharded_decorator_is_on_the_line_of_its_service() -> None:
+    text = '@sharded ( idle:5,role:  "game" )⏎service A do⏎fn init(_key::Int)=0⏎end'
+    assert laid_out(text) == (
+        '@sharded(idle: 5, role: "game") service A do⏎  fn init(_key :: Int) = 0⏎end⏎'
+    )
+
+
 def test_entity_decorator_is_on_the_line_of_its_service() -> None:
     text = '@entity ( "Old.A" )⏎service A do⏎cast B() do |n|⏎A.b(after:  5)⏎n end⏎end'
     assert laid_out(text) == (

@@ -154,7 +154,7 @@ def _write_handler(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     if service is None:
         return
     first = 0 if view.analysis.typed.interface.services[service.name].is_keyless else 1
-    if len(call.args) < first or (service.is_entity and call.callee.name == "start"):
+    if len(call.args) < first or (not service.has_start and call.callee.name == "start"):
         return
     name = "".join(part[:1].upper() + part[1:] for part in call.callee.name.split("_"))
     args = call.args[first:]

@@ -334,5 +334,5 @@ def _started_name(view: View, node: tree.Spawn | tree.Call) -> str | None:
     ref = view.analysis.typed.refs.get(node.callee)
     if isinstance(ref, ClientRef) and ref.name == "start":
         service = view.analysis.meanings.modules[ref.module].services[ref.service]
-        return None if service.entity else client_name(ref.service)
+        return client_name(ref.service) if service.definition.has_start else None
     return None

@@ -43,11 +43,12 @@ def _option_hover(view: View, offset: int) -> dict[str, Any] | None:
     if word is not None and (doc := FUNCTION_OPTIONS.get(view.text[word.start : word.end])):
         return _hover(view, word, doc)
     for item in view.analysis.module.tree.items:
-        if isinstance(item, tree.FunctionDef) and item.durable is not None:
-            for option in item.durable.options:
+        decorator = getattr(item, "durable", None) or getattr(item, "sharded", None)
+        if isinstance(decorator, tree.Durable):
+            for option in decorator.options:
                 span = option.name_span
-                if span.start <= offset <= span.end and option.name in OPTIONS[item.kind]:
-                    example, doc = describe_option(item.kind, option.name)
+                if span.start <= offset <= span.end and option.name in OPTIONS[decorator.kind]:
+                    example, doc = describe_option(decorator.kind, option.name)
                     return _hover(view, span, f"{code_block(example, 'mesh')}\n\n{doc}")
     return None
 

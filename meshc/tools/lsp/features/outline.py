@@ -69,8 +69,8 @@ def _symbol(view: View, node: tree.Node, name: str, kind: int, selection: Span) 
     }
     if isinstance(node, tree.ChildSpec):
         lsp_symbol["detail"] = child_summary(node, view.text)
-    elif isinstance(node, tree.ServiceDef) and node.is_entity:
-        lsp_symbol["detail"] = "entity"
+    elif isinstance(node, tree.ServiceDef) and not node.has_start:
+        lsp_symbol["detail"] = "entity" if node.is_entity else "sharded"
     elif isinstance(node, tree.FunctionDef) and node.kind:
         lsp_symbol["detail"] = node.kind
     return lsp_symbol
