@@ -67,6 +67,10 @@ def test_nodes_detect_failures_and_recover() -> None:
     )
 
 
+def test_short_stalls_and_different_tick_times_close_no_connection() -> None:
+    traces("cluster/heartbeats.test.mpl", "--sim-seed", "0")
+
+
 def test_subscribers_follow_the_members_of_groups_and_of_the_cluster() -> None:
     traces("cluster/subscriptions.test.mpl", "--sim-seed", "0")
 

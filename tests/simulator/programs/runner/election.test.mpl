@@ -4,7 +4,7 @@ actor candidate() do
     Sim.note("role", "leader")
     Timer.sleep(3600000)
   else
-    Timer.sleep(5000)
+    Timer.sleep(1000)
     candidate()
   end
 end
@@ -22,6 +22,7 @@ test("has one leader") do
     end
     Timer.sleep(20000)
     Sim.always("at most one leader", fn -> Sim.notes("role").values().length() <= 1 end)
-    Sim.chaos(30000, [:partition, :skew])
+    # No fault can outlast the default tick time.
+    Sim.chaos(11000, [:partition, :skew])
   end)
 end
