@@ -17,8 +17,12 @@ end
 
 fn hall_name() -> Name<Hall> = Name.of("hall")
 
-# One node runs the hall, and the others stand by.
+# One node runs the hall, and the others stand by. The settings keep a burst of crashes from
+# stopping one node after the other.
 pub supervisor Halls do
+  backoff: 100
+  max_backoff: 2000
+  max_restarts: 100
   child hall do
     start: fn -> Singleton.start(hall_name(), fn -> Hall.start("chat.db") end) end
   end
