@@ -194,7 +194,7 @@ class _Singleton:
 
     @preemptible_in_callback
     def _run_term(self, me: Process, _token: int = 0) -> Generator[Any, Any, None]:
-        # This also enables the message about a name conflict.
+        # A conflict about the lock then only wakes this process.
         me.trap_exit = True
         if not (yield from self._take_lock(me)):
             return
@@ -245,8 +245,12 @@ class _Singleton:
         assert child is not None
         supervision.record_start(child, instance)
         self._log("info", f"runs on this node as {instance}")
+        lost_names = self._node.lost_names[instance] = set()
         try:
             while instance.alive and api.whereis(self._lock) is me and self._may_run:
+                # This loop regains the singleton's name. Only a new instance registers any other.
+                if lost_names - {self._name}:
+                    break
                 holder = api.whereis(self._name)
                 if holder is NULL_PID:
                     yield from api.register(me, self._name, instance)
@@ -260,6 +264,7 @@ class _Singleton:
                 yield from _wait(me, instance)
             return None
         finally:
+            del self._node.lost_names[instance]
             # Otherwise the manager has stopped the child itself.
             if child.pid is not None:
                 supervision.record_stop(child)

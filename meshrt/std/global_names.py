@@ -19,6 +19,7 @@ def register(me: Process, name: str, pid: Pid) -> Generator[Any, Any, int]:
     Returns 0 once every node knows the name. Returns 1 if the name is empty or taken, or if the
     process has exited. Returns 2 if the outcome is unknown because a majority of the nodes did not
     reply. Each side of a network partition can register the name, so use `Lease.hold` as a lock.
+    When the sides reconnect, the newer holder gets the exit signal `"global_conflict"`.
 
     Example: Global.register("", Process.self()) == 1
     """

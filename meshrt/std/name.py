@@ -40,7 +40,8 @@ def register(me: Process, name: Name, pid: Pid) -> Generator[Any, Any, Variant]:
 
     The error is `Taken` if the name is registered already or the process has exited, and
     `Undecided` if a majority of the nodes did not reply. Panics if the text and the type together
-    exceed 4089 bytes.
+    exceed 4089 bytes. If both sides of a network partition register the name, the newer holder
+    gets the exit signal `"global_conflict"` when they reconnect.
 
     Example: (fn desk :: Name<Bool> -> Name.register(desk, Process.self()) end)(Name.of("a"))
     == Ok(())

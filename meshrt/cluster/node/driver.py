@@ -66,9 +66,11 @@ from meshrt.process.behaviours.ask import ASK
 from meshrt.process.behaviours.group_relay import report_gap
 from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.behaviours.subscriptions import FEEDS, NODES
+from meshrt.process.behaviours.supervisor import supervisor_state
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.core.process import ADDRESSES, NULL_PID, ON_MAIN_EXIT, PROCESSES, Process, local
+from meshrt.process.core.reason import GLOBAL_CONFLICT
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.system_messages import NO_REPLACEMENT, system_message
 from meshrt.process.scheduling.server_output import become_server
@@ -124,6 +126,8 @@ class Node:
         self.has_left = False
         # The functions that `stop` awaits while the node is still connected, by their process.
         self.before_stop: dict[Process, Callable[[], Awaitable[None]]] = {}
+        # The instances of singletons get no exit signal, because their singleton stops them.
+        self.lost_names: dict[Process, set[str]] = {}
         self._wire: TransportConfig | None = None
         self._listener: Listener | None = None
         self.discovery: DiscoveryTask | None = None
@@ -621,15 +625,22 @@ class Node:
 
     def _notify(self, effect: do.Notify) -> None:
         process = local(effect.number)
-        replacement = NO_REPLACEMENT
         if effect.kind == "global_conflict":
-            is_delivered = process.trap_exit
-        else:
-            messages = self.monitor_messages.get(effect.number, {})
-            replacement = messages.get(effect.name, NO_REPLACEMENT)
-            is_delivered = effect.kind == "nodedown" or replacement is NO_REPLACEMENT
-        if is_delivered:
+            self._signal_lost_name(process, effect.name)
+            return
+        replacement = self.monitor_messages.get(effect.number, {}).get(effect.name, NO_REPLACEMENT)
+        if effect.kind == "nodedown" or replacement is NO_REPLACEMENT:
             process.send(system_message(Atom(effect.kind), effect.name, replacement=replacement))
+
+    def _signal_lost_name(self, process: Process, name: str) -> None:
+        """Send an exit signal to the loser of a name conflict, as OTP's `global` does."""
+        # A supervisor traps exits too, but a program cannot give it a handler for the message.
+        if process.trap_exit and supervisor_state(process) is None:
+            process.send(system_message(Atom("global_conflict"), name))
+        elif process in self.lost_names:
+            self.lost_names[process].add(name)
+        elif process is not scheduler.main:
+            process.exit(process, GLOBAL_CONFLICT, linked=False)
 
     def _signal_exit(self, effect: do.SignalExit) -> None:
         if not effect.linked and (ms := shutdown_timeout(effect.reason)) is not None:

@@ -56,7 +56,7 @@ class Close(Effect):
 class Notify(Effect):
     """Send `(:kind, name)` to the local process `number`.
 
-    `global_conflict` is delivered only if the process traps exits.
+    `global_conflict` is an exit signal, which becomes this message if the process traps exits.
     """
 
     number: int

@@ -60,6 +60,8 @@ PROGRAM_END: Final = Reason("shutdown", "shutdown")
 """The reason of a process that is stopped because the whole program is shutting down."""
 NOCONNECTION: Final = Reason("noconnection", "noconnection")
 NOPROC: Final = Reason("error", "noproc")
+GLOBAL_CONFLICT: Final = Reason("custom", "global_conflict")
+"""The reason of a process that has lost a global name to an older registration."""
 
 
 def error(text: str, crash_site: str = "") -> Reason:
