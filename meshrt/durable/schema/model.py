@@ -225,8 +225,8 @@ class Schema:
     def wire_names(self, type_: Type) -> set[str]:
         """Return the wire names of the structs and variants that values of a type can contain."""
         names = self.reach(type_.mentions)
-        structs = {self.structs[name].wire_name for name in names & self.structs.keys()}
-        sums = (self.sums[name] for name in names & self.sums.keys())
+        structs = {struct.wire_name for name, struct in self.structs.items() if name in names}
+        sums = (sum_ for name, sum_ in self.sums.items() if name in names)
         return structs | {variant.wire_name for sum_ in sums for variant in sum_.variants.values()}
 
     def to_json(self) -> str:
