@@ -15,6 +15,8 @@ from tests.support.tiers import sampled_seeds
 
 DEFAULTS = Settings()
 TICKTIME = DEFAULTS.ticktime
+FAILED_DIALS = 6 * DEFAULTS.connect_time
+"""The time that a node may need to report a peer that it has never reached, at any tick time."""
 EDGES = list(combinations(range(5), 2))
 GRAPHS = [list(compress(EDGES, bits)) for bits in product((0, 1), repeat=len(EDGES))]
 """The missing connections of each graph. The nodes are numbered in the order of joining."""
@@ -65,7 +67,7 @@ def test_every_connectivity_graph_yields_full_meshes_and_heals(order: str, batch
         cluster.run(1.0)
         for one, other in missing:
             cluster.network.cut(names[one], names[other])
-        cluster.run(4 * TICKTIME)
+        cluster.run(4 * TICKTIME + FAILED_DIALS)
         groups = cluster.lasting_groups(2 * TICKTIME)
         for group in groups:
             assert all(cluster.network.reachable(*pair) for pair in combinations(group, 2))
@@ -91,7 +93,7 @@ def test_badly_connected_newcomers_do_not_separate_the_members(unreachable: str)
             cluster.network.cut(name, member)
         (newcomer,) = cluster.start(name)
         newcomer.connect(min(set(members) - set(nodes(unreachable))))
-        cluster.run(2 * TICKTIME)
+        cluster.run(2 * TICKTIME + FAILED_DIALS)
         assert cluster.lasting_groups(TICKTIME) == sorted([[name], members])
         newcomer.crash(silently=False)
     assert losses(cluster, members) == []
@@ -152,14 +154,23 @@ def test_dropped_node_rejoins_a_static_peer_only_after_that_has_restarted() -> N
 
 
 @pytest.mark.parametrize(
-    ("size", "seconds_per_event"), [(8, 0.6), pytest.param(32, 0.15, marks=pytest.mark.slow)]
+    ("size", "seconds_per_event", "ticktime"),
+    [
+        (8, 0.6, TICKTIME),
+        (8, 0.6, 60.0),
+        pytest.param(32, 0.06, TICKTIME, marks=pytest.mark.slow),
+        # With the default tick time, the heartbeats alone would take more than all the CPU time.
+        pytest.param(32, 0.15, 60.0, marks=pytest.mark.slow),
+    ],
 )
-def test_nodes_that_are_starved_of_cpu_form_a_mesh(size: int, seconds_per_event: float) -> None:
-    cluster = SimulatedCluster(1, settings=DEFAULTS)
+def test_nodes_that_are_starved_of_cpu_form_a_mesh(
+    size: int, seconds_per_event: float, ticktime: float
+) -> None:
+    cluster = SimulatedCluster(1, settings=Settings(ticktime=ticktime))
     for node in cluster.start(*(f"n{number:02}@h" for number in range(size))):
         node.slowness = seconds_per_event
         for name in cluster.nodes:
             node.cluster.join(name, node.now)
         node.flush()
-    cluster.settle(2 * TICKTIME)
+    cluster.settle(120.0)
     assert losses(cluster, cluster.nodes) == []
