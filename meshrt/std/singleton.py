@@ -25,7 +25,7 @@ def start(me: Process, name: Name, function: Callable[..., Any]) -> Generator[An
     The others stand by, and one of them takes over when that node leaves. State does not move.
 
     If the instance exits or fails to start, the manager exits with the same reason. It does not
-    exit for a move. Stopping the manager stops the instance. Give the supervisor a `backoff` and a
+    exit for a move. Stopping the manager stops the instance. The supervisor needs a `backoff` and a
     high `max_restarts`, or a burst of crashes stops it on one node after the other.
 
     If `MESH_STORE` is set, the instance runs under a lease, as with `Lease.hold`. Otherwise each

@@ -634,7 +634,7 @@ class Node:
 
     def _signal_lost_name(self, process: Process, name: str) -> None:
         """Send an exit signal to the loser of a name conflict, as OTP's `global` does."""
-        # A supervisor traps exits too, but a program cannot give it a handler for the message.
+        # A supervisor traps exits too, but has no user code that could handle the message.
         if process.trap_exit and supervisor_state(process) is None:
             process.send(system_message(Atom("global_conflict"), name))
         elif process in self.lost_names:
