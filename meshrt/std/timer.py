@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from time import monotonic, monotonic_ns
+from time import monotonic_ns
 
 from meshrt.library.functions import mesh
 
@@ -12,17 +12,9 @@ if TYPE_CHECKING:
     from typing import Any
 
     from meshrt.process.api import Pid, Process
-    from meshrt.process.core.timers import Timer
 
 # The start time of the program, which imports this module at startup if it uses it.
 _STARTED_AT = monotonic_ns()
-
-# For each remote receiver of timers, the process that monitors it.
-_watchers: dict[Pid, Process] = {}
-
-# A remote receiver is not monitored for a one-shot timer of up to this many milliseconds. The
-# monitor would cost more than the memory that it could free.
-_SHORT = 1000
 
 
 @mesh("Timer.sleep", "(Int) -> ()", suspends=True)
@@ -75,88 +67,11 @@ def send_every(pid: Pid, ms: int, message: object) -> int:
     return _start(pid, max(ms, 1), message, new_id(), repeats=True)
 
 
-class _Delivery:
-    """The action of a timer that sends `message`. `interval` is in seconds, or 0 to send once.
-
-    `site` is the source line that started the timer, if the receiver is remote.
-    """
-
-    __slots__ = ("interval", "message", "site")
-
-    def __init__(self, message: object, interval: float, site: str) -> None:
-        self.message = message
-        self.interval = interval
-        self.site = site
-
-    def __call__(self, timer: Timer) -> None:
-        pid, interval = timer.pid, self.interval
-        assert pid is not None
-        if self.site:
-            from meshrt.process.core.dead_letters import send_from
-
-            send_from(self.site, pid, self.message)
-        else:
-            pid.send(self.message)
-        if interval and pid.maybe_alive:
-            from meshrt.process.api import scheduler
-
-            # After a stall, skip the missed ticks instead of sending them in a burst.
-            due = max(timer.due, monotonic() - interval) + interval
-            scheduler.timers.start(due, self, pid=pid, number=timer.number)
-        else:
-            _unwatch_if_unused(pid)
-
-
 def _start(pid: Pid, ms: int, message: object, number: int, *, repeats: bool = False) -> int:
-    """Start a timer with the ID `number` unless the receiver has exited, and return the ID."""
     # Imported here so that a program without processes does not load the process runtime.
-    from meshrt.process.api import Process, scheduler
+    from meshrt.process.behaviours.delayed_messages import start_timer
 
-    pid.check(message)
-    site = ""
-    if not isinstance(pid, Process):
-        from meshrt.process.api import spawn
-        from meshrt.process.core.dead_letters import sender_site
-        from meshrt.process.core.run_state import per_run
-
-        site = sender_site()
-        if (repeats or ms > _SHORT) and pid not in _watchers:
-            per_run(_watchers)[pid] = spawn(_watch, pid)
-    elif not pid.maybe_alive:
-        pid.record_drop()
-        return number
-    seconds = max(ms, 0) / 1000
-    action = _Delivery(message, seconds if repeats else 0, site)
-    scheduler.timers.start(monotonic() + seconds, action, pid=pid, number=number)
-    scheduler.wake()
-    return number
-
-
-def _watch(me: Process, pid: Pid) -> Generator[Any, Any, None]:
-    """Cancel the timers of the remote process `pid` when it exits."""
-    from meshrt.process.api import scheduler
-    from meshrt.process.core.reason import NOCONNECTION
-
-    me.watch(pid)
-    *_, reason = yield from me.receive()
-    del _watchers[pid]
-    for timer in [*scheduler.timers.by_receiver.get(pid, ())]:
-        assert isinstance(timer.action, _Delivery)
-        # A lost node may reconnect before a one-shot timer is due.
-        if timer.action.interval or reason != NOCONNECTION.text:
-            if not pid.maybe_alive:
-                pid.record_drop(timer.action.site)
-            scheduler.timers.cancel(timer)
-
-
-def _unwatch_if_unused(pid: Pid | None) -> None:
-    """Stop monitoring a remote receiver if it has no timers left."""
-    if _watchers and pid in _watchers:
-        from meshrt.process.api import scheduler
-        from meshrt.process.core.reason import SHUTDOWN
-
-        if pid not in scheduler.timers.by_receiver:
-            _watchers.pop(pid).interrupt(SHUTDOWN)
+    return start_timer(pid, ms, message, number, repeats=repeats)
 
 
 @mesh("Timer.cancel", "(Int) -> Bool", process=True)
@@ -168,14 +83,9 @@ def cancel(number: int) -> bool:
 
     Example: not Timer.cancel(0)
     """
-    from meshrt.process.api import scheduler
+    from meshrt.process.behaviours.delayed_messages import cancel_timer
 
-    timer = scheduler.timers.numbered.get(number)
-    if timer is None:
-        return False
-    scheduler.timers.cancel(timer)
-    _unwatch_if_unused(timer.pid)
-    return True
+    return cancel_timer(number)
 
 
 @mesh("Timer.now_ms", "() -> Int")

@@ -7,6 +7,7 @@ service_init     services that create their initial state in their own process
 service_receive  services that also receive ordinary messages
 supervisor       the supervisor process
 restart_policy   restart strategies and restart intensity, without processes
+delayed_messages the timers that send messages
 bounded_mailbox  mailbox limits, and the rejection of messages and calls
 flow_control     the count of the frames that the owner of a socket has not read
 group_relay      the member of a group that passes its messages to a subscriber
