@@ -97,18 +97,20 @@ def start_from_env(me: Process, started: Callable[[], object]) -> Generator[Any,
             if ENTITIES.runtime is not None:
                 ENTITIES.runtime.program_started()
         return Ok(BootstrapStatus("standalone", "", "", startup_plan.port))
-    code = yield from start(me, startup_plan.name, startup_plan.cookie, startup_plan.cookie_file)
-    if code == STARTED:
-        node = program_node()
-        for peer in startup_plan.peers:
-            node.cluster.join(peer, _now())
-            node.flush()
-        status = BootstrapStatus("cluster", self_name(), startup_plan.seed, startup_plan.port)
-        # The peers that are connected already may send work during the wait.
-        started()
-        peers = [*startup_plan.peers, *map(str, configured_peers())]
-        yield from me.trio(wait_for_peers, node, peers)
-        return Ok(status)
+    node = program_node()
+    with node.joining():
+        name, cookie = startup_plan.name, startup_plan.cookie
+        code = yield from start(me, name, cookie, startup_plan.cookie_file)
+        if code == STARTED:
+            for peer in startup_plan.peers:
+                node.cluster.join(peer, _now())
+                node.flush()
+            status = BootstrapStatus("cluster", self_name(), startup_plan.seed, startup_plan.port)
+            # The peers that are connected already may send work during the wait.
+            started()
+            peers = [*startup_plan.peers, *map(str, configured_peers())]
+            yield from me.trio(wait_for_peers, node, peers)
+            return Ok(status)
     if is_client():
         return Err("this program is a client, so it cannot be a node. Start only one of the two")
     if code == ALREADY_STARTED:

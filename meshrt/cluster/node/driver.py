@@ -15,8 +15,9 @@ from __future__ import annotations
 import math
 import secrets
 import time
-from collections.abc import Awaitable, Callable
-from functools import partial
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any
 
 import trio
@@ -53,8 +54,10 @@ from meshrt.cluster.remote.rpc_server import (
 )
 from meshrt.cluster.remote.sending import Sender, unsendable_message
 from meshrt.cluster.remote.service_requests import DELIVERY, serve_delivery
+from meshrt.cluster.remote.sharding_interface import ON_NODE_START, SHARDING
 from meshrt.cluster.state import effects as do
 from meshrt.cluster.state.cluster import Cluster
+from meshrt.cluster.state.session import Outcome
 from meshrt.cluster.state.settings import Settings
 from meshrt.cluster.terms.primitives import PidTriple, describe_unknown
 from meshrt.cluster.wire import names
@@ -122,6 +125,8 @@ class Node:
         self.monitor_messages: dict[int, dict[str, object]] = {}
         self._flushing = False
         self.is_starting = False
+        # Whether `Node.start_from_env` is waiting for the node's peers.
+        self.is_joining = False
         # Whether `stop` has been called since the last start.
         self.has_left = False
         # The functions that `stop` awaits while the node is still connected, by their process.
@@ -158,6 +163,7 @@ class Node:
         self.call_function = self._requests.call_function
         self.request = self._requests.request
         self.resolve = self._requests.resolve
+        self.new_request_number = self._requests.new_number
         self.groups = Groups(self, self._requests)
         self.group_events = GroupEvents(self)
         self.receive_group_message = self.group_events.receive
@@ -195,6 +201,14 @@ class Node:
         assert self._wire is not None
         return self._wire.codec
 
+    @cached_property
+    def terms(self) -> TermCodec:
+        """The codec for the values of peers. It is also valid after the node has stopped."""
+        from meshrt.cluster.terms.codec import TermCodec
+        from meshrt.cluster.terms.functions import with_functions
+
+        return with_functions(TermCodec(lambda v: pid_to_triple(v, self.cluster), self.pid))
+
     @property
     def client_terms(self) -> TermCodec:
         """The started node's codec for the values of clients, which rejects functions."""
@@ -228,7 +242,6 @@ class Node:
     async def _start(self, text: str, cookie: str, cookie_file: str) -> int:
         # These imports take 0.1 s, so only programs that start a node should pay for them.
         from meshrt.cluster.terms.codec import TermCodec
-        from meshrt.cluster.terms.functions import with_functions
         from meshrt.cluster.wire.codec import MessageCodec
         from meshrt.cluster.wire.cookie_watcher import CookieWatcher
         from meshrt.cluster.wire.dialling import HANDSHAKE_DEADLINE, TransportConfig, bind
@@ -264,7 +277,6 @@ class Node:
             return CANNOT_BIND
         if name.port == 0:
             name = name.with_port(listener.port)
-        new_terms = partial(TermCodec, lambda v: pid_to_triple(v, self.cluster), self.pid)
         flags = TRACING if _IS_TRACING else 0
         identity = Identity(name.text, creation, cookie, flags, cluster=cluster_name)
         ticktime = self.cluster.settings.ticktime
@@ -272,7 +284,7 @@ class Node:
         self._wire = TransportConfig(
             identity,
             credentials,
-            MessageCodec(with_functions(new_terms())),
+            MessageCodec(self.terms),
             self.report,
             HANDSHAKE_DEADLINE,
             write_timeout=ticktime,
@@ -280,7 +292,7 @@ class Node:
             client_context=context,
             certificates=certificates,
             cookie_watcher=CookieWatcher(files, Reporter()) if cookie_file else None,
-            tool_codec=MessageCodec(new_terms()),
+            tool_codec=MessageCodec(TermCodec(lambda v: pid_to_triple(v, self.cluster), self.pid)),
         )
         self._listener = listener
         self._warn_if_weak(cookie)
@@ -293,6 +305,9 @@ class Node:
         log.CONTEXT["node"] = lambda: {"node": name.text} if self.cluster.is_started else {}
         scheduler.hold(HOLD)
         become_server()
+        for listener_of_start in ON_NODE_START:
+            listener_of_start()
+        self._configure_sharding()
         self.discovery = configured_discovery(self, self._wire)
         if self.discovery is not None:
             self.discovery.on_change = self.announce_change
@@ -307,6 +322,20 @@ class Node:
         if ENTITIES.runtime is not None:
             ENTITIES.runtime.node_started()
         return STARTED
+
+    @contextmanager
+    def joining(self) -> Iterator[None]:
+        """Mark the time in which the node expects peers that it has not met yet."""
+        self.is_joining = True
+        try:
+            yield
+        finally:
+            self.is_joining = False
+            self._configure_sharding()
+
+    def _configure_sharding(self) -> None:
+        if SHARDING.value is not None:
+            SHARDING.value.configure()
 
     def _warn_if_weak(self, cookie: str) -> None:
         if self._listener is not None and (warning := self._listener.cookie_warning(cookie)):
@@ -334,12 +363,16 @@ class Node:
             self.has_left = True
             await self.open_calls.drain(stopper)
             await self.clients.drain()
+            if SHARDING.value is not None:
+                await SHARDING.value.leave()
             for hook in reversed([*self.before_stop.values()]):
                 await hook()
         if self.cluster.is_started and ENTITIES.runtime is not None:
             await ENTITIES.runtime.node_stopping()
         if not self.cluster.is_started:
             return False
+        if SHARDING.value is not None:
+            SHARDING.value.node_stopping()
         self._wire = None
         self._serving.cancel()
         self._admin_server.close()
@@ -348,6 +381,7 @@ class Node:
         self.cluster.stop(reason, self.now)
         self.open_calls.connection_closed(None)
         self.flush()
+        self._configure_sharding()
         self._alarm.cancel()
         scheduler.release(HOLD)
         while self._connections:
@@ -409,9 +443,11 @@ class Node:
     # -------------------------------------------------------- local processes
 
     def serve(self, connection: Connection, request: Request) -> None:
-        """Deliver a peer's request to a service, or answer its query about a group."""
+        """Deliver a peer's request to a service or a key, or answer its query about a group."""
         if not request.number and request.service == SERVICE:
             self.groups.serve(connection, request)
+        elif not request.number and SHARDING.value is not None:
+            SHARDING.value.serve(connection, request)
         elif request.service == DELIVERY[0] and request.handler in (DELIVERY[1], ASK[1]):
             is_current = request.creation == self.cluster.creation
             serve_delivery(local(request.number) if is_current else NULL_PID, connection, request)
@@ -438,6 +474,8 @@ class Node:
     def _on_reply(self, session: Session | None, reply: CallReply) -> None:
         if self.cluster.calls.finish(session, reply.request):
             self.resolve(reply.request, reply)
+        elif SHARDING.value is not None:
+            SHARDING.value.on_reply(reply)
 
     def watch_exit(self, number: int) -> bool:
         """Arrange to notify the cluster when a local process exits. Return False if it already
@@ -491,12 +529,14 @@ class Node:
         self.cluster.connection_up(connection, self.now)
         self._connections.add(connection)
         self.flush()
-        if self.cluster.sessions.of(connection) is None:
+        if (session := self.cluster.sessions.of(connection)) is None:
             self._connections.discard(connection)
         else:
             self.nursery.start_soon(connection.run, self)
             self._static_peers.on_connected(connection.peer.name)
             self.group_events.connection_opened(connection)
+            if SHARDING.value is not None:
+                SHARDING.value.connection_opened(session)
             if ENTITIES.runtime is not None:
                 ENTITIES.runtime.connections_changed()
             report_gap(f"the node {connection.peer.name} was not connected until now")
@@ -571,6 +611,8 @@ class Node:
         outcome = outcome_of(failure)
         if self.cluster.sessions.is_dialling(name, attempt):
             self._static_peers.on_dial_failed(name, outcome, failure.reason, self.now)
+            if outcome is Outcome.NO_ANSWER and SHARDING.value is not None:
+                SHARDING.value.unreachable(name)
         self.cluster.dial_did_fail(name, attempt, outcome, failure.reason, self.now)
         self.flush()
         scheduler.wake()
@@ -612,6 +654,8 @@ class Node:
     def _close(self, effect: do.Close) -> None:
         self.group_events.connection_closed(effect.connection)
         self.open_calls.connection_closed(effect.connection)
+        if SHARDING.value is not None:
+            SHARDING.value.connection_closed(effect.connection)
         if effect.abort:
             effect.connection.abort(effect.reason)
         else:

@@ -8,6 +8,7 @@ rpc_server          spawns and calls on behalf of other nodes
 service_requests    requests to a global name, and casts with a confirmation
 groups              publications and queries of process groups
 group_events        events for the members of groups on other nodes
+sharding_interface  the events of the node for sharded services
 instrument          the events to which the simulator listens
 spans               the tracing of remote calls and casts
 """

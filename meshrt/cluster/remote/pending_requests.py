@@ -99,6 +99,7 @@ class Requests:
         # For each function that still runs after its timeout: the caller and its exit callback.
         self._timed_out: dict[int, tuple[Process, Callable[[Process], None]]] = {}
         self._keys = count(1)
+        self.new_number = self._keys.__next__
         self._now = trio.lowlevel.current_clock().current_time
 
     def call(

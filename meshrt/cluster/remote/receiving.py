@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from meshrt.cluster.remote.groups import receive_publication
 from meshrt.cluster.remote.instrument import INSTRUMENTS
+from meshrt.cluster.remote.sharding_interface import SHARDING
+from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire.messages import (
     Call,
     CallReply,
@@ -19,6 +21,7 @@ from meshrt.cluster.wire.messages import (
     Request,
     Send,
     SendMany,
+    ShardMessage,
     TracedRequest,
     TypedSend,
 )
@@ -105,6 +108,8 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
         elif message.__class__ is CallReply:
             if cluster.calls.finish(session, message.request):
                 host.resolve(message.request, message)
+            elif SHARDING.value is not None:
+                SHARDING.value.on_reply(message)
         elif isinstance(message, Call):
             host.start_call(connection, message)
         elif message.__class__ is TracedRequest:
@@ -117,6 +122,14 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
             host.cancel_call(connection, message.request)
         elif isinstance(message, GroupMessage):
             host.receive_group_message(connection, message)
+        elif isinstance(message, ShardMessage):
+            try:
+                if SHARDING.value is not None:
+                    SHARDING.value.receive(session, message)
+            except ProtocolError as error:
+                cluster.connection_lost(connection, f"protocol error: {error}", host.now)
+                host.flush()
+                break
         else:
             others = True
             cluster.receive(connection, message, host.now)

@@ -43,8 +43,8 @@ _IS_TRACING = is_tracing()
 if _IS_TRACING:
     from meshrt.cluster.remote.spans import traced_function
 
-# The part of the shutdown timeout in which functions can finish. The later steps need the rest.
-_DRAIN_SHARE: Final = 0.8
+DRAIN_SHARE: Final = 0.8
+"""The part of the shutdown timeout in which work can finish. The later steps need the rest."""
 
 
 class OpenCalls:
@@ -91,7 +91,7 @@ class OpenCalls:
         tasks = [call for calls in peers for call in calls.values() if isinstance(call, _CallTask)]
         stoppers = {stopper, *owners(stopper)}
         # The shield extends the time that a shutdown allows for requests.
-        with trio.move_on_after(SHUTDOWN_TIMEOUT_MS.seconds() * _DRAIN_SHARE, shield=True):
+        with trio.move_on_after(SHUTDOWN_TIMEOUT_MS.seconds() * DRAIN_SHARE, shield=True):
             for task in tasks:
                 if task.process.role is task and task.process not in stoppers:
                     await exit_of(task.process)
@@ -173,7 +173,7 @@ def serve(host: Host, connection: Connection, request: Request) -> None:
     process = host.find(request.number) if request.creation == host.cluster.creation else None
     client = None
     if request.request:
-        client = _Caller(host, connection, request.request, request.number)
+        client = Caller(host, connection, request.request, request.number)
     if process is None:
         reason: str | None = NOPROC.text
     else:
@@ -189,7 +189,7 @@ def serve(host: Host, connection: Connection, request: Request) -> None:
         host.report(f"cast from {connection.peer.name} dropped: {CallFailed(reason).text}")
 
 
-class _Caller:
+class Caller:
     """A caller that waits for a reply from the local process `number`.
 
     The caller is at the other end of `connection`, or on this node if that is None.
@@ -228,7 +228,7 @@ class _Caller:
             self._host.open_calls.add(self._connection, self._request, request)
 
 
-class _CallTask(_Caller, CallWorker):
+class _CallTask(Caller, CallWorker):
     """The role of a process that runs a function for the caller with the number `requester`.
 
     The role is released at the end, because a stored pid would otherwise retain the connection.

@@ -35,14 +35,19 @@ from meshrt.cluster.wire.messages import (
     Send,
     SendMany,
     SessionStatus,
+    ShardMember,
     Term,
     TooLarge,
+    WaitingRequest,
     WireReason,
 )
 
 Check = Callable[[Any], Any]
 
-RECORDS = (PidTriple, WireReason, Entry, SessionStatus, NameStatus, Incarnation)
+RECORDS = (
+    *(PidTriple, WireReason, Entry, SessionStatus, NameStatus, Incarnation),
+    *(ShardMember, WaitingRequest),
+)
 _SEND_TAG = Send.tag
 _SEND_MANY_TAG = SendMany.tag
 _REQUEST_TAG = Request.tag
@@ -244,6 +249,7 @@ _KINDS: dict[Any, Check] = {
     Term: _any,
     bool: _instance(bool),
     str: _instance(str),
+    bytes: _instance(bytes),
     PidTriple: triple_of,
 }
 

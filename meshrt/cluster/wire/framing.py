@@ -50,6 +50,8 @@ from meshrt.cluster.wire.messages import (
     Request,
     Send,
     SendMany,
+    ShardRequests,
+    ShardSlot,
     Spawn,
     SpawnReply,
     TracedCall,
@@ -68,7 +70,7 @@ MAX_PAYLOAD = 65_536 - 5
 SMALL = 1024
 """Messages below this many bytes share a frame."""
 
-Lane = int | None
+Lane = int | tuple[str, object] | None
 
 _HEADER = struct.Struct(">BI")
 _ARRAY_16 = struct.Struct(">BH")
@@ -429,4 +431,7 @@ _PROCESS_OF: dict[type[Message], Callable[[Any], Lane]] = {
     Request: lambda m: m.requester,
     TracedCall: lambda m: m.requester,
     TracedRequest: lambda m: m.requester,
+    # The state of a key must not delay the other keys.
+    ShardRequests: lambda m: (m.service, m.key),
+    ShardSlot: lambda m: (m.service, m.key),
 }

@@ -11,6 +11,7 @@ The supported field annotations are:
 ``U32``, ``U64``       a non-negative integer below 2**32 or 2**63, respectively
 ``I64``                a signed 64-bit integer
 ``bool``, ``str``      a Boolean or a string
+``bytes``              a byte string
 ``Term``               any sendable Mesh value (see `meshrt.cluster.terms`)
 a record class         a nested dataclass declared with ``@record``
 ``X | None``           an optional X
@@ -163,6 +164,35 @@ class Incarnation:
 
     name: str
     creation: U32
+
+
+@record
+class ShardMember:
+    """A node in a view of sharded services.
+
+    Attributes:
+        level: The node is eligible for the shards below this number.
+        services: The services that the node hosts, each with the type of its keys, sorted.
+    """
+
+    name: str
+    level: U32
+    is_leaving: bool
+    services: tuple[str, ...]
+
+
+@record
+class WaitingRequest:
+    """A request or a message that moves with its key. See `sharding.protocol.slots.Entry`."""
+
+    round: U64
+    node: str
+    creation: U32
+    request: U64
+    handler: str
+    types: str
+    arguments: bytes
+    context: str
 
 
 # ------------------------------------------------------------------- session lifecycle
@@ -405,7 +435,8 @@ class Request(Message):
     """A call or cast from the process `requester` to a service, which is addressed as in `Send`.
 
     `types` is the handler's signature on the sending node. The reply to a call is a `CallReply`.
-    For a cast, `request` is 0.
+    For a cast, `request` is 0. With the `number` 0, the first argument is the key of a sharded
+    service, unless the request is a query about a group.
     """
 
     request: U64
@@ -566,6 +597,63 @@ class GroupChange(Message):
 
 
 GroupMessage = GroupSubscribe | GroupUnsubscribe | GroupChange
+
+
+# ---------------------------------------------------------------- sharded services
+
+
+@message(0x70)
+class ShardView(Message):
+    """The marker of a round: the sender routes its later requests by the view `members`.
+
+    Attributes:
+        keys: The number of keys that run on the sender.
+        is_new: Whether the sender has never sent a request or held a key.
+    """
+
+    round: U64
+    members: tuple[ShardMember, ...]
+    keys: U64
+    is_new: bool
+
+
+@message(0x71)
+class ShardKeys(Message):
+    """Up to 2048 of the keys whose slots the sender is going to send to the receiver."""
+
+    service: str
+    keys: tuple[Term, ...]
+
+
+@message(0x72)
+class ShardDone(Message):
+    """The sender has agreed on `round`, and has sent all of its `ShardKeys` for that round."""
+
+    round: U64
+
+
+@message(0x73)
+class ShardRequests(Message):
+    """Some entries of the slot of `key`, in order. They take effect with its `ShardSlot`."""
+
+    service: str
+    key: Term
+    requests: tuple[WaitingRequest, ...]
+
+
+@message(0x74)
+class ShardSlot(Message):
+    """The last message of a slot, with its `sharding.protocol.slots.Snapshot` unless `id` is 0."""
+
+    service: str
+    key: Term
+    id: U64
+    born: I64
+    side: U32
+    data: bytes | None
+
+
+ShardMessage = ShardView | ShardKeys | ShardDone | ShardRequests | ShardSlot
 
 
 # --------------------------------------------------------------------- admin tools

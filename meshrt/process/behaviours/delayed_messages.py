@@ -85,9 +85,8 @@ def _watch(me: Process, pid: Pid) -> Generator[Any, Any, None]:
 
 def _unwatch_if_unused(pid: Pid | None) -> None:
     """Stop monitoring a remote receiver if it has no timers left."""
-    if _watchers and pid in _watchers:
-        if pid not in scheduler.timers.by_receiver:
-            _watchers.pop(pid).interrupt(SHUTDOWN)
+    if _watchers and pid in _watchers and pid not in scheduler.timers.by_receiver:
+        _watchers.pop(pid).interrupt(SHUTDOWN)
 
 
 def cancel_timer(number: int) -> bool:

@@ -30,9 +30,9 @@ class Monitors:
         self.targets: dict[int, Pid] = {}
         self.replacements: dict[int, object] = {}
 
-    def watch(self, target: Pid, replacement: object = NO_REPLACEMENT) -> int:
-        """Record that the process monitors `target`, and return a new reference."""
-        ref = next(_references)
+    def watch(self, target: Pid, replacement: object = NO_REPLACEMENT, ref: int = 0) -> int:
+        """Record that the process monitors `target`, and return `ref` or else a new reference."""
+        ref = ref or next(_references)
         self.targets[ref] = target
         if replacement is not NO_REPLACEMENT:
             self.replacements[ref] = replacement

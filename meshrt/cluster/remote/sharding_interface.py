@@ -1,0 +1,55 @@
+"""The interface of sharded services for the node, which is a lower layer.
+
+`meshrt.cluster.sharding` registers itself when it is imported, so other programs do not load it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Final, Protocol
+
+from meshrt.process.core.run_state import RunLocal
+
+if TYPE_CHECKING:
+    from meshrt.cluster.state.session import Session
+    from meshrt.cluster.wire.connection import Connection
+    from meshrt.cluster.wire.messages import CallReply, Request, ShardMessage
+
+
+class Sharding(Protocol):
+    """The events of the node that concern sharded services."""
+
+    @property
+    def on_reply(self) -> Callable[[CallReply], None]:
+        """The handler of the replies that belong to no other call."""
+
+    def configure(self) -> None:
+        """Handle the start or the stop of the node, or the end of its wait for peers."""
+
+    def connection_opened(self, session: Session) -> None:
+        """Handle a new session, before any of its messages."""
+
+    def connection_closed(self, connection: Connection) -> None:
+        """Handle the end of a session."""
+
+    def unreachable(self, name: str) -> None:
+        """Handle a dial that has not reached the node `name`."""
+
+    def serve(self, connection: Connection, request: Request) -> None:
+        """Handle a peer's request for a key."""
+
+    def receive(self, session: Session, message: ShardMessage) -> None:
+        """Handle a message of the protocol. Raises `ProtocolError` if it is invalid."""
+
+    async def leave(self) -> None:
+        """Move the keys to other nodes, because this one is about to stop."""
+
+    def node_stopping(self) -> None:
+        """Handle the stop of the node. It closes its connections afterwards."""
+
+
+SHARDING: Final[RunLocal[Sharding]] = RunLocal()
+"""The sharded services of the running program, if it has any."""
+
+ON_NODE_START: Final[list[Callable[[], object]]] = []
+"""The functions that are called when the node has started, before it has any connection."""

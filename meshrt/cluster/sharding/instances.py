@@ -1,0 +1,317 @@
+"""The processes of the keys on this node.
+
+Each is an ordinary service process. A move is a request at the front of its mailbox, whose handler
+serializes the state and exits. However the process exits, it returns its mailbox to the region.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Generator
+from functools import partial
+from time import monotonic, time_ns
+from typing import TYPE_CHECKING, Any, Final
+
+from meshrt.cluster.remote.rpc_server import Caller
+from meshrt.cluster.sharding import migration
+from meshrt.cluster.sharding.protocol.agreement import Agreement
+from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key
+from meshrt.cluster.sharding.protocol.region import Instance, Loss, Region
+from meshrt.cluster.sharding.protocol.slots import FIND, MESSAGE, START, Entry, Snapshot
+from meshrt.cluster.sharding.router import Router
+from meshrt.cluster.sharding.services import Sharded
+from meshrt.cluster.terms.codec import UnknownType, Unsendable
+from meshrt.cluster.terms.primitives import ProtocolError, describe_unknown
+from meshrt.cluster.wire.peer_log import Reporter
+from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.process.behaviours.service import STOP, Request, Server, StopHandler, accept, serve
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import ExitSignal, Reason
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn_unowned
+from meshrt.process.core.unique_ids import new_id
+from meshrt.values.collections.list import List
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+if TYPE_CHECKING:
+    from meshrt.cluster.node.driver import Node
+
+MOVED: Final = Reason("custom", "moved")
+CONFLICT: Final = Reason("custom", "conflict")
+
+MAX_STATE: Final = 32_000_000
+"""The maximum size in bytes of a serialized state with its timers and monitors."""
+
+# The number of keys that the search for idle ones visits before other processes run.
+_SWEEP_BATCH: Final = 2000
+
+_LOSSES: Final[dict[Loss, str]] = {
+    "conflict": "another process ran for it during a partition, and has won",
+    "incompatible": "this build cannot read it",
+    "link": "its process has a link, and links do not move",
+    "no_host": "no other node hosts the service",
+    "timeout": "the move did not finish within the shutdown timeout",
+    "unsendable": "it cannot be sent to another node",
+}
+
+
+class _KeyCaller(Caller):
+    """The caller of `entry`, which can go back into a slot."""
+
+    __slots__ = ("entry",)
+
+    entry: Entry
+
+
+class KeyServer(Server):
+    """The role of a key's process, which is the region's `Instance`.
+
+    Attributes:
+        has_state: Whether `init` has returned.
+        is_used: Whether a request has arrived since the last search for idle keys.
+        data, mailbox: The parts of its `Snapshot`, once the process is exiting.
+    """
+
+    __slots__ = (
+        *("born", "data", "has_state", "host", "id", "is_closing", "is_used", "key", "mailbox"),
+        *("process", "side"),
+    )
+    is_movable = True
+
+    process: Process
+
+    def __init__(self, host: Instances, key: Key) -> None:
+        super().__init__(host.sharded.service, None)
+        self.starter = None
+        self.host = host
+        self.key = key
+        self.id = new_id()
+        self.born = time_ns()
+        self.side = 0
+        self.has_state = self.is_closing = False
+        self.is_used = True
+        self.data: bytes | None = None
+        self.mailbox: list[Entry] | None = None
+
+    def move(self) -> None:
+        """Exit with a snapshot of the state, after the current handler."""
+        self.process.send_first(Request(self.host.move_handler, (), None))
+
+    def discard(self) -> None:
+        """Exit now, without running `terminate`."""
+        self.process.on_terminate = None
+        self.process.interrupt(CONFLICT)
+
+    def stop_self(self, me: Process, request: Request) -> None:
+        """Stop after the current handler. The next process gets the queued requests."""
+        self.is_closing = True
+        if self.has_state:
+            me.send_first(request)
+        else:
+            # The request that has started the key would start it again, without end.
+            me.send(request)
+
+    def take_mailbox(self) -> None:
+        """Keep the unread messages for the next process, and prevent their calls from failing."""
+        self.is_closing, self.mailbox = True, []
+        for message in self.process.mailbox:
+            if not isinstance(message, Request):
+                self.mailbox.append(migration.message_entry(message))
+            elif not isinstance(handler := message.handler, StopHandler):
+                arguments = message.arguments[handler.hidden :]
+                entry = Entry(0, "", 0, 0, handler.full_name, arguments)
+                if isinstance(caller := getattr(message, "client", None), _KeyCaller):
+                    entry = caller.entry
+                    entry.round = 0
+                    if message not in self.requests:
+                        entry.request = 0
+                    message.abandon()
+                    self.forget(message)
+                self.mailbox.append(entry)
+
+    def on_exit(self, process: Process) -> None:
+        """Fail the calls that the process has begun, and return the rest to the region."""
+        super().on_exit(process)
+        self.host.region.on_exit(self.key, self.data, self.mailbox or [])
+        self.host.on_change()
+
+
+class Instances:
+    """The `Host` of one service's region. It calls `on_change` after a process has exited.
+
+    Attributes:
+        losses: The number of keys that have lost their state on this node, by reason.
+    """
+
+    def __init__(
+        self,
+        node: Node,
+        agreement: Agreement,
+        router: Router,
+        sharded: Sharded,
+        on_change: Callable[[], None],
+    ) -> None:
+        self.sharded = sharded
+        self.region = Region(agreement, agreement.table(sharded.identity), self)
+        self.losses = Counter[Loss]()
+        self.on_change = on_change
+        self.move_handler = StopHandler(sharded.service, "move", self._move, "", False, False)
+        self._node = node
+        self._router = router
+        self._report = Reporter()
+        self._is_sweeping = False
+
+    # ---------------------------------------------------------------------------- start and exit
+
+    def start(self, key: Key, snapshot: Snapshot | None) -> KeyServer:
+        """Start a process from `snapshot`. Without a usable one, it runs `init` with a new ID."""
+        server = KeyServer(self, key)
+        restored = self._decode(key, snapshot.data) if snapshot and snapshot.data else None
+        if snapshot is not None and restored is not None:
+            server.id, server.born = snapshot.id, snapshot.born
+        process = server.process = spawn_unowned(self._run, server, restored)
+        process.role = server
+        process.at_exit(server.on_exit)
+        if self.sharded.idle and not self._is_sweeping:
+            self._schedule_sweep()
+        return server
+
+    def _decode(self, key: Key, data: bytes) -> tuple[object, List | None] | None:
+        """Return the state and the resources in `data`, or None if this build cannot use them."""
+        try:
+            match self._node.terms.decode(data):
+                case (self.sharded.types, state, None | List() as resources):
+                    return state, resources
+            detail = "the type of the state or of the messages has changed"
+        except UnknownType as error:
+            detail = describe_unknown(error.name)
+        except ProtocolError as error:
+            detail = str(error)
+        self.state_lost(key, "incompatible", detail)
+        return None
+
+    @preemptible_in_callback
+    def _run(
+        self, me: Process, server: KeyServer, restored: tuple[object, List | None] | None
+    ) -> Generator[Any, Any, None]:
+        # If `init` fails, the queued calls fail with it, so that it is not retried in a loop.
+        if restored is None:
+            server.state = yield from self.sharded.init(me, server.key)
+        else:
+            server.state, resources = restored
+            if resources is not None:
+                migration.restore(me, resources, self._router)
+            del restored, resources
+        server.has_state = True
+        server.install_terminate(me)
+        try:
+            yield from serve(me, server)
+        except (Exception, ExitSignal):
+            server.take_mailbox()
+            raise
+
+    def _move(self, me: Process, state: object) -> object:
+        """Serialize the state and exit. This is the handler of a move."""
+        server = me.role
+        assert isinstance(server, KeyServer)
+        if any(isinstance(getattr(item, "handler", None), StopHandler) for item in me.mailbox):
+            # A process that is about to stop has no state to keep.
+            return state
+        server.data = b""
+        if me.links and not me.trap_exit:
+            self.state_lost(server.key, "link")
+            raise ExitSignal(MOVED)
+        try:
+            data = self._node.terms.pack([self.sharded.types, state, migration.capture(me)])
+            if len(data) > MAX_STATE:
+                raise Unsendable(f"{len(data)} bytes, of which at most {MAX_STATE} can move")
+        except Unsendable as error:
+            self.state_lost(server.key, "unsendable", f"it has {error.kind}")
+            raise ExitSignal(MOVED) from None
+        for pid in me.links:
+            # Both ends of a link see the move, as they see the loss of a connection.
+            me.send(server.exit_message(pid, MOVED, True))
+        server.data, me.on_terminate = data, None
+        raise ExitSignal(MOVED)
+
+    def state_lost(self, key: Key, loss: Loss, detail: str = "") -> None:
+        """Count and log that the state of `key` is discarded."""
+        self.losses[loss] += 1
+        text = f"{self.sharded.name}({key!r:.80}) loses its state, because {_LOSSES[loss]}"
+        self._report(f"{text}: {detail}" if detail else text)
+
+    def report_remaining(self, loss: Loss) -> None:
+        """Count and log that all keys on this node lose their state, because it is stopping."""
+        if count := len(set(self.region.keys())):
+            self.losses[loss] += count
+            keys = "1 key loses its" if count == 1 else f"{count} keys lose their"
+            # The rate limit of the other reports must not suppress this one.
+            Reporter()(f"{self.sharded.name}: {keys} state, because {_LOSSES[loss]}")
+
+    # ---------------------------------------------------------------------------------- requests
+
+    def accept(self, instance: Instance | None, entry: Entry) -> None:
+        """Deliver a request or a message. `instance` is None only for `FIND`."""
+        if not isinstance(instance, KeyServer):
+            self._caller(entry, 0).reply(None)
+            return
+        process, name = instance.process, entry.handler[1]
+        if name == MESSAGE:
+            migration.redeliver(process, entry)
+        elif name in (FIND, START):
+            self._caller(entry, process.number).reply((process, instance.id))
+        else:
+            instance.is_used = True
+            handler = instance.service.handlers.get(name)
+            # A call whose caller has left has no number, and its reply goes nowhere.
+            is_call = entry.request or (handler is not None and handler.replies)
+            caller = self._caller(entry, process.number) if is_call else None
+            reason = accept(process, entry.handler, entry.arguments, caller, entry.context)
+            if reason is not None:
+                self.refuse(entry, reason)
+            elif caller is not None and not caller.number:
+                self._node.cancel_call(None, 0)
+
+    def refuse(self, entry: Entry, reason: str) -> None:
+        """Fail a call with `reason`, or report that a cast or a message is dropped."""
+        if entry.request:
+            self._caller(entry, 0).fail(reason)
+        else:
+            name = entry.handler[1]
+            subject = "message" if name == MESSAGE else f"request `{name}`"
+            self._report(f"{self.sharded.name}: {subject} dropped: {CallFailed(reason).text}")
+
+    def _caller(self, entry: Entry, number: int) -> _KeyCaller:
+        """Return the caller of `entry` for the process `number`. It has the number 0 if it left."""
+        connection = self._router.connections.get(entry.node)
+        is_connected = connection is not None and connection.peer.creation == entry.creation
+        if entry.request and (is_connected or not entry.node):
+            caller = _KeyCaller(self._node, connection, entry.request, number)
+        else:
+            caller = _KeyCaller(self._node, None, 0, 0)
+        caller.entry = entry
+        return caller
+
+    # --------------------------------------------------------------------------------- idle keys
+
+    def _schedule_sweep(self) -> None:
+        self._is_sweeping = True
+        scheduler.timers.start(monotonic() + self.sharded.idle / 1000, lambda _: self._sweep(0))
+
+    def _sweep(self, first: int) -> None:
+        """Stop the keys from the shard `first` on that had no request since the previous sweep."""
+        visited = 0
+        for shard in range(first, SHARDS):
+            if visited > _SWEEP_BATCH:
+                scheduler.post(partial(self._sweep, shard))
+                return
+            visited += len(self.region.running[shard])
+            for server in self.region.running[shard].values():
+                assert isinstance(server, KeyServer)
+                process = server.process
+                if process.waiting and not (server.is_used or server.requests):
+                    server.stop_self(process, Request(server.service.handlers[STOP[0]], (), None))
+                server.is_used = False
+        self._is_sweeping = False
+        if self.region.count and self.sharded.idle:
+            self._schedule_sweep()

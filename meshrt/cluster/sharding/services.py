@@ -1,0 +1,48 @@
+"""The sharded services that the program defines."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from dataclasses import dataclass
+from typing import Any, Final
+
+from meshrt.process.behaviours.service import Service
+from meshrt.process.core.process import Process
+
+
+@dataclass(frozen=True, slots=True)
+class Sharded:
+    """A sharded service with its options.
+
+    Attributes:
+        init: The generator function that takes the process and the key, and returns the state.
+        key_type: `String` or `Int`.
+        types: The printed types of the state and of the messages.
+        idle: The milliseconds without a request after which a key may stop, or 0 for no limit.
+        role: The role of the nodes that host keys, or "" for all nodes.
+    """
+
+    service: Service
+    init: Callable[[Process, Any], Generator[Any, Any, Any]]
+    key_type: str
+    types: str
+    idle: int
+    role: str
+
+    @property
+    def name(self) -> str:
+        """The name of the service for messages."""
+        return self.service.name.removeprefix("Main.")
+
+    @property
+    def identity(self) -> str:
+        """The name of the service in a view. Builds with different key types share no keys."""
+        return f"{self.service.stored_name}({self.key_type})"
+
+    def is_key(self, value: object) -> bool:
+        """Return whether a peer's value has the type of the keys."""
+        return isinstance(value, str) if self.key_type == "String" else value.__class__ is int
+
+
+SERVICES: Final[dict[str, Sharded]] = {}
+"""The services by stored name."""
