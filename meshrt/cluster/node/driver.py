@@ -247,10 +247,10 @@ class Node:
         from meshrt.cluster.wire.dialling import HANDSHAKE_DEADLINE, TransportConfig, bind
         from meshrt.cluster.wire.handshake import Identity
 
-        # The simulator preloads once for all machines.
+        # The simulator preloads once for all machines, and they share one allocator.
         if not RUN_MODE.is_simulated:
             preload()
-        reuse_large_buffers()
+            reuse_large_buffers()
         creation = secrets.randbits(32) or 1
         try:
             name = names.parse(text, allow_port_zero=True)
