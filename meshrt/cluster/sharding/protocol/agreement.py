@@ -20,7 +20,7 @@ from dataclasses import dataclass, field, replace
 from math import inf
 from typing import Final, Protocol
 
-from meshrt.cluster.sharding.protocol.ownership import SHARDS, Owners, View, owners_in
+from meshrt.cluster.sharding.protocol.ownership import SHARDS, Owners, View, intern_view, owners_in
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire.messages import ShardMember, ShardView
 
@@ -164,6 +164,7 @@ class Agreement:
         """Handle a peer's marker. Raises `ProtocolError`."""
         before, own_name = self.peers.get(name), self.member.name
         member = _sender_in(marker, name, before.marker.round if before else 0)
+        marker = replace(marker, members=intern_view(marker.members))
         knew_this_node = before is not None and _lists(before.marker, own_name)
         for table in self.tables.values():
             if not knew_this_node and not marker.is_new:
@@ -240,7 +241,7 @@ class Agreement:
 
     def _start_round(self, now: float, keys: int) -> None:
         members = [self.member, *(peer.member for peer in self.peers.values())]
-        view = tuple(sorted(members, key=lambda member: member.name))
+        view = intern_view(tuple(sorted(members, key=lambda member: member.name)))
         if view != self.view:
             for table in self.tables.values():
                 table.owners = owners_in(view, table.service)

@@ -59,6 +59,12 @@ class Owners(dict[int, str]):
         return owner
 
 
+@lru_cache(maxsize=64)
+def intern_view(view: View) -> View:
+    """Return one object for all equal views, which makes their comparison fast."""
+    return view
+
+
 def owners_in(view: View, service: str) -> Owners:
     """Return the owners of the shards of `service`. Services with the same hosts share them."""
     return _owners_among(tuple([member for member in view if service in member.services]))
