@@ -79,6 +79,20 @@ def test_inputs_are_evaluated_and_logged_on_the_node(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
+def test_session_calls_a_sharded_service_but_cannot_define_one(tmp_path: Path) -> None:
+    members = "fn init(key :: Int) = key\ncall Next() :: Int do |n| (n + 1, n) end"
+    desk = f"@sharded service Desk do\n{members}\nend\n"
+    (tmp_path / "desks.mpl").write_text(desk)
+    with reserved_ports(1) as (port,):
+        program = shop(tmp_path, port, MESH_REPL="allow")
+        text = f"Desks.Desk.next(7)\n{desk}Desks.Desk.next(7, timeout: 30000)\n"
+        done = ask(text, tmp_path, port, COOKIE)
+        assert done.stdout.splitlines() == ["7 :: Int", "8 :: Int"]
+        assert "a sharded service of a node cannot be defined in the REPL" in done.stderr
+        program.end(signal.SIGTERM)
+
+
+@pytest.mark.slow
 def test_connect_command_switches_between_local_and_remote_sessions(tmp_path: Path) -> None:
     with reserved_ports(1) as (port,):
         program = shop(tmp_path, port, MESH_REPL="allow")

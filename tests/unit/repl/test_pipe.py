@@ -393,6 +393,13 @@ def test_entities_of_the_project_work_but_new_ones_are_rejected(tmp_path: Path) 
 
 
 @pytest.mark.slow
+def test_local_session_can_define_a_sharded_service(tmp_path: Path) -> None:
+    members = "fn init(key :: Int) = key\ncall Next() :: Int do |n| (n + 1, n) end"
+    done = repl(f"@sharded service Till do\n{members}\nend\nTill.next(4)\nTill.next(4)\n", tmp_path)
+    assert (done.stdout.splitlines()[-2:], done.stderr) == (["4 :: Int", "5 :: Int"], "")
+
+
+@pytest.mark.slow
 def test_input_whose_type_is_undetermined_asks_for_an_annotation(tmp_path: Path) -> None:
     done = repl('Group.of("a")\nJson.decode("1")\n', tmp_path)
     assert done.stdout == ""

@@ -1,0 +1,5 @@
+let loaded = println("Rooms is loaded")
+
+@sharded service Room do
+  fn init(name :: String) = name
+end
