@@ -38,9 +38,12 @@ ON_NODE_START.append(program_driver)
 
 
 class ShardedService(ReceivingService):
-    """A service with one process for each key."""
+    """A service with one process for each key.
 
-    __slots__ = ()
+    A simulation recognizes its functions in another build by `key_type` and a captured `handler`.
+    """
+
+    __slots__ = ("key_type",)
 
     def shard(
         self,
@@ -53,6 +56,7 @@ class ShardedService(ReceivingService):
         role: str = "",
     ) -> None:
         """Register the service. The arguments are as in `Sharded`."""
+        self.key_type = key_type
         types = f"{state_type};{message_type}"
         SERVICES[self.stored_name] = Sharded(self, init, key_type, types, idle, role)
         if SHARDING.value is not None:
@@ -61,21 +65,21 @@ class ShardedService(ReceivingService):
     def call(self, name: str, *arguments: Any, **options: Any) -> Callable[..., Any]:
         """Register a call handler as `Service.call` does, and return its client function."""
         super().call(name, *arguments, **options)
-        full_name = self.handlers[name].full_name
+        handler = self.handlers[name]
 
         def client(me: Process, key: Key, *values: Any) -> Generator[Any, Any, Any]:
-            return program_driver().router.call(me, key, full_name, values, CALL_TIMEOUT)
+            return program_driver().router.call(me, key, handler.full_name, values, CALL_TIMEOUT)
 
-        client.handler = self.handlers[name]  # type: ignore[attr-defined]
+        client.handler = handler  # type: ignore[attr-defined]
         return client
 
     def cast(self, name: str, *arguments: Any, **options: Any) -> Callable[..., None]:
         """Register a cast handler as `Service.cast` does, and return its client function."""
         super().cast(name, *arguments, **options)
-        full_name = self.handlers[name].full_name
+        handler = self.handlers[name]
 
         def client(key: Key, *values: Any) -> None:
-            program_driver().router.cast(key, full_name, values)
+            program_driver().router.cast(key, handler.full_name, values)
 
         return client
 

@@ -1,0 +1,13 @@
+"""The documented guarantees of sharded services. The assertions are in the Mesh program."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.simulator.running import outcomes
+
+
+@pytest.mark.slow
+def test_each_documented_guarantee_holds() -> None:
+    results = outcomes("guarantees/sharded.test.mpl", "--sim-seeds", "1", "-j", "1")
+    assert [result.failure for result in results.values()] == [""] * 7
