@@ -22,6 +22,7 @@ RUNTIME = Path(__file__).parents[2] / "meshrt"
 ALLOWED = {
     "durable/entities/schemas/search.py: reader.seen": "only tested for any match",
     "durable/entities/schemas/search.py: row_facts": "sorted by texts that all differ",
+    "cluster/sharding/protocol/agreement.py: marker.members": "a tuple with the name of a set",
     "web/http/routes.py: router.routes": "a tuple with the name of a set",
     "web/http/routes.py: self.routes": "a tuple with the name of a set",
     "durable/schema/defaults.py: id(first)": "a member of a set that is never iterated",
@@ -118,7 +119,7 @@ class Sets:
                 case _:
                     continue
             self.sets |= {name_of(to) for to, value in pairs if self.is_set(value)} - self.others
-        self.sets.discard("")
+            self.sets.discard("")
 
     def is_set(self, node: ast.AST | None) -> bool:
         match node:
