@@ -156,6 +156,8 @@ def field_value(rng: random.Random, kind: Any) -> Any:
         return rng.random() < 0.5
     if kind is str:
         return rng.choice(NODES) if rng.random() < 0.4 else rng.choice(TEXTS + STRANGE_NAMES)
+    if kind is bytes:
+        return rng.choice((b"", b"\x90", b"\x91\x01", rng.randbytes(5)))
     if kind is PidTriple:
         return pid(rng)
     if dataclasses.is_dataclass(kind):

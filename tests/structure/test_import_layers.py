@@ -25,6 +25,7 @@ VIOLATIONS = {
     "meshrt/durable/entities/backlog.py": "meshrt.durable.store.conformance.suite",
     "meshrt/durable/schema/model.py": "meshrt.durable.entities.runtime",
     "meshrt/cluster/wire/names.py": "meshrt.cluster.node.api",
+    "meshrt/cluster/sharding/protocol/slots.py": "meshrt.process.core.pid",
     "meshrt/sql/query.py": "meshrt.std.string",
     "meshrt/process/core/scheduler.py": "meshrt.process.behaviours.service",
     "meshrt/sim/events/recording.py": "meshrt.sim.world.network",

@@ -187,10 +187,11 @@ class Driver:
             host, key = self.hosts[message.service], message.key
             if not host.sharded.is_key(key) or not host.region.expects(name, key):
                 raise ProtocolError("slot of a key that was not announced")
-            if isinstance(message, wire.ShardRequests):
-                self._transfers[name].on_requests(host, key, message)
-            else:
-                host.region.on_slot(name, key, self._transfers[name].on_slot(key, message))
+            match message:
+                case wire.ShardRequests():
+                    self._transfers[name].on_requests(host, key, message)
+                case wire.ShardSlot():
+                    host.region.on_slot(name, key, self._transfers[name].on_slot(key, message))
         self._schedule()
 
     # -------------------------------------------------------------------- events of the agreement

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from typing import Any
 
 import pytest
 
 from meshc.source import Source
 from meshc.syntax import parse
 from meshc.tools.ide.doc_items import documented_items
-from tests.unit.types.conftest import Check, CheckedProject
+
+Check = Callable[[str], Any]
 
 GET = "call Get() :: Int do |n| (n, n) end"
 ATOMS = "receive do |n|\n:tick -> n\nend"
@@ -170,7 +172,7 @@ def test_part_that_cannot_move_has_a_warning(check: Check, text: str, expected: 
     assert expected in checked.report()
 
 
-def test_other_modules_pass_the_key(check_project: Callable[[str], CheckedProject]) -> None:
+def test_other_modules_pass_the_key(check_project: Check) -> None:
     project = check_project(
         f"@ rooms.mpl\n{room(GET)}@ main.mpl\nimport Rooms\n"
         "fn get(key) = Rooms.Room.get(key, timeout: 5)\nfn keys() = Room.keys()\n"

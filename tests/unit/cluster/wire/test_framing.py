@@ -44,9 +44,11 @@ from meshrt.cluster.wire.messages import (
     Send,
     SendMany,
     SessionStatus,
+    ShardMember,
     Spawn,
     TooLarge,
     Unregister,
+    WaitingRequest,
     WireReason,
 )
 from meshrt.values import Some
@@ -64,6 +66,9 @@ SAMPLES: dict[Any, Any] = {
     "term": ("x", Some(1)),
     bool: True,
     str: "grüße",
+    bytes: b"\x00\xff",
+    ShardMember: ShardMember("a@h:1", 1024, True, ("Main.Room(String)",)),
+    WaitingRequest: WaitingRequest(3, "a@h:1", 5, 9, "join", "(Int)", b"\x91\x01", ""),
     PidTriple: B,
     WireReason: WireReason("linked", "boom", A),
     Entry: ENTRY,
@@ -79,7 +84,8 @@ def sample_of(annotation: str) -> Any:
         "U32": "u32", "U64": "u64", "I64": "i64", "Term": "term", "bool": bool, "str": str,
         "PidTriple": PidTriple, "WireReason": WireReason, "Entry": Entry, "Entry | None": Entry,
         "NameStatus": NameStatus, "SessionStatus": SessionStatus,
-        "U64 | None": "u64", "Incarnation": Incarnation,
+        "U64 | None": "u64", "Incarnation": Incarnation, "bytes | None": bytes,
+        "ShardMember": ShardMember, "WaitingRequest": WaitingRequest,
     }  # fmt: skip
     if annotation.startswith("tuple["):
         item = sample_of(annotation.removeprefix("tuple[").removesuffix(", ...]"))

@@ -1,0 +1,154 @@
+"""Sharded services on real nodes: large states, stuck handlers, killed hosts and a hostile peer."""
+
+from __future__ import annotations
+
+import json
+import signal
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from meshrt.cluster.wire.messages import (
+    CallReply,
+    Message,
+    Request,
+    ShardDone,
+    ShardKeys,
+    ShardMember,
+    ShardRequests,
+    ShardSlot,
+    ShardView,
+    WaitingRequest,
+)
+from tests.cluster.hostile_member import OWN, Hostile, address, against
+from tests.cluster.mesh_programs import TIMEOUT, Program, describe_all, killing_programs
+
+PROGRAM = Path(__file__).parent / "programs" / "sharded.mpl"
+CELL = "Main.Cell"
+
+
+@pytest.fixture(autouse=True)
+def _programs() -> Iterator[None]:
+    with killing_programs():
+        yield
+
+
+def start(name: str, *peers: Program, role: str = "host") -> Program:
+    program = Program(
+        PROGRAM,
+        ticktime=60.0,
+        NAME=f"{name}@127.0.0.1:0",
+        PEERS=",".join(map(address, peers)),
+        MESH_NODE_ROLES=role,
+        MESH_SHUTDOWN_TIMEOUT_MS="600000",
+    )
+    program.match(f"{name}@.*")
+    return program
+
+
+def ask(program: Program, command: str) -> Any:
+    program.write(command)
+    return json.loads(program.first_line())
+
+
+def await_homes(web: Program, is_expected: Callable[[set[str]], bool]) -> list[str]:
+    """Return the node of each key, once the set of these nodes `is_expected`."""
+    deadline = time.monotonic() + TIMEOUT
+    while not is_expected(set(homes := ask(web, "homes"))):
+        assert "failed" not in homes
+        assert time.monotonic() < deadline, describe_all()
+    return homes
+
+
+@pytest.mark.slow
+def test_large_states_a_stuck_key_and_a_killed_host_affect_only_their_own_keys() -> None:
+    first = start("first")
+    web = start("web", first, role="web")
+    ask(web, "fill")
+    stuck_keys = range(-8, 0)
+    for key in stuck_keys:
+        ask(web, f"hang {key}")
+    second, third = start("second", first), start("third", first)
+    await_homes(web, lambda names: len(names) == 3)
+
+    first.process.send_signal(signal.SIGTERM)
+    await_homes(web, lambda names: names == {address(second), address(third)})
+    assert all(ask(web, "intact"))
+    # The node is still waiting to move its stuck keys.
+    assert first.process.poll() is None
+    first.kill()
+    assert all(ask(web, "intact"))
+    # A call in the moment of the loss may fail, but no later one.
+    ask(web, "home -1")
+    assert {ask(web, f"home {key}") for key in stuck_keys} <= {address(second), address(third)}
+
+    # Now the host is killed as soon as its move has begun.
+    homes = ask(web, "homes")
+    second.process.send_signal(signal.SIGTERM)
+    moving = homes.index(address(second), 6)
+    deadline = time.monotonic() + TIMEOUT
+    while ask(web, f"home {moving}") == address(second):
+        assert time.monotonic() < deadline, describe_all()
+    second.kill()
+    deadline = time.monotonic() + TIMEOUT
+    while set(later := ask(web, "homes")) != {address(third)}:
+        assert all(now == home for now, home in zip(later, homes, strict=True) if "third" in home)
+        assert time.monotonic() < deadline, describe_all()
+    intact = ask(web, "intact")
+    assert intact[moving]
+    assert all(is_kept for is_kept, home in zip(intact, homes, strict=True) if "third" in home)
+
+
+def view(number: int) -> ShardView:
+    return ShardView(number, (ShardMember(OWN, 0, False, ()),), 0, True)
+
+
+def waiting(arguments: bytes) -> ShardRequests:
+    return ShardRequests(CELL, 1, (WaitingRequest(1, OWN, 77, 0, "grow", "", arguments, ""),))
+
+
+VIOLATIONS: list[tuple[str, list[Message]]] = [
+    ("before the first ShardView", [ShardDone(1)]),
+    ("a round that is out of order", [view(2), view(1)]),
+    ("a round that is not agreed", [view(1), ShardDone(2)]),
+    ("unknown sharded service", [view(1), ShardKeys("Main.Other", (1,))]),
+    ("invalid key of Cell", [view(1), ShardKeys(CELL, ("one",))]),
+    ("invalid key of Cell", [view(1), ShardKeys(CELL, (True,))]),
+    ("was not announced", [view(1), ShardSlot(CELL, 1, 7, 0, 9, b"\x01")]),
+    ("was not announced", [view(1), ShardSlot(CELL, (1,), 0, 0, 0, None)]),
+    ("malformed WaitingRequest", [view(1), ShardKeys(CELL, (1,)), waiting(b"\x01")]),
+    ("malformed data", [view(1), ShardKeys(CELL, (1,)), waiting(b"\xc1")]),
+]
+
+
+def test_peer_that_violates_the_protocol_is_disconnected_and_keys_keep_their_state() -> None:
+    node = start("fortress")
+    assert ask(node, "home 1") == address(node)
+    for _, messages in VIOLATIONS:
+
+        async def attack(hostile: Hostile, messages: list[Message] = messages) -> None:
+            hostile.send(*messages)
+            await hostile.lost.wait()
+
+        against(node, attack)
+
+    async def send_bad_requests(hostile: Hostile) -> None:
+        hostile.send(view(1))
+        for service, handler, arguments in [
+            ("Main.Other", "home", (1,)),
+            (CELL, "home", ()),
+            (CELL, "home", ("one",)),
+            (CELL, "(message)", (1, "text")),
+        ]:
+            hostile.send(Request(9, 1, 0, 0, service, handler, "() -> String", arguments))
+            assert (await hostile.receive(CallReply)).text.startswith("refused: ")
+
+    against(node, send_bad_requests)
+    assert ask(node, "home 1") == address(node)
+    _, _, errors = node.end(signal.SIGTERM)
+    assert all(text in errors for text, _ in VIOLATIONS), errors
+    assert "Traceback" not in errors
+    assert "Cell: 1 key loses its state, because no other node hosts the service" in errors

@@ -1,0 +1,220 @@
+from Cells import Blob, Cell, Visit, all_cells, idler
+
+fn host(name :: String) = Sim.start(name, %{"MESH_NODE_ROLES" => "host"}, Node.start_from_env)
+
+fn start(hosts :: List<String>) do
+  for name in hosts do
+    host(name)
+  end
+  Sim.start("web", Node.start_from_env)
+  Timer.sleep(1000)
+end
+
+fn on_web(function) = Sim.on("web", function).unwrap()
+
+fn add(key :: Int, n :: Int) = on_web(fn -> Cell.add(key, n) end)
+
+fn add_to_all(n :: Int) = on_web(fn -> (0..12).to_list().map(fn key -> Cell.add(key, n) end) end)
+
+fn replace(old :: String, new :: String) do
+  host(new)
+  Timer.sleep(500)
+  Sim.stop(old)
+end
+
+fn watch(key :: Int) = on_web(fn ->
+  spawn(fn ->
+    Cell.monitor(key, "lost ${key}")
+    receive do
+      text -> Sim.note("monitor", text)
+    end
+  end)
+  Timer.sleep(100)
+end)
+
+fn notes(name :: String) = Sim.history(name).map(fn ((_, text)) -> text end)
+
+test("timers, monitors and groups move, and terminate does not run") do
+  Sim.run(fn ->
+    start(["a"])
+    on_web(fn ->
+      Process.register("idler", spawn(idler))
+      Cell.equip(1, Process.whereis("idler"))
+      Cell.follow(1, 2)
+    end)
+    watch(1)
+    replace("a", "b")
+    assert(on_web(fn -> Cell.cancel(1) end))
+    on_web(fn -> send(Process.whereis("idler"), :stop) end)
+    Timer.sleep(3000)
+    assert_eq(add(1, 0), 110)
+    assert_eq(Sim.on("b", fn -> Group.local(all_cells()).length() end), Ok(1))
+    assert_eq((notes("terminated"), notes("monitor")), ([], []))
+    on_web(fn -> Cell.quit(2) end)
+    Sim.eventually("the monitor of a key fires", 1000, fn -> add(1, 0) == 10110 end)
+    on_web(fn -> Cell.quit(1) end)
+    Sim.eventually("the monitor fires", 1000, fn -> notes("monitor") == ["lost 1"] end)
+  end)
+end
+
+test("the mailbox moves, and a busy key delays only itself") do
+  Sim.run(fn ->
+    start(["a"])
+    add_to_all(1)
+    let waiter = Job.async(fn ->
+      on_web(fn -> Service.attempt(fn -> Cell.later(98, timeout: 20000) end) end)
+    end)
+    on_web(fn ->
+      Cell.remind(99, 9000)
+      Timer.sleep(100)
+      Cell.push(99, 1)
+    end)
+    let stop = Job.async(fn -> replace("a", "b") end)
+    Timer.sleep(1500)
+    assert_eq(on_web(fn -> (0..12).to_list().map(Cell.home).uniq() end), ["b@b:4370"])
+    assert_eq(add_to_all(0).uniq(), [1])
+    assert_eq(Job.await(waiter), Ok(Err(Crashed("moved"))))
+    assert_eq(on_web(fn -> Cell.keys().length() end), 14)
+    on_web(fn -> Cell.push(99, 2) end)
+    assert_eq(on_web(fn -> Cell.add(99, 0, timeout: 20000) end), 1012)
+    assert_eq(Job.await(stop), Ok(()))
+  end)
+end
+
+test("a key that never finishes its handler loses only its own state") do
+  Sim.run(fn ->
+    start(["a"])
+    add_to_all(1)
+    add(99, 5)
+    watch(99)
+    on_web(fn ->
+      Cell.remind(99, 1000000)
+      Cell.push(99, 7)
+    end)
+    replace("a", "b")
+    assert_eq((add_to_all(0).uniq(), add(99, 0)), ([1], 7))
+    assert_eq(notes("monitor"), ["lost 99"])
+  end)
+end
+
+test("a key with a link or with a large state starts again") do
+  Sim.run(fn ->
+    start(["a"])
+    add_to_all(1)
+    watch(1)
+    on_web(fn ->
+      Cell.link(1, false)
+      Cell.link(2, true)
+      Blob.grow("large", 32000000) + Blob.grow("small", 5)
+    end)
+    replace("a", "b")
+    assert_eq(add_to_all(0).take(4), [1, 0, 6, 1])
+    assert_eq(on_web(fn -> (Blob.grow("large", 0), Blob.grow("small", 0)) end), (0, 5))
+    assert_eq((notes("terminated"), notes("monitor")), (["1"], ["lost 1"]))
+  end)
+end
+
+test("requests behind a stop or a crash reach the next process") do
+  Sim.run(fn ->
+    Sim.allow_panic("a crash")
+    Sim.allow_panic("a negative key")
+    start(["a"])
+    for stop in [Cell.quit, Cell.crash] do
+      let count = on_web(fn ->
+        Cell.add(1, 5)
+        Cell.remind(1, 50)
+        stop(1)
+        Cell.push(1, 1)
+        Cell.push(1, 2)
+        Cell.add(1, 0)
+      end)
+      assert_eq(count, 12)
+    end
+    assert_eq(
+      on_web(fn -> Service.attempt(fn -> Cell.add(-1, 0) end) end),
+      Err(Crashed("a negative key"))
+    )
+    assert(on_web(fn -> Cell.itself(3, 3) end))
+    assert_eq(on_web(Cell.keys), [1, 3])
+  end)
+end
+
+test("a key stops after one to two periods without a request") do
+  Sim.run(fn ->
+    start(["a"])
+    for expected in 1..5 do
+      assert_eq(on_web(fn -> Visit.next("ann") end), expected)
+      Timer.sleep(900)
+    end
+    Timer.sleep(1200)
+    assert_eq(on_web(Visit.keys), [])
+  end)
+end
+
+test("calls fail without a host, and when their host is lost") do
+  Sim.run(fn ->
+    start([])
+    assert_eq(on_web(fn -> Service.attempt(fn -> Cell.add(1, 1) end) end), Err(NoProcess))
+    host("a")
+    Timer.sleep(1000)
+    watch(1)
+    let pending = Job.async(fn ->
+      on_web(fn -> Service.attempt(fn -> Cell.slow(1, 4000) end) end)
+    end)
+    Timer.sleep(100)
+    Sim.crash("a")
+    assert_eq(Job.await(pending), Ok(Err(NoConnection)))
+    Sim.eventually("the monitor fires", 3000, fn -> notes("monitor") == ["lost 1"] end)
+  end)
+end
+
+test("a reset connection restarts no key and fires no monitor") do
+  Sim.run(fn ->
+    start(["a", "b"])
+    add_to_all(1)
+    for key in 0..4 do
+      watch(key)
+    end
+    Sim.reset("b")
+    Timer.sleep(3000)
+    assert_eq((add_to_all(0).uniq(), notes("monitor")), ([1], []))
+  end)
+end
+
+test("a graceful stop outlasts a node that hangs") do
+  Sim.run(fn ->
+    start(["a", "b", "c"])
+    let homes = on_web(fn -> (0..12).to_list().map(Cell.home) end)
+    add_to_all(1)
+    Sim.pause("c")
+    Sim.stop("a")
+    let kept = add_to_all(0).map(fn count -> count == 1 end)
+    assert_eq(kept, homes.map(fn home -> home != "c@c:4370" end))
+  end)
+end
+
+test("keys move when their node stops without its program, which then runs its own keys") do
+  Sim.run(fn ->
+    start(["a", "b"])
+    add_to_all(1)
+    let local = Sim.on("a", fn ->
+      Node.stop()
+      Cell.add(1, 7)
+    end)
+    assert_eq((local, add_to_all(0).uniq()), (Ok(7), [1]))
+  end)
+end
+
+test("a node takes keys only when it is ready") do
+  Sim.run(fn ->
+    start(["a"])
+    Sim.start("b", %{"MESH_NODE_ROLES" => "host"}, fn ->
+      Node.start_from_env().unwrap()
+      Timer.sleep(3000)
+    end)
+    let homes = fn -> on_web(fn -> (0..12).to_list().map(Cell.home).uniq().length() end) end
+    Timer.sleep(2000)
+    assert_eq(homes(), 1)
+    Sim.eventually("b has keys", 3000, fn -> homes() == 2 end)
+  end)
+end
