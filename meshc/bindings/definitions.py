@@ -331,6 +331,8 @@ class Definitions:
 
     def service(self, service: Service) -> ast.stmt:
         """Return the client class of a service, with a method for each call and cast."""
+        if service.entity or service.sharding:
+            return self._keyed(service)
         module, name = self.module, service.definition.name
         clients = module.effects.modules[module.typed.name].interface.services[name].clients
         public = module.public(module.typed.name, ("service", name))
@@ -376,22 +378,22 @@ class Definitions:
     def _duration_hint(self) -> str:
         return f"int | {self.module.runtime('datetime', 'timedelta')}"
 
-    def entity(self, service: Service) -> ast.stmt:
-        """Return a class with a static method for each client function of an entity."""
+    def _keyed(self, service: Service) -> ast.stmt:
+        """Return a class with a static method for each request of an entity or a key."""
         module, name = self.module, service.definition.name
         info = module.effects.modules[module.typed.name].interface.services[name]
         lines: list[str] = []
         for client_name, client in info.clients.items():
             type_ = client.type.type if isinstance(client.type, Scheme) else client.type
             assert isinstance(type_, TFun)
-            if not self._is_convertible(f"{name}.{client_name}", type_):
+            if client.ref.is_monitor or not self._is_convertible(f"{name}.{client_name}", type_):
                 continue
-            names, options = ["after", "limit"], []
+            names, options = [] if info.sharding else ["after", "limit"], []
             if client.handler is not None:
                 options = [
                     (option, "str" if option == "id" else self._duration_hint())
                     for option in _ENTITY_OPTIONS
-                    if option in entity_options(client.handler)
+                    if option in (["timeout"] if info.sharding else entity_options(client.handler))
                 ]
                 names = [] if info.is_keyless else ["key"]
                 taken = {*names, *(option for option, _ in options)}
@@ -415,9 +417,12 @@ class Definitions:
                 f"{option}={handler_params}"
                 for handler_params, (option, _) in routine.options.items()
             ]
+            leading = ["None"] if info.is_keyless else []
+            if info.sharding and client.handler:
+                leading = [called]
+                called = module.runtime("meshrt.cluster.sharding.definition", "request_key")
             function = f"{request}({', '.join([called, *keywords])})"
-            no_key = ["None"] if info.is_keyless else []
-            body = routine.call(type_.result, function, [*no_key, *routine.arguments()])
+            body = routine.call(type_.result, function, [*leading, *routine.arguments()])
             result = hint(module, type_.result, "got")
             doc = with_raises(module, None, type_.result)
             method = routine.definition(public_name(client_name), result, body, self.hidden, doc)

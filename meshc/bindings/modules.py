@@ -131,9 +131,7 @@ class _Module:
             if function.public and (unit in bound or not awaits):
                 body.append(make.function(function))
         body += map(make.actor, typed.actors)
-        body += (
-            (make.entity if service.entity else make.service)(service) for service in typed.services
-        )
+        body += map(make.service, typed.services)
         if typed.name == ENTRY and self.effects.has_lazy_globals and not awaits:
             body.insert(0, self._start())
         definitions = [statement for statement in body if statement is not None]
@@ -191,7 +189,7 @@ def _parameters(typed: TypedModule) -> Iterator[str]:
         yield "id"
     for service in typed.services:
         yield "timeout"
-        if service.entity is not None:
+        if service.entity or service.sharding:
             yield from ("key", "id", "after", "limit")
         # In a stub, the method `list` would hide the type in the rest of its class.
         yield from map(public_name, typed.interface.services[service.definition.name].clients)

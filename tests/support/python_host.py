@@ -11,6 +11,8 @@ from typing import Any
 import pytest
 
 from meshrt import values
+from meshrt.cluster.remote.sharding_interface import KEYS_OF
+from meshrt.cluster.sharding.services import SERVICES
 from meshrt.durable.entities import runtime
 from meshrt.durable.schema.registry import SCHEMA_TEXTS
 from meshrt.durable.workflows.registry import WORKFLOWS
@@ -24,6 +26,7 @@ from meshrt.system.run_mode import RUN_MODE
 def python_host(directory: Path) -> Iterator[None]:
     """Act as a new Python program in `directory`, which has no store. Forget its project after."""
     emptied: list[dict[Any, Any]] = [runtime.TYPES, WORKFLOWS, SCHEMA_TEXTS, FUNCTIONS]
+    emptied += [SERVICES, KEYS_OF]
     saved = [(registry, dict(registry)) for registry in (values.TYPES, *emptied)]
     for registry in emptied:
         registry.clear()

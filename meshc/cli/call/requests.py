@@ -82,6 +82,11 @@ def _send(target: Target, function: Any, values: list[Any], options: argparse.Na
     if target.kind in (Kind.SERVICE_CALL, Kind.SERVICE_CAST):
         pid = RoutedPid(options.name)
         return call_service(_unchanged, function, pid, options.timeout_ms, *values)
+    if target.kind in (Kind.SHARDED_CALL, Kind.SHARDED_CAST):
+        from meshrt.cluster.sharding.definition import request_key
+
+        values = [function, *values]
+        function = request_key
     keywords = {"timeout": options.timeout_ms, "id": options.id, "after": options.after_ms}
     request = entity_request(function, **{k: v for k, v in keywords.items() if v is not None})
     arguments = [None, *values] if target.is_keyless else values

@@ -25,6 +25,9 @@ class Kind(Enum):
     KEYS = "entity keys"
     SERVICE_CALL = "service call"
     SERVICE_CAST = "service cast"
+    SHARDED_CALL = "sharded call"
+    SHARDED_CAST = "sharded cast"
+    SHARDED_KEYS = "sharded keys"
     WORKFLOW = "workflow"
     RUN_SIGNAL = "run signal"
     RUN_CANCEL = "run cancellation"
@@ -32,7 +35,7 @@ class Kind(Enum):
     RUN_RESULT = "run result"
 
 
-READING: Final = (Kind.KEYS, Kind.RUN_STATUS, Kind.RUN_RESULT)
+READING: Final = (Kind.KEYS, Kind.SHARDED_KEYS, Kind.RUN_STATUS, Kind.RUN_RESULT)
 """The kinds of target that have no effect."""
 
 
@@ -107,15 +110,19 @@ def _run_operations(workflow: Target) -> Iterator[Target]:
 def _handlers(module: TypedModule, service: ServiceInfo) -> Iterator[Target]:
     for name, client in service.clients.items():
         type_, handler = function_type(client.type), client.handler
-        if handler is None:
+        if handler is None and service.sharding and name == "keys":
+            kind, parameters = Kind.SHARDED_KEYS, list[tuple[str, Type]]()
+        elif handler is None:
             if service.entity is None:
                 continue
             kind, parameters = Kind.KEYS, list(zip(("after", "limit"), type_.params, strict=True))
-        elif service.entity is None:
+        elif service.entity is None and service.sharding is None:
             kind = Kind.SERVICE_CALL if handler.kind == "call" else Kind.SERVICE_CAST
             parameters = [*name_parameters([handler.params], type_.params[1:])]
         else:
             kind = Kind.ENTITY_CALL if handler.kind == "call" else Kind.ENTITY_CAST
+            if service.sharding:
+                kind = Kind.SHARDED_CALL if handler.kind == "call" else Kind.SHARDED_CAST
             key = [] if service.is_keyless else [("key", type_.params[0])]
             parameters = [*key, *name_parameters([handler.params], type_.params[len(key) :])]
         title, definition = f"{service.name}.{name}", ("client", service.name, name)

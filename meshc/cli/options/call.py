@@ -33,7 +33,7 @@ def add_options(parser: Parser) -> None:
         metavar="ARGUMENT",
         nargs="*",
         type=unicode_text,
-        help="the entity's key or the run's id, and then the arguments, each as JSON; a String "
+        help="the key or the run's id, and then the arguments, each as JSON; a String "
         "needs no quotes, and - reads standard input",
     )
     parser.add_argument(
@@ -72,7 +72,7 @@ def add_options(parser: Parser) -> None:
         type=non_empty_text,
         help="for a signal: its type, if the program computes its name or uses several types",
     )
-    parser.add_argument("--name", type=non_empty_text, help="for a service: its global name")
+    parser.add_argument("--name", type=non_empty_text, help="for a plain service: its global name")
     parser.add_argument(
         "--wait",
         action="store_true",

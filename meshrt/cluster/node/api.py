@@ -92,10 +92,10 @@ def start_from_env(me: Process, started: Callable[[], object]) -> Generator[Any,
     except BadEnvironment as error:
         return Err(str(error))
     if not startup_plan.name:
-        if may_become_client() and not is_client():
-            IS_SERVER.value = True
-            if ENTITIES.runtime is not None:
-                ENTITIES.runtime.program_started()
+        was_undecided = may_become_client() and not is_client()
+        IS_SERVER.value = not is_client()
+        if was_undecided and ENTITIES.runtime is not None:
+            ENTITIES.runtime.program_started()
         return Ok(BootstrapStatus("standalone", "", "", startup_plan.port))
     node = program_node()
     with node.joining():

@@ -110,25 +110,27 @@ def deliver(
 
 
 def serve_delivery(process: Process, connection: Connection, request: Request) -> None:
-    """Perform a peer's request for `DELIVERY` or `ASK`, and reply.
-
-    A request without arguments only checks for room.
-    """
+    """Perform a peer's request for `DELIVERY` or `ASK`, and reply."""
     context = request.context if request.__class__ is TracedRequest else ""
-    match request.args:
-        case (_,) | (_, _) if request.handler == ASK[1]:
-            reason = _enqueue(process, None, request.args, context, limits_backlog=False)
-        case ((str(), str(), str()) as handler, tuple(arguments)):
-            reason = _enqueue(process, handler, arguments, context)
-        case (None, (_,) | (_, _) as arguments):
-            reason = _enqueue(process, None, tuple(arguments), context)
-        case () if not process.alive:
-            reason = NOPROC.text
-        case ():
-            reason = OVERLOADED if process.unread >= MAX_BACKLOG else None
-        case _:
-            reason = "refused: malformed delivery"
+    if request.handler == ASK[1] and len(request.args) in (1, 2):
+        reason = _enqueue(process, None, request.args, context, limits_backlog=False)
+    else:
+        reason = accept_delivery(process, request.args, context)
     connection.send(CallReply(request.request, reason is None, None, text_to_wire(reason or "")), 0)
+
+
+def accept_delivery(process: Process, fields: tuple[Any, ...], context: str) -> str | None:
+    """Perform a `DELIVERY`, or check for room if it has no `fields`. Return None or a refusal."""
+    match fields:
+        case ((str(), str(), str()) as handler, tuple(arguments)):
+            return _enqueue(process, handler, arguments, context)
+        case (None, (_,) | (_, _) as arguments):
+            return _enqueue(process, None, tuple(arguments), context)
+        case () if not process.alive:
+            return NOPROC.text
+        case ():
+            return OVERLOADED if process.unread >= MAX_BACKLOG else None
+    return "refused: malformed delivery"
 
 
 def is_alive(me: Process, pid: Pid) -> Generator[Any, Any, bool]:

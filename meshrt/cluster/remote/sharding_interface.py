@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import TYPE_CHECKING, Final, Protocol
+from collections.abc import Callable, Generator
+from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from meshrt.process.core.run_state import RunLocal
 
@@ -14,6 +14,8 @@ if TYPE_CHECKING:
     from meshrt.cluster.state.session import Session
     from meshrt.cluster.wire.connection import Connection
     from meshrt.cluster.wire.messages import CallReply, Request, ShardMessage
+    from meshrt.process.core.pid import Pid
+    from meshrt.process.core.process import Process
 
 
 class Sharding(Protocol):
@@ -47,6 +49,21 @@ class Sharding(Protocol):
     def node_stopping(self) -> None:
         """Handle the stop of the node. It closes its connections afterwards."""
 
+
+class Keys(Protocol):
+    """A sharded service, as a gateway uses it for its clients."""
+
+    name: str
+
+    def key_pid(self, key: str | int, handler: tuple[str, str, str]) -> Pid:
+        """Return the target of a request. Raises ValueError if the build lacks it."""
+
+    def keys(self, me: Process, timeout: int) -> Generator[Any, Any, object]:
+        """Return the list of the running keys within `timeout` milliseconds for each host."""
+
+
+KEYS_OF: Final[dict[str, Keys]] = {}
+"""The sharded services by stored name."""
 
 SHARDING: Final[RunLocal[Sharding]] = RunLocal()
 """The sharded services of the running program, if it has any."""

@@ -8,17 +8,27 @@ Room_join = Room.call("join", Room_on_join, "(String) -> Bool")    # Room.join("
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
+from dataclasses import dataclass
 from typing import Any
 
+from meshrt.cluster.clients.client.current import current_client, is_client
+from meshrt.cluster.clients.client.isolation import require_local_keys
+from meshrt.cluster.clients.client.pids import RoutedPid, ask, decode_reply
 from meshrt.cluster.node.api import program_node
-from meshrt.cluster.remote.sharding_interface import ON_NODE_START, SHARDING
+from meshrt.cluster.remote.service_requests import DELIVERY
+from meshrt.cluster.remote.sharding_interface import KEYS_OF, ON_NODE_START, SHARDING
 from meshrt.cluster.sharding.driver import Driver
 from meshrt.cluster.sharding.key_monitors import KeyMonitor
 from meshrt.cluster.sharding.protocol.ownership import Key
+from meshrt.cluster.sharding.protocol.slots import DELIVER, HandlerName
+from meshrt.cluster.sharding.router import checked_shard
 from meshrt.cluster.sharding.services import SERVICES, Sharded
-from meshrt.process.behaviours.service import CALL_TIMEOUT
+from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.process.behaviours.service import CALL_TIMEOUT, Service
 from meshrt.process.behaviours.service_receive import ReceivingService
+from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process, current
+from meshrt.values import Panic
 from meshrt.values.collections.list import List
 
 
@@ -26,6 +36,7 @@ def program_driver() -> Driver:
     """Return the driver of the running program, creating it on first use."""
     driver = SHARDING.value
     if driver is None:
+        require_local_keys()
         node = program_node()
         driver = SHARDING.value = Driver(node)
         driver.configure()
@@ -34,7 +45,25 @@ def program_driver() -> Driver:
     return driver  # type: ignore[return-value]
 
 
-ON_NODE_START.append(program_driver)
+ON_NODE_START.append(lambda: program_driver() if SERVICES else None)
+
+
+@dataclass(frozen=True, slots=True)
+class KeyPid(Pid):
+    """A key on a gateway, which routes a client's requests like those of a local process."""
+
+    service: str
+    key: Key
+
+    def call(
+        self, me: Any, handler: HandlerName, arguments: tuple[Any, ...], ms: int | None
+    ) -> Generator[Any, Any, tuple[Any, str | None]]:
+        name = (self.service, DELIVER, "") if handler == DELIVERY else handler
+        try:
+            reply = yield from program_driver().router.call(me, self.key, name, arguments, ms)
+        except CallFailed as failure:
+            return None, failure.reason
+        return reply, None
 
 
 class ShardedService(ReceivingService):
@@ -59,6 +88,7 @@ class ShardedService(ReceivingService):
         self.key_type = key_type
         types = f"{state_type};{message_type}"
         SERVICES[self.stored_name] = Sharded(self, init, key_type, types, idle, role)
+        KEYS_OF[self.stored_name] = self
         if SHARDING.value is not None:
             SHARDING.value.configure()
 
@@ -68,6 +98,8 @@ class ShardedService(ReceivingService):
         handler = self.handlers[name]
 
         def client(me: Process, key: Key, *values: Any) -> Generator[Any, Any, Any]:
+            if is_client():
+                return call_within(me, CALL_TIMEOUT, client, key, *values)
             return program_driver().router.call(me, key, handler.full_name, values, CALL_TIMEOUT)
 
         client.handler = handler  # type: ignore[attr-defined]
@@ -79,19 +111,39 @@ class ShardedService(ReceivingService):
         handler = self.handlers[name]
 
         def client(key: Key, *values: Any) -> None:
-            program_driver().router.cast(key, handler.full_name, values)
+            if is_client():
+                _routed(self, key).cast(handler.full_name, values)
+            else:
+                program_driver().router.cast(key, handler.full_name, values)
 
+        client.handler = handler  # type: ignore[attr-defined]
         return client
 
-    def keys(self, me: Process) -> Generator[Any, Any, List]:
+    def keys(self, me: Process, timeout: int | None = None) -> Generator[Any, Any, List]:
         """Return the keys that run in the cluster, sorted. Panics if a host does not answer."""
-        return List.adopt(sorted((yield from program_driver().router.keys(me, self.stored_name))))
+        name, ms = self.stored_name, CALL_TIMEOUT if timeout is None else timeout
+        if (client := current_client()) is None:
+            return List.adopt(sorted((yield from program_driver().router.keys(me, name, ms))))
+        keys: List = decode_reply((yield from ask(me, client, "service.keys", (name,), ms / 1000)))
+        return keys
+
+    def key_pid(self, key: Key, handler: HandlerName) -> KeyPid:
+        """Return the target of a client's request. Raises ValueError if this build rejects it."""
+        sharded, found = SERVICES[self.stored_name], self.handlers.get(handler[1])
+        # This also excludes the stop handler and the queries of the protocol.
+        if found is None or found.full_name != handler:
+            raise ValueError(f"{sharded.name} has no handler {handler[1]}{handler[2]} on the node")
+        if not sharded.is_key(key):
+            raise ValueError(f"the keys of {sharded.name} have the type {sharded.key_type}")
+        return KeyPid(self.stored_name, key)
 
     def monitor(self, key: Key, message: object) -> int:
         """Start `key`, and send the caller `message` once it stops or loses its state.
 
         Returns the reference for `Process.demonitor`.
         """
+        if is_client():
+            raise Panic("a client cannot monitor a key. Do that in a service on a node")
         router = program_driver().router
         return current().watch(KeyMonitor(router, self.stored_name, key, 0, starts=True), message)
 
@@ -100,4 +152,25 @@ def call_within(
     me: Process, ms: int | None, client: Any, key: Key, *arguments: Any
 ) -> Generator[Any, Any, Any]:
     """Perform the call of the client function `client` with a timeout of `ms` milliseconds."""
-    return program_driver().router.call(me, key, client.handler.full_name, arguments, ms)
+    handler = client.handler
+    if is_client():
+        return _routed(handler.service, key).request(me, handler.full_name, arguments, ms)
+    return program_driver().router.call(me, key, handler.full_name, arguments, ms)
+
+
+def request_key(
+    me: Process, client: Any, key: Key, *arguments: Any, timeout: int | None = None
+) -> Generator[Any, Any, Any]:
+    """Perform a call or a cast for Python code, which also learns of a cast that fails."""
+    handler, ms = client.handler, CALL_TIMEOUT if timeout is None else timeout
+    if handler.replies:
+        return (yield from call_within(me, ms, client, key, *arguments))
+    if is_client():
+        pid = _routed(handler.service, key)
+        return (yield from pid.deliver(me, handler.full_name, arguments, ms))
+    return client(key, *arguments)
+
+
+def _routed(service: Service, key: Key) -> RoutedPid:
+    checked_shard(key)
+    return RoutedPid(f"{service.name.removeprefix('Main.')}({key})", key)

@@ -13,11 +13,12 @@ from time import monotonic, time_ns
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.cluster.remote.rpc_server import Caller
+from meshrt.cluster.remote.service_requests import accept_delivery
 from meshrt.cluster.sharding import migration
 from meshrt.cluster.sharding.protocol.agreement import Agreement
 from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key
 from meshrt.cluster.sharding.protocol.region import Instance, Loss, Region
-from meshrt.cluster.sharding.protocol.slots import FIND, MESSAGE, START, Entry, Snapshot
+from meshrt.cluster.sharding.protocol.slots import DELIVER, FIND, MESSAGE, START, Entry, Snapshot
 from meshrt.cluster.sharding.router import Router
 from meshrt.cluster.sharding.services import Sharded
 from meshrt.cluster.terms.codec import UnknownType, Unsendable
@@ -260,6 +261,12 @@ class Instances:
             migration.redeliver(process, entry)
         elif name in (FIND, START):
             self._caller(entry, process.number).reply((process, instance.id))
+        elif name == DELIVER:
+            instance.is_used = True
+            if (reason := accept_delivery(process, entry.arguments, entry.context)) is None:
+                self._caller(entry, process.number).reply(None)
+            else:
+                self.refuse(entry, reason)
         else:
             instance.is_used = True
             handler = instance.service.handlers.get(name)

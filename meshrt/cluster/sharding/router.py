@@ -18,7 +18,7 @@ from meshrt.cluster.sharding.protocol.region import Region
 from meshrt.cluster.sharding.protocol.slots import KEYS, Entry, HandlerName
 from meshrt.cluster.wire.messages import CallReply, CancelCall, Request
 from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
-from meshrt.process.behaviours.service import CALL_TIMEOUT, record_timeout
+from meshrt.process.behaviours.service import record_timeout
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
@@ -116,8 +116,8 @@ class Router:
         sender = running.number if running.__class__ is Process else 0
         self._send(region, shard, owner, key, name, arguments, 0, sender)
 
-    def keys(self, me: Process, service: str) -> Generator[Any, Any, set[Key]]:
-        """Return the keys of a service on this node and on all of its hosts."""
+    def keys(self, me: Process, service: str, ms: int) -> Generator[Any, Any, set[Key]]:
+        """Return the keys of a service on this node and on its hosts. Each has `ms` to answer."""
         region, agreement = self.regions[service], self._agreement
         keys: set[Key] = set()
         # A moving key can be missing in the answers of both nodes, so ask again after a move.
@@ -126,7 +126,7 @@ class Router:
             keys.update(region.keys())
             for host in region.table.owners.hosts:
                 if host.name in agreement.peers:
-                    query = self.call(me, 0, (service, KEYS, ""), (), CALL_TIMEOUT, host.name)
+                    query = self.call(me, 0, (service, KEYS, ""), (), ms, host.name)
                     try:
                         keys.update((yield from query))
                     except CallFailed as failure:

@@ -72,6 +72,7 @@ class CallFailed(CallPanic):
     """
 
     def __init__(self, reason: str) -> None:
+        self.reason = reason
         kind, colon, text = reason.partition(": ")
         self.kind = kind if kind in _KINDS else "exit"
         self.text = text if colon and kind in _KINDS else str(reason)

@@ -96,7 +96,7 @@ def _service_request(client: Any, pid: Any, timeout: int | timedelta | None) -> 
 
 
 def entity_request(client: Callable[..., Any], **options: object) -> Suspending:
-    """Return the client function of an entity as a function value, with its options applied.
+    """Return a request to an entity or a key as a function value, with its options applied.
 
     `id` is a string, and `timeout` and `after` are milliseconds or a `timedelta`. None selects the
     default. Raises `Mismatch`, which is a TypeError, for any other value.

@@ -29,6 +29,8 @@ PROCESS_WIDE = {
     "cluster.admin.admin_server": {"SESSION_HANDLERS"},
     "cluster.clients.gateway.operations": {"FOR_TOKENS", "OPERATIONS"},
     "cluster.clients.gateway.permissions": {"CATALOGUES"},
+    "cluster.remote.sharding_interface": {"KEYS_OF", "ON_NODE_START"},
+    "cluster.sharding.services": {"SERVICES"},
     "cluster.wire.messages": {"MESSAGES"},
     "process.observe.health": {"BUILT_IN"},
     "process.observe.metrics": {"REGISTRY"},

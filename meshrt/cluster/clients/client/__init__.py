@@ -9,7 +9,7 @@
     background     the thread that runs the driver of a Python program
     pids           the pids of the cluster in a client, and requests to services
     groups         subscriptions and publications through the gateway
-    isolation      the detection of a Python program that has forgotten to connect
+    isolation      the detection of a program that has forgotten to connect
     event_buffer   the unread messages of a subscription
 
 `meshrt.cluster.clients.gateway` is the other end.

@@ -1,4 +1,4 @@
-"""Detection of a Python program that uses a name or a group, but has forgotten to connect.
+"""Detection of a program that uses a name, a group or a key, but has forgotten to connect.
 
 Names and groups also work among the processes of one program. A program is therefore *isolated*
 only if nothing suggests that it has chosen this: it is neither a client nor a node, has no store,
@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from meshrt.cluster.clients.client.current import is_client
+from meshrt.cluster.clients.client.current import IS_SERVER, is_client, may_become_client
 from meshrt.process.core.entity_runtime import is_node_or_host
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.run_state import RunLocal, per_run
@@ -50,4 +50,25 @@ def reject_if_isolated(problem: str, caller: Process | None = None) -> None:
             f"{problem}, because this Python program is not connected to a cluster and runs no "
             f'processes. Call `meshrt.python.connect("host:4370")` or set {CONNECT}. To use only '
             "local processes, start them first, or use `with meshrt.python.running():`"
+        )
+
+
+def require_local_keys() -> None:
+    """Panic if the keys of sharded services would run in a program that may be meant as a client.
+
+    Running processes are no evidence here, because a misplaced key causes no other error.
+    """
+    if IS_LOCAL.value or IS_SERVER.value or TEST_MODE.is_active or is_node_or_host():
+        return
+    if RUN_MODE.is_hosted and not (RUN_MODE.is_standalone or STORE.is_set()):
+        raise NoStorePanic(
+            "this Python program is not connected to a cluster. To use the cluster's sharded "
+            f'services, call `meshrt.python.connect("host:4370")` or set {CONNECT}. To run their '
+            "keys in this program, use `with meshrt.python.running():`"
+        )
+    if may_become_client() or (RUN_MODE.is_standalone and CONNECT.is_set()):
+        raise NoStorePanic(
+            f"this program has code that starts a client, or {CONNECT} is set, so it does not run "
+            "the keys of sharded services by default. Call `Node.start_client_from_env()` or "
+            "`Node.start_from_env()` first"
         )

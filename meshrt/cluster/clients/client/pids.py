@@ -40,14 +40,16 @@ class RoutedPid(Pid):
     """A process of the cluster, as a client sees it, or whichever process has a global name.
 
     A name is resolved for each request. It also works in a program that is not a client.
+    With `key`, it is a key of a sharded service in a client, and `target` only describes it.
     """
 
-    __slots__ = ("target",)
+    __slots__ = ("key", "target")
 
     is_routed = True
 
-    def __init__(self, target: PidTriple | str) -> None:
+    def __init__(self, target: PidTriple | str, key: str | int | None = None) -> None:
         self.target = target
+        self.key = key
 
     def __str__(self) -> str:
         target = self.target
@@ -129,11 +131,8 @@ class RoutedPid(Pid):
         return self.target
 
     def _fields(self, handler: HandlerName | None, arguments: tuple[Any, ...]) -> tuple[Any, ...]:
-        return (
-            encode(self.target if isinstance(self.target, str) else self),
-            handler,
-            encode(arguments),
-        )
+        target = self.target if isinstance(self.target, str) else self
+        return encode(target) if self.key is None else self.key, handler, encode(arguments)
 
     def call(
         self, me: Pid, handler: HandlerName, arguments: tuple[Any, ...], ms: int | None

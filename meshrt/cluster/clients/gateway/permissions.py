@@ -38,7 +38,7 @@ class Action(NamedTuple):
     """An operation on a definition, with their stored names.
 
     Attributes:
-        kind: `entity`, `service`, `workflow` or `group`.
+        kind: `entity`, `keys`, `service`, `service keys`, `workflow` or `group`.
     """
 
     kind: str

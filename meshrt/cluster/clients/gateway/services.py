@@ -21,12 +21,13 @@ from meshrt.cluster.clients.gateway.permissions import (
 )
 from meshrt.cluster.remote import service_requests
 from meshrt.cluster.remote.sending import unsendable_message
+from meshrt.cluster.remote.sharding_interface import KEYS_OF, Keys
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire.messages import ClientEvent, ClientRequest
 from meshrt.cluster.wire.statuses import INCOMPATIBLE, MATCH_BUILDS, PANICKED
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.group_relay import relay
-from meshrt.process.behaviours.service import HANDLER_NAMES
+from meshrt.process.behaviours.service import CALL_TIMEOUT, HANDLER_NAMES
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
@@ -51,6 +52,8 @@ def _definitions() -> Iterator[Definition]:
         # The runtime's own services are in no module.
         if "." in name:
             services.setdefault(name, {})[source_name] = Action("service", stored_name, handler)
+    for stored_name, sharded in KEYS_OF.items():
+        services.setdefault(sharded.name, {})["keys"] = Action("service keys", stored_name, "")
     yield from map(Definition._make, services.items())
     yield Definition("Group", {"subscribe": _SUBSCRIBE, "publish": _PUBLISH})
 
@@ -76,22 +79,52 @@ def _cast(me: Process, connection: Connection, request: ClientRequest) -> Steps:
     yield from _reporting(steps)
 
 
+@operation("service.keys", for_tokens=True)
+def _keys(me: Process, connection: Connection, request: ClientRequest) -> Steps:
+    """Take the stored name of a sharded service, and return its running keys."""
+    match request.args:
+        case (str(service),):
+            yield from authorize(me, connection, Action("service keys", service, ""))
+            steps = _sharded(service).keys(me, request.timeout_ms or CALL_TIMEOUT)
+            return _encode((yield from _reporting(steps)))
+    raise malformed(request)
+
+
+def _sharded(service: str) -> Keys:
+    if service not in KEYS_OF:
+        raise _incompatible(f"the node has no sharded service {service}")
+    return KEYS_OF[service]
+
+
+def _incompatible(text: str) -> RequestFailed:
+    return RequestFailed(INCOMPATIBLE, service_requests.incompatible(text).text)
+
+
 def _service_request(
     me: Process, connection: Connection, request: ClientRequest
 ) -> Generator[Any, Any, tuple[Pid | str, service_requests.HandlerName | None, tuple[Any, ...]]]:
     match request.args:
         case (bytes(target), (str(), str(), str()) | None as handler, bytes(data)):
-            pass
+            is_pid = not _is_name(target)
+        case (str() | int() as target, (str(), str(), str()) as handler, bytes(data)):
+            is_pid = False
         case _:
             raise malformed(request)
     if (claims := connection.peer.claims) is not None:
-        if handler is None or not _is_name(target):
+        if handler is None or is_pid:
             raise needs_cookie(claims, "send to a pid, or send a message without a handler")
         service, name, signature = handler
         yield from authorize(
             me, connection, Action("service", service, name), Value(data, signature)
         )
-    receiver, arguments = _decode(request, target), _decode(request, data)
+    if handler is None or isinstance(target, bytes):
+        receiver = _decode(request, target)
+    else:
+        try:
+            receiver = _sharded(handler[0]).key_pid(target, handler)
+        except ValueError as error:
+            raise _incompatible(str(error)) from None
+    arguments = _decode(request, data)
     if not isinstance(receiver, Pid | str) or arguments.__class__ is not tuple:
         raise malformed(request)
     if handler is None and len(arguments) not in (1, 2):
@@ -204,8 +237,7 @@ def _decode(request: ClientRequest, data: bytes) -> Any:
     try:
         return _node().client_terms.decode(data)
     except UnknownType as error:
-        failure = service_requests.incompatible(f"the node does not know the type {error.name}")
-        raise RequestFailed(INCOMPATIBLE, failure.text) from None
+        raise _incompatible(f"the node does not know the type {error.name}") from None
     except ProtocolError:
         raise malformed(request) from None
 

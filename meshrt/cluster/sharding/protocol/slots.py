@@ -23,6 +23,9 @@ FIND: Final = "(find)"
 START: Final = "(start)"
 """The same as `FIND`, but it starts the key."""
 
+DELIVER: Final = "(deliver)"
+"""The handler name of a client's cast, whose reply confirms that it is in the mailbox."""
+
 KEYS: Final = "(keys)"
 """The handler name of a query for the keys of a node."""
 

@@ -1,0 +1,54 @@
+@sharded service Room do
+  fn init(_name :: String) -> List<Int> = []
+
+  cast Put(number :: Int) do |numbers|
+    List.append(numbers, number)
+  end
+
+  call Add(number :: Int) :: Int do |numbers|
+    (List.append(numbers, number), List.length(numbers) + 1)
+  end
+
+  call Read() :: List<Int> do |numbers|
+    (numbers, numbers)
+  end
+
+  call Host() :: String do |numbers|
+    (numbers, Node.self())
+  end
+
+  call Divide(divisor :: Int) :: Int do |numbers|
+    (numbers, 1 / divisor)
+  end
+
+  call Hold(key :: Int, timeout :: Int) :: Int do |numbers|
+    println("holding ${key}")
+    Timer.sleep(timeout)
+    (numbers, key)
+  end
+
+  call Scale() :: Fun(Int) -> Int do |numbers|
+    (numbers, fn number -> number * List.length(numbers) end)
+  end
+end
+
+@sharded service Seat do
+  fn init(number :: Int) = number
+
+  call Number() :: Int do |number|
+    (number, number)
+  end
+end
+
+@sharded(role: "absent") service Attic do
+  fn init(_name :: String) = 0
+
+  cast Store(count :: Int) do |total|
+    total + count
+  end
+end
+
+fn main() do
+  Node.start_from_env().unwrap()
+  println("ready ${Node.self()}")
+end
