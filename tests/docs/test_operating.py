@@ -75,6 +75,9 @@ def test_promtool_accepts_the_configuration_and_the_rules(tmp_path: Path) -> Non
 # must raise the alert and on a node that must not.
 ALERTS = [
     ("NodeNotReady", "mesh_ready", "", "1x5 0x5", "1x9 0"),
+    ("ShardingStalled", "mesh_sharded_awaited", 'peer="b"', "1x10", "_x9 1 1"),
+    ("ShardedRequestsWaiting", "mesh_sharded_waiting_requests", "", "5x10", "0x9 5"),
+    ("ShardedStatesLost", "mesh_sharded_lost_states_total", 'reason="link"', "0x9 1", "3x10"),
     ("StoreUnavailable", "mesh_store_last_commit_age_seconds", "", "0x9 20", "0.2x9 4"),
     ("StoreErrors", "mesh_store_errors_total", 'operation="commit"', "0+1x10", "0x7 3x2"),
     ("StoreClockOffset", "mesh_store_clock_offset_seconds", "", "-30x10", "0.1x10"),

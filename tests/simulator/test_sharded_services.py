@@ -26,7 +26,7 @@ def test_resources_move_with_a_key() -> None:
 def test_each_lost_state_is_logged_with_its_reason() -> None:
     trace = trace_of("with a link or with a large state")
     assert "Cell(1) loses its state, because its process has a link" in trace
-    assert "Blob('large') loses its state, because it cannot be sent" in trace
+    assert 'Blob("large") loses its state, because it cannot be sent' in trace
     trace = trace_of("never finishes its handler")
     assert "Cell: 1 key loses its state, because the move did not finish" in trace
 

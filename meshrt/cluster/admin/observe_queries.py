@@ -14,6 +14,7 @@ from heapq import nlargest
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any, Final
 
+from meshrt.process.behaviours.definitions import key_title
 from meshrt.process.core.process import NAMES, PROCESSES, Process
 from meshrt.process.observe.collection import collect
 from meshrt.process.observe.memory import Meter
@@ -53,7 +54,8 @@ async def handle_query(
 
     def names(process: Process) -> list[str]:
         registered = list(dict.fromkeys([*NAMES.of(process), *cluster.names_of(process.number)]))
-        return [*registered, title] if (title := PROVIDERS.title_of(process)) else registered
+        title = key_title(process) or PROVIDERS.title_of(process)
+        return [*registered, title] if title else registered
 
     match subject, *arguments:
         case "processes", "definitions", int():

@@ -7,6 +7,8 @@
     migration     the state and the resources of a process, as a value that can be sent
     instances     the processes of the keys on this node
     transfer      slots as messages, and the flow control of a move
+    metrics       the figures of a scrape
+    spans         the spans of calls, and the trace context of requests
     driver        the events of the node, and the graceful stop
     definition    the interface for generated code
 

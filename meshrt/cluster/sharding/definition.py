@@ -19,6 +19,7 @@ from meshrt.cluster.remote.service_requests import DELIVERY
 from meshrt.cluster.remote.sharding_interface import KEYS_OF, ON_NODE_START, SHARDING
 from meshrt.cluster.sharding.driver import Driver
 from meshrt.cluster.sharding.key_monitors import KeyMonitor
+from meshrt.cluster.sharding.metrics import samples
 from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.protocol.slots import DELIVER, HandlerName
 from meshrt.cluster.sharding.router import checked_shard
@@ -28,6 +29,7 @@ from meshrt.process.behaviours.service import CALL_TIMEOUT, Service
 from meshrt.process.behaviours.service_receive import ReceivingService
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process, current
+from meshrt.process.observe.runtime_metrics import collector
 from meshrt.values import Panic
 from meshrt.values.collections.list import List
 
@@ -46,6 +48,7 @@ def program_driver() -> Driver:
 
 
 ON_NODE_START.append(lambda: program_driver() if SERVICES else None)
+collector(samples)
 
 
 @dataclass(frozen=True, slots=True)

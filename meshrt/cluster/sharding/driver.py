@@ -6,7 +6,7 @@ the agreement has no peers, and all shards are open.
 
 from __future__ import annotations
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from math import inf
 from time import monotonic
 from typing import TYPE_CHECKING, Final
@@ -27,7 +27,9 @@ from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire import messages as wire
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.observe.health import Readiness
+from meshrt.process.observe.runtime_metrics import SHARDED_MOVES, SHARDED_ROUNDS
 from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.collections.list import List
 
 if TYPE_CHECKING:
@@ -46,12 +48,27 @@ _FIRST_CHECK, _LAST_CHECK = 0.01, 0.5
 _LAST_MOVE: Final = 1.0
 
 
+@dataclass(slots=True)
+class Parts:
+    """The classes of a driver's parts. Tracing and the simulator substitute subclasses."""
+
+    router: type[Router] = Router
+    host: type[Instances] = Instances
+
+
+PARTS: Final = Parts()
+if is_tracing():
+    from meshrt.cluster.sharding.spans import TracedRouter
+
+    PARTS.router = TracedRouter
+
+
 class Driver:
     """The sharded services of the running program. `hosts` has their keys, by stored name."""
 
     def __init__(self, node: Node) -> None:
         self.agreement = Agreement(self, node.cluster.name)
-        self.router = Router(node, self.agreement)
+        self.router = PARTS.router(node, self.agreement)
         self.on_reply = self.router.on_reply
         self.hosts: dict[str, Instances] = {}
         self._node = node
@@ -79,7 +96,7 @@ class Driver:
         for name, sharded in SERVICES.items():
             host = self.hosts.get(name)
             if host is None or host.sharded.identity != sharded.identity:
-                host = Instances(node, agreement, self.router, sharded, self._on_exit)
+                host = PARTS.host(node, agreement, self.router, sharded, self._on_exit)
             host.sharded = sharded
             self.hosts[name], self.router.regions[name] = host, host.region
             if not cluster.is_started or sharded.role in ("", *cluster.settings.roles):
@@ -192,12 +209,15 @@ class Driver:
                     self._transfers[name].on_requests(host, key, message)
                 case wire.ShardSlot():
                     host.region.on_slot(name, key, self._transfers[name].on_slot(key, message))
+                    if message.data:
+                        SHARDED_MOVES.add((host.sharded.service.name, "in"))
         self._schedule()
 
     # -------------------------------------------------------------------- events of the agreement
 
     def round_started(self, marker: wire.ShardView) -> None:
         """Send `marker` on all connections."""
+        SHARDED_ROUNDS.add()
         for connection in self._sessions:
             connection.send(marker)
         for host in self.hosts.values():

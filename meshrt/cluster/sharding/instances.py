@@ -26,6 +26,7 @@ from meshrt.cluster.terms.primitives import ProtocolError, describe_unknown
 from meshrt.cluster.wire.peer_log import Reporter
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import STOP, Request, Server, StopHandler, accept, serve
+from meshrt.process.core.dead_letters import DEAD_LETTERS
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal, Reason
 from meshrt.process.core.scheduler import scheduler
@@ -94,6 +95,10 @@ class KeyServer(Server):
         self.data: bytes | None = None
         self.mailbox: list[Entry] | None = None
 
+    @property
+    def title(self) -> str:
+        return self.host.sharded.title(self.key)
+
     def move(self) -> None:
         """Exit with a snapshot of the state, after the current handler."""
         self.process.send_first(Request(self.host.move_handler, (), None))
@@ -120,10 +125,12 @@ class KeyServer(Server):
                 self.mailbox.append(migration.message_entry(message))
             elif not isinstance(handler := message.handler, StopHandler):
                 arguments = message.arguments[handler.hidden :]
-                entry = Entry(0, "", 0, 0, handler.full_name, arguments)
+                context = handler.record_requeue(message.arguments)
+                entry = Entry(0, "", 0, 0, handler.full_name, arguments, context)
                 if isinstance(caller := getattr(message, "client", None), _KeyCaller):
                     entry = caller.entry
                     entry.round = 0
+                    entry.context = context or entry.context
                     if message not in self.requests:
                         entry.request = 0
                     message.abandon()
@@ -238,7 +245,7 @@ class Instances:
     def state_lost(self, key: Key, loss: Loss, detail: str = "") -> None:
         """Count and log that the state of `key` is discarded."""
         self.losses[loss] += 1
-        text = f"{self.sharded.name}({key!r:.80}) loses its state, because {_LOSSES[loss]}"
+        text = f"{self.sharded.title(key)} loses its state, because {_LOSSES[loss]}"
         self._report(f"{text}: {detail}" if detail else text)
 
     def report_remaining(self, loss: Loss) -> None:
@@ -284,6 +291,7 @@ class Instances:
         if entry.request:
             self._caller(entry, 0).fail(reason)
         else:
+            DEAD_LETTERS["key_refused"] += 1
             name = entry.handler[1]
             subject = "message" if name == MESSAGE else f"request `{name}`"
             self._report(f"{self.sharded.name}: {subject} dropped: {CallFailed(reason).text}")

@@ -12,6 +12,7 @@ from functools import partial
 from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.protocol.slots import FIND, START
 from meshrt.cluster.sharding.router import PendingCall, Router, checked_shard
+from meshrt.cluster.sharding.services import SERVICES
 from meshrt.cluster.wire.messages import CallReply
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process
@@ -43,7 +44,7 @@ class KeyMonitor(Pid):
         self._address: ReplyAddress | None = None
 
     def __str__(self) -> str:
-        return f"{self.service.removeprefix('Main.')}({self.key})"
+        return SERVICES[self.service].title(self.key)
 
     def monitor(self, ref: int, watcher: Pid) -> None:
         assert isinstance(watcher, Process)

@@ -16,7 +16,7 @@ from meshrt.cluster.remote.sending import unsendable_message
 from meshrt.cluster.sharding.protocol.ownership import Key, shard_of
 from meshrt.cluster.sharding.protocol.region import Region
 from meshrt.cluster.sharding.protocol.slots import KEYS, Entry, HandlerName
-from meshrt.cluster.wire.messages import CallReply, CancelCall, Request
+from meshrt.cluster.wire.messages import CallReply, CancelCall, Request, TracedRequest
 from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
 from meshrt.process.behaviours.service import record_timeout
 from meshrt.process.core.process import Process
@@ -61,6 +61,8 @@ class Router:
         regions: The region of each service, by stored name.
         connections: The connection to each node that has got this node's marker.
     """
+
+    is_traced = False
 
     def __init__(self, node: Node, agreement: Agreement) -> None:
         self.regions: dict[str, Region] = {}
@@ -177,16 +179,24 @@ class Router:
     ) -> None:
         agreement = self._agreement
         agreement.is_new = False
+        context = self._context(owner) if self.is_traced else ""
         if not owner:
-            region.deliver(key, shard, Entry(agreement.round, "", 0, number, name, arguments))
+            entry = Entry(agreement.round, "", 0, number, name, arguments, context)
+            region.deliver(key, shard, entry)
             return
         service, handler, types = name
         try:
             request = Request(number, sender, 0, 0, service, handler, types, (key, *arguments))
+            if context:
+                request = TracedRequest(number, sender, 0, 0, *name, request.args, context)
             self.connections[owner].send(request)
         except Exception as error:
             self._calls.pop(number, None)
             raise Panic(unsendable_message(error)) from None
+
+    def _context(self, owner: str) -> str:
+        """Return the trace context of the running process for a request to `owner`, or ""."""
+        return ""
 
     def cancel(self, call: PendingCall) -> None:
         """Stop waiting for the reply to `call`, and end its reply address if it has one."""

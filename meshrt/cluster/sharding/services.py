@@ -8,6 +8,7 @@ from typing import Any, Final
 
 from meshrt.process.behaviours.service import Service
 from meshrt.process.core.process import Process
+from meshrt.process.observe.value_preview import preview
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,6 +39,10 @@ class Sharded:
     def identity(self) -> str:
         """The name of the service in a view. Builds with different key types share no keys."""
         return f"{self.service.stored_name}({self.key_type})"
+
+    def title(self, key: object) -> str:
+        """Return the name of a key for messages, such as `Room("red")`."""
+        return f"{self.name}({preview([key])})"
 
     def is_key(self, value: object) -> bool:
         """Return whether a peer's value has the type of the keys."""

@@ -18,6 +18,7 @@ from meshrt.cluster.sharding.protocol.slots import Entry, Slot, Snapshot
 from meshrt.cluster.terms.codec import MAX_ARRAY, UnknownType, Unsendable
 from meshrt.cluster.terms.primitives import ProtocolError, describe_unknown
 from meshrt.cluster.wire.messages import MAX_MESSAGE, ShardRequests, ShardSlot, WaitingRequest
+from meshrt.process.observe.runtime_metrics import SHARDED_MOVES
 
 if TYPE_CHECKING:
     from meshrt.cluster.node.driver import Node
@@ -66,6 +67,8 @@ class Transfer:
                 service, key, snapshot.id, snapshot.born, snapshot.side, snapshot.data
             )
         self._connection.send(message)
+        if message.data:
+            SHARDED_MOVES.add((host.sharded.service.name, "out"))
         self._credit -= 64 + len(message.data or b"")
 
     def _batches(self, host: Instances, slot: Slot) -> Iterator[list[WaitingRequest]]:

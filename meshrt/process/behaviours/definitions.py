@@ -42,6 +42,12 @@ def qualified_definition(process: Process) -> str:
     return _qualified_name(*definition(process))
 
 
+def key_title(process: object) -> str:
+    """Return the service and the key of a process, such as `Room("red")`, or "" if it has none."""
+    role = getattr(process, "role", None)
+    return role.title if isinstance(role, Server) else ""
+
+
 def crashed_definition(failure: BaseException) -> str:
     """Return the qualified definition in which `failure` was raised, or "" if there is none.
 

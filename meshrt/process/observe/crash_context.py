@@ -11,6 +11,7 @@ from functools import partial
 from types import TracebackType
 from typing import Any, Final, NamedTuple
 
+from meshrt.process.behaviours.definitions import key_title
 from meshrt.process.behaviours.service import Request, serve
 from meshrt.process.behaviours.supervisor import supervisor_state
 from meshrt.process.core.process import NAMES, TIMEOUT, Process
@@ -50,7 +51,8 @@ def describe(failure: BaseException, with_values: bool) -> tuple[Context, Contex
     """
     process = scheduler.running if isinstance(scheduler.running, Process) else None
     activity = _entity_turn(failure) or _service(failure) or _actor(failure)
-    process_labels, supervisor = [PROVIDERS.title_of(process) or activity.definition], ""
+    work = f"service {key}" if (key := key_title(process)) else PROVIDERS.title_of(process)
+    process_labels, supervisor = [work or activity.definition], ""
     if process is not None:
         names = ", ".join(NAMES.of(process))
         process_labels.insert(0, f"{process} ({names})" if names else str(process))

@@ -1,4 +1,4 @@
-"""The fields `pid` and `process` of log records."""
+"""The fields `pid`, `process` and `process_key` of log records."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from threading import get_ident
 from typing import Final
 
 from meshrt.process.behaviours.definitions import definition
+from meshrt.process.behaviours.service import Server
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
@@ -27,4 +28,7 @@ def _running_process() -> dict[str, str]:
     if _last.value is None or _last.value[0] != process.number or not _last.value[1]:
         _last.value = process.number, definition(process)[1]
     name = "main" if process is scheduler.main else _last.value[1]
-    return {"pid": str(process), "process": name} if name else {"pid": str(process)}
+    fields = {"pid": str(process), "process": name} if name else {"pid": str(process)}
+    if isinstance(role := process.role, Server) and role.key is not None:
+        fields["process_key"] = str(role.key)
+    return fields

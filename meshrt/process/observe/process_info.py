@@ -8,6 +8,7 @@ from math import inf
 from types import FrameType
 from typing import Any
 
+from meshrt.process.behaviours.definitions import key_title
 from meshrt.process.behaviours.service import Server
 from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.pid import Pid
@@ -37,7 +38,7 @@ def information(pid: Pid) -> list[tuple[str, str]]:
         ("monitors", _listing(pid.monitored_pids)),
         ("watchers", _listing(pid.watchers)),
         ("names", ", ".join(NAMES.of(pid))),
-        ("label", getattr(pid, "label", "")),
+        ("label", getattr(pid, "label", "") or key_title(pid)),
         ("function", function),
         ("file", file),
         ("line", str(line)),

@@ -153,6 +153,25 @@ CLIENTS_DROPPED = _counter(
     "mesh_clients_dropped_total", "Clients disconnected because they were slow, silent or faulty."
 )
 
+SHARDED_KEYS = _gauge("mesh_sharded_keys", "Keys that run on this node.", "definition")
+SHARDED_WAITING = _gauge(
+    "mesh_sharded_waiting_requests", "Requests that wait for a move or a restart.", "definition"
+)
+SHARDED_IN_TRANSIT = _gauge(
+    "mesh_sharded_keys_in_transit", "Keys that a peer has yet to send.", "definition", "peer"
+)
+SHARDED_MOVES = _counter(
+    "mesh_sharded_moves_total", "States of keys received or sent.", "definition", "direction"
+)
+SHARDED_LOSSES = _counter(
+    "mesh_sharded_lost_states_total", "Keys whose state was discarded.", "definition", "reason"
+)
+SHARDED_STATE = _gauge("mesh_sharded_node_state", "1 for this node's state.", "definition", "state")
+SHARDED_LEVEL = _optional_gauge("mesh_sharded_level_ratio", "Part of its share that a host takes.")
+SHARDED_ROUNDS = _counter("mesh_sharded_rounds_total", "Rounds of the agreement on the hosts.")
+SHARDED_SETTLED = _optional_gauge("mesh_sharded_settled", "1 if no round is running or due.")
+SHARDED_AWAITED = _gauge("mesh_sharded_awaited", "1 for a node that delays the round.", "peer")
+
 HTTP_DURATION = _register(
     _RequestHistogram(
         "histogram",

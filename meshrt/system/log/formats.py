@@ -21,7 +21,7 @@ TEXT_CONTEXT: Final = ("workflow", "workflow_run", "workflow_step")
 # The keys of a JSON line that only the runtime may set.
 _RESERVED: Final = frozenset(
     {"time", "level", "message", "logger", "node", "pid", "process", "file", "line"}
-    | {"trace_id", "span_id", "stack", "last_message", "state", *TEXT_CONTEXT}
+    | {"trace_id", "span_id", "stack", "last_message", "state", "process_key", *TEXT_CONTEXT}
 )
 
 # A value that needs no quotes after `name=`.

@@ -143,12 +143,13 @@ class Agreement:
         return ShardView(self.round, self.view, keys, self.is_new)
 
     def awaited_nodes(self) -> list[str]:
-        """Return the peers that have not finished the current round with this node's view."""
-        return sorted(
-            name
-            for name, peer in self.peers.items()
-            if peer.done != self.round or not self._matches(peer)
-        )
+        """Return the peers that lack this node's marker, or else those that have not finished.
+
+        No peer can finish while one has another marker, so only that one is the cause.
+        """
+        peers = self.peers.items()
+        behind = [name for name, peer in peers if not self._matches(peer)]
+        return sorted(behind or [name for name, peer in peers if peer.done != self.round])
 
     # ---------------------------------------------------------------------------------- events
 

@@ -48,11 +48,16 @@ class _Tracer:
             return twin, parent
         return twin, Span(parent, twin.title, twin.kind)
 
-    def request_received(self, handler: Handler, context: str) -> tuple[Twin, Span] | None:
+    def request_received(
+        self, handler: Handler, context: str, key: object
+    ) -> tuple[Twin, Span] | None:
         if (parent := parse_context(context)) is None:
             return None
         twin = handler.twin or _TracedTwin(handler)
-        return twin, Span(parent, twin.title, twin.kind)
+        span = Span(parent, twin.title, twin.kind)
+        if key is not None:
+            span.set("mesh.key", str(key))
+        return twin, span
 
     def job_started(self, owner: Pid, work: Work) -> Work:
         if (parent := CURRENT.get(owner)) is None:
@@ -108,6 +113,13 @@ class _TracedTwin(Twin):
 
     def record_reply(self, arguments: tuple[Any, ...]) -> None:
         arguments[0].finish()
+
+    def record_requeue(self, arguments: tuple[Any, ...]) -> str:
+        """Finish the span, and make it the parent of the span in the next process."""
+        span: Span = arguments[0]
+        span.set("mesh.requeued", True)
+        span.finish()
+        return span.context
 
 
 def _run_job(me: Process, span: Span, *work: Any) -> Generator[Any, Any, Any]:

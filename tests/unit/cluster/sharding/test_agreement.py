@@ -188,7 +188,7 @@ def test_shards_stay_open_when_a_node_joins_beside_a_hung_one() -> None:
     network.add("d")
     network.run(frozen="c")
     assert network.open_shards("a", "b") == before
-    assert network.nodes["a"].agreement.awaited_nodes() == ["b", "c", "d"]
+    assert network.nodes["a"].agreement.awaited_nodes() == ["c"]
 
 
 def test_shards_of_a_lost_host_open_after_the_takeover_delay_or_a_failed_dial() -> None:

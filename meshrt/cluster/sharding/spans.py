@@ -1,0 +1,39 @@
+"""The spans of requests for keys. Import this module only while tracing is on.
+
+A call has a CLIENT span even if its key is local, because it may wait for a move.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from typing import Any
+
+from meshrt.cluster.sharding.protocol.ownership import Key
+from meshrt.cluster.sharding.protocol.slots import HandlerName
+from meshrt.cluster.sharding.router import Router
+from meshrt.cluster.wire.connection import TRACING
+from meshrt.process.behaviours.service import HANDLER_NAMES
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.observe.tracing.spans import CLIENT, CURRENT, Span, run_in
+
+
+class TracedRouter(Router):
+    """A router that records the calls in a trace, and adds the context to calls and casts."""
+
+    is_traced = True
+
+    def call(
+        self, me: Process, key: Key, name: HandlerName, *rest: Any, **options: Any
+    ) -> Generator[Any, Any, Any]:
+        steps = super().call(me, key, name, *rest, **options)
+        if me not in CURRENT or name not in HANDLER_NAMES:
+            return steps
+        span = Span(CURRENT[me], ".".join(HANDLER_NAMES[name]).removeprefix("Main."), CLIENT)
+        span.set("mesh.key", str(key))
+        return run_in(span, iter, steps)
+
+    def _context(self, owner: str) -> str:
+        span = CURRENT.get(scheduler.running)
+        is_accepted = not owner or self.connections[owner].peer.flags & TRACING
+        return span.context if span is not None and is_accepted else ""

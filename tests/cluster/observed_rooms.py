@@ -1,0 +1,59 @@
+"""Real nodes of `programs/observed_rooms.mpl`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from meshc.tools.dashboard.observe_client import query_snapshot
+from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, killing_programs
+from tests.cluster.store_cluster import wait_until
+from tests.support.free_ports import reserved_ports
+from tests.support.trace_collector import PARENT
+
+ROOMS = 32
+"""The number of keys that a command addresses by default. Some of them move to any new host."""
+
+
+class RoomNode(Program):
+    """The node `name`, which connects to `peers`."""
+
+    def __init__(self, name: str, *peers: RoomNode, **environment: str) -> None:
+        path = Path(__file__).parent / "programs" / "observed_rooms.mpl"
+        super().__init__(path, name, COOKIE, *(peer.name for peer in peers), **environment)
+        self.name = name
+        self.expect("ready")
+
+    def perform(self, command: str, argument: object = "", trace_id: int = 0) -> None:
+        """Run a command, inside the trace `trace_id` unless that is 0."""
+        context = f"00-{trace_id:032x}-{PARENT}-01" if trace_id else ""
+        self.write(f"{command}|{argument}|{context}")
+        self.expect("ok")
+
+    def metrics(self) -> dict[str, float]:
+        """Return each value under its short name and its label values, such as `keys Main.Room`."""
+        return {
+            " ".join([metric["name"].removeprefix("mesh_sharded_"), *each["labels"].values()]): (
+                each["value"]
+            )
+            for metric in query_snapshot(self.name, COOKIE, TIMEOUT)["metrics"]
+            for each in metric["series"]
+        }
+
+    def wait_for_keys_from(self, peer: RoomNode) -> None:
+        """Wait until this node has joined, and expects rooms from `peer`."""
+
+        def is_expecting() -> bool:
+            values = self.metrics()
+            in_transit = values.get(f"keys_in_transit Main.Room {peer.name}")
+            return bool(in_transit and values["settled"] and values["level_ratio"] == 1)
+
+        wait_until(is_expecting, "the rooms are in transit")
+
+
+@contextmanager
+def node_names() -> Iterator[list[str]]:
+    """Yield names for the nodes `a`, `b` and `c`, and kill the nodes afterwards."""
+    with reserved_ports(3) as ports, killing_programs():
+        yield [f"{letter}@127.0.0.1:{port}" for letter, port in zip("abc", ports, strict=True)]
