@@ -8,6 +8,7 @@ from traceback import walk_stack
 from typing import Any, Final, NoReturn
 
 from meshrt.sim import outages, patches
+from meshrt.sim.events.recording import title_of
 from meshrt.sim.kernel import sim
 from meshrt.sim.results import TEST, Position, Truncation
 from meshrt.values.panic import CallPanic, Panic
@@ -156,7 +157,8 @@ def fail_with_processes(kind: str, heading: str) -> NoReturn:
                 (pid, *at) for pid in PROCESSES.values() if (at := position(pid))[0]
             ]
             for pid, function, file, line in located_processes[:_LISTED]:
-                lines.append(f"  {pid} on {machine.name}{state} in {function} at {file}:{line}")
+                name = f"{pid} {title_of(pid)}".rstrip()
+                lines.append(f"  {name} on {machine.name}{state} in {function} at {file}:{line}")
                 positions.append((file, line))
             if len(located_processes) > _LISTED:
                 lines.append(f"  … and {len(located_processes) - _LISTED} more on {machine.name}")

@@ -109,7 +109,7 @@ class Event(NamedTuple):
             docs/internals/simulation.md lists them.
         text: The description, such as `role = leader` for a note or `crash a` for a fault.
         source, target: The sender and the receiver of a message. A note has its key as `source`.
-        subject: The entity or the run that the event concerns, such as `Order(7)`, or "".
+        subject: The key, entity or run that the event concerns, such as `Order(7)`, or "".
         position: The position in the program that caused the event, if it is known.
         start: The index of the event that began the same operation, such as a send or a call. That
             event has its own index. It is -1 for an event that stands alone.

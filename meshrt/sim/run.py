@@ -31,6 +31,7 @@ _SUBJECTS: Final = (
     "world.signals",
     "events.process_events",
     "events.node_events",
+    "events.key_events",
     "events.entity_events",
     "events.boundary_hooks",
     "scheduling",

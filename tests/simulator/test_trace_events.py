@@ -64,6 +64,30 @@ def test_trace_describes_commits_steps_statements_and_leases() -> None:
         assert event in trace
 
 
+@pytest.mark.slow
+def test_trace_describes_the_requests_moves_and_losses_of_keys() -> None:
+    moves, deadlock = outcomes("reports/keys.test.mpl", "--sim-seed", "0").values()
+    trace, report = normalized(moves.output), normalized(moves.failure)
+    for event in (
+        'a key Room("green") starts as <pid>',
+        'a message a <pid> -> a Room("green"): Room("green").join(0)',
+        'a message a Room("green") -> a <pid>: reply 1',
+        'b key a -> b: Room("green") moves',
+        'a send a -> b: Room("green").leave()',
+        'b message a -> b Room("green"): Room("green").leave()',
+        "a message b -> a <pid>: reply 1",
+        'a key Room("red") exits (normal), which discards its state',
+        'a failure Room("blue").join(300) failed: Room.join timed out after 100 ms',
+        'b lost Room("green") loses its state',
+    ):
+        assert trace.count(event) == 1, event
+    assert "is lost" not in trace and "move()" not in trace
+    # The diagram has one row for the move, and none for the queries of the monitors.
+    assert 'a -> b: Room("green") moves' in report
+    assert "resumes" not in report and "(start)" not in report and "reply (" not in report
+    assert '<pid> Room("red") on test in Room' in normalized(deadlock.failure)
+
+
 def test_change_of_a_long_state_shows_the_fields_that_differ() -> None:
     state = "Cart { " + "note: 1, " * 9 + "total: TOTAL, " + "tag: 2, " * 9 + "end: 3 }"
     change = _change_text(state.replace("TOTAL", "450"), state.replace("TOTAL", "900"))

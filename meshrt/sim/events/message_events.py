@@ -13,12 +13,14 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.sim import patches
-from meshrt.sim.events.recording import message_text, record, show
+from meshrt.sim.events.recording import message_text, name_of, record, show, title_of
 from meshrt.sim.kernel import Incarnation, Machine, mesh_position, sim
 from meshrt.values import Ok, Variant
 
 if TYPE_CHECKING:
     from meshrt.process.api import Process
+
+_SERVICE: Final = "meshrt.process.behaviours.service"
 
 ORIGINS: Final[dict[Incarnation, str]] = {}
 """The machine whose messages an incarnation is delivering now."""
@@ -33,8 +35,8 @@ def record_message(text: str, sender: object = None, receiver: object = None, **
     `sender` and `receiver` are local pids or entities, and `fields` are those of `Event`.
     """
     name = sim.running.name
-    source = f"{name} {sender}" if sender else ORIGINS.get(sim.running, name)
-    target = f"{name} {receiver}" if receiver else name
+    source = f"{name} {name_of(sender)}" if sender else ORIGINS.get(sim.running, name)
+    target = f"{name} {name_of(receiver)}" if receiver else name
     return sim.record(name, "message", text, source, target, **fields)
 
 
@@ -56,7 +58,9 @@ def trace_call_on(
 
 
 def record_send(process: Process, message: object) -> None:
-    """Record a message or a request for a local process."""
+    """Record a message or a request for a local process. `key_events` records those for keys."""
+    if isinstance(message, sys.modules[_SERVICE].Request) and title_of(process):
+        return
     running = sys.modules["meshrt.process.core.scheduler"].scheduler.running
     sender = running if running.__class__ is process.__class__ else None
     if process.alive or sender is None:
@@ -76,5 +80,5 @@ def _install(_module: object) -> None:
     from meshrt.process.observe.interception import set_observer
 
     # `message_text` needs this module, and recording must not import anything.
-    import_module("meshrt.process.behaviours.service")
+    import_module(_SERVICE)
     set_observer(record_send)

@@ -6,12 +6,22 @@ that are in flight on each connection.
 
 from __future__ import annotations
 
+import sys
 from collections import deque
 from collections.abc import Container
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, cast
 
-from meshrt.cluster.wire.messages import Call, CallReply, Message, Request, Send, SendMany, Spawn
+from meshrt.cluster.wire.messages import (
+    Call,
+    CallReply,
+    Message,
+    Request,
+    Send,
+    SendMany,
+    ShardSlot,
+    Spawn,
+)
 from meshrt.sim import patches
 from meshrt.sim.boundaries import reach
 from meshrt.sim.events.message_events import ORIGINS, record_message
@@ -54,6 +64,9 @@ _inbound: Final[dict[Any, _Inbound]] = {}
 GROUPS: Final[dict[Incarnation, Container[Key]]] = {}
 """For each incarnation that has joined a group, the groups that have members there."""
 
+KEY_CALLS: Final[dict[Incarnation, Container[int]]] = {}
+"""For each incarnation with sharded services, the numbers of its pending calls of keys."""
+
 
 def _socket_of(connection: Connection) -> Any:
     """Return the in-memory socket below a connection."""
@@ -68,6 +81,8 @@ def _address(message: object) -> tuple[str, int] | None:
         return "reply", message.request
     if isinstance(message, Request):
         return "request", message.number
+    if isinstance(message, ShardSlot):
+        return ("move", 0) if message.data else None
     return ("call", message.request) if isinstance(message, Call) else None
 
 
@@ -109,6 +124,10 @@ def _take(sends: dict[tuple[str, int], deque[int]], address: tuple[str, int], in
         del sends[address]
 
 
+def _is_for_key(request: int) -> bool:
+    return request in KEY_CALLS.get(sim.running, ())
+
+
 def _record_arrivals(cluster: Cluster, connection: Connection, messages: list[Message]) -> None:
     """Record that `messages` have arrived on a connection, or that they have no receiver."""
     from meshrt.process.core.process import local
@@ -127,7 +146,11 @@ def _record_arrivals(cluster: Cluster, connection: Connection, messages: list[Me
             _take(sends, address, index)
             if session is None:
                 _record_loss(index, "the connection has closed")
-            elif kind == "reply" and not cluster.calls.is_pending(number):
+            elif kind == "move":
+                send = sim.trace[index]
+                key = send.text.removeprefix("the state of ")
+                record("key", f"{key} moves", send.source, send.target, subject=key, start=index)
+            elif kind == "reply" and not (cluster.calls.is_pending(number) or _is_for_key(number)):
                 _record_loss(index, "the caller no longer waits for it")
             elif kind in ("send", "request") and number and not local(number).alive:
                 _record_loss(index, f"the process <{sim.running.name}.{number}> has exited")
@@ -154,8 +177,11 @@ def record_crash(incarnation: Incarnation) -> None:
 
 def _record_request(connection: Connection, message: Message) -> None:
     # A `Send` can bypass the connection's `send`, and may belong to the runtime.
-    if isinstance(message, Request):
-        text = call_text(message.service, message.handler, message.args)
+    if isinstance(message, ShardSlot):
+        text = f"the state of {_key_title(message.service, (message.key,))}"
+    elif isinstance(message, Request):
+        key = _key_title(message.service, message.args)
+        text = call_text(key or message.service, message.handler, message.args[bool(key) :])
     elif isinstance(message, Call):
         text = f"call {_function_text(message)}"
     elif isinstance(message, CallReply):
@@ -164,6 +190,13 @@ def _record_request(connection: Connection, message: Message) -> None:
         return
     if not connection.peer.is_tool and (address := _address(message)):
         _record_send(connection, address, text)
+
+
+def _key_title(service: str, arguments: tuple[Any, ...]) -> str:
+    """Return the name of the key that is the first argument, or "" if `service` is not sharded."""
+    module = sys.modules.get("meshrt.cluster.sharding.services")
+    sharded = module and module.SERVICES.get(service)
+    return sharded.title(arguments[0]) if sharded else ""
 
 
 def _function_text(message: Call | Spawn) -> str:
@@ -246,7 +279,7 @@ class _Recorder:
         ORIGINS[sim.running] = machine_of(connection.peer.name)
         _record_arrivals(cluster, connection, batch)
         for message in batch:
-            if isinstance(message, CallReply):
+            if isinstance(message, CallReply) and not _is_for_key(message.request):
                 reply = show((message.value,)) if message.ok else f"failed: {message.text}"
                 record_message(f"reply {reply}")
             elif isinstance(message, Call | Spawn):

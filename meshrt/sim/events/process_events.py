@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from meshrt.sim import failures, machines, patches
 from meshrt.sim.events import fast_paths, message_events, node_events
-from meshrt.sim.events.recording import group_text, message_text, record, show
+from meshrt.sim.events.recording import group_text, message_text, record, show, title_of
 from meshrt.sim.kernel import Incarnation, mesh_position, on_kill, sim
 from meshrt.sim.results import Position
 
@@ -74,7 +74,12 @@ class _ProcessRecorder:
     def process_exited(self, process: Process, reason: Reason) -> None:
         from meshrt.process.api import scheduler
 
-        if process.unread and reason.kind != "normal" and not scheduler.exiting:
+        if title := title_of(process):
+            # Its unread requests pass to the next process.
+            if reason.text != "moved" and not scheduler.exiting:
+                text = f"{title} exits ({reason.text}), which discards its state"
+                sim.record(sim.running.name, "key", text, subject=title)
+        elif process.unread and reason.kind != "normal" and not scheduler.exiting:
             text = f"{process} exited ({reason.text}) with {_unread_text(process)}"
             sim.record(sim.running.name, "lost", text)
 
@@ -148,5 +153,6 @@ def _interrupted_work(process: Process) -> tuple[str, Position] | None:
     losses = [_unread_text(process)] if process.unread else []
     if timers:
         losses.append(f"{len(timers)} pending timer{'s' if len(timers) > 1 else ''}")
-    text = f"the process {process} died in {function}"
+    title = title_of(process)
+    text = f"{title} loses its state" if title else f"the process {process} died in {function}"
     return text + (f" with {' and '.join(losses)}" if losses else ""), (file, line)

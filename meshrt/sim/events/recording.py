@@ -40,6 +40,16 @@ def message_text(message: Any) -> str:
     return show((message,))
 
 
+def title_of(process: object) -> str:
+    """Return the name of the key that a process runs, such as `Room("red")`, or ""."""
+    return getattr(getattr(process, "role", None), "title", "")
+
+
+def name_of(process: object) -> str:
+    """Return the name of a process in an event, which is its key or else its pid."""
+    return title_of(process) or str(process)
+
+
 def entity_text(type_: str, key: bytes) -> str:
     """Return the name of an entity or a run, such as `Account("ann")`."""
     from meshrt.durable.schema.source_names import type_title
@@ -77,11 +87,12 @@ def machine_of(node: str) -> str:
 
 
 def current_subject() -> str:
-    """Return the entity or the run whose handler or step the running process executes, or ""."""
+    """Return the key, entity or run whose handler or step the running process executes, or ""."""
+    from meshrt.process.core.scheduler import scheduler
+
     # Importing these modules would change the machine.
     if "meshrt.durable.entities.rules.turn" in sys.modules:
         from meshrt.durable.entities.rules.turn import enclosing_turn
-        from meshrt.process.core.scheduler import scheduler
 
         if turn := enclosing_turn(scheduler.running):
             return entity_text(turn.request.type, turn.request.key)
@@ -90,7 +101,7 @@ def current_subject() -> str:
 
         if context := current_context():
             return run_text(context.run)
-    return ""
+    return title_of(scheduler.running)
 
 
 def record(kind: str, text: str, source: str = "", target: str = "", **fields: Any) -> int:
