@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 import re
+import signal
 import threading
 from collections.abc import Iterator
 from pathlib import Path
@@ -19,6 +20,7 @@ from meshc.tools.dashboard.server import Server
 from meshrt.process.observe import runtime_metrics as metrics
 from meshrt.process.observe.metrics import Metric
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
+from tests.cluster.observed_rooms import ROOMS, RoomNode, node_names
 from tests.cluster.store_cluster import wait_until
 from tests.support.free_ports import reserved_ports
 from tests.web.browser import Browser, Page, running_browser
@@ -507,3 +509,32 @@ def test_page_resumes_cancels_and_pauses_after_confirmation(
             click(page, "tbody .pid", "committed")
             confirm(".run button", "Cancel run")
             wait_for_text(page, "dialog .failure", "Refused: the run has passed Workflow.commit()")
+
+
+@pytest.mark.external
+def test_page_shows_keys_their_moves_and_a_stalled_round(browser: Browser, tmp_path: Path) -> None:
+    with node_names() as names:
+        a = RoomNode(names[0], MESH_NET_TICKTIME_MS="600000")
+        a.perform("gauge")
+        a.perform("hold", tmp_path / "released")
+        b = RoomNode(names[1], a, MESH_NET_TICKTIME_MS="600000")
+        b.wait_for_keys_from(a)
+        moving = int(b.metrics()[f"keys_in_transit Main.Room {a.name}"])
+        a.perform("leave")
+        with running_dashboard(a.name) as (_, url):
+            page = browser.open(f"{url}&view=keys")
+            wait_for_text(page, ".heading", f"{moving} keys in transit")
+            wait_for_text(page, ".keys .badge.one-sided", f"{moving}")
+            wait_for_text(page, ".keys .badge.down", "unsendable")
+            wait_for_text(page, ".keys .badge", "caller")
+            (tmp_path / "released").touch()
+            wait_for_text(page, "main", "No key is in transit.")
+            wait_for_text(page, ".keys .heading", f"Room{ROOMS} keys on 2 hosts")
+
+            c = RoomNode(names[2], a, b, MESH_NET_TICKTIME_MS="600000")
+            wait_until(lambda: c.metrics()["level_ratio"] == 1, "the third node has joined")
+            c.process.send_signal(signal.SIGSTOP)
+            b.process.send_signal(signal.SIGTERM)
+            wait_for_text(page, "#banner", "Keys cannot move")
+            wait_for_text(page, "#banner", " for c.")
+            wait_for_text(page, ".keys .badge.leaving", "leaving 0%")

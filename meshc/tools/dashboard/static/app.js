@@ -9,12 +9,13 @@ import {empty, html, update} from "./dom.js"
 import {clock, compact} from "./format.js"
 import {banner} from "./health.js"
 import {http, routesQuery} from "./http_view.js"
+import {keys} from "./key_view.js"
 import {leases} from "./lease_view.js"
 import {order, processes, supervisors} from "./node_views.js"
 import {link, route, selectedNode, state, viewLink} from "./state.js"
 import {workflowNode, workflowQuery, workflowSearch, workflows} from "./workflow_views.js"
 
-const VIEWS = {overview, charts, http, processes, supervisors, entities, workflows, leases, clients, crashes}
+const VIEWS = {overview, charts, http, processes, supervisors, keys, entities, workflows, leases, clients, crashes}
 // The page asks twice as often as the command polls the nodes, so an event appears within 2 seconds.
 const POLL_MS = 500
 const HISTORY_SECONDS = 600

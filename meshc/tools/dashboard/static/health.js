@@ -12,6 +12,8 @@ const STORE_ERRORS_PER_SECOND = 1.5
 export const OLD_BACKLOG_SECONDS = 60
 // By default, a lease passes on 5 seconds after the eviction of its holder's node.
 const VACANT_LEASE_SECONDS = 10
+// A round normally takes milliseconds, and a lost host is awaited for 2 seconds.
+const STALLED_ROUND_SECONDS = 3
 const MAX_NAMES = 5
 
 const CHECKS = new Map([
@@ -20,6 +22,15 @@ const CHECKS = new Map([
 ])
 
 const lacksStore = node => latest(FIGURES.commitAge, node) >= STORE_SILENCE_SECONDS
+
+/** Return the names of the nodes for which a stalled round of the sharded services waits on `node`. */
+export function awaitedNodes(node) {
+  // The rounds of a long move follow each other, so only one that has lasted counts.
+  const rounds = sample => sample.values.mesh_sharded_rounds_total, last = node.samples.at(-1)
+  const before = node.samples.findLast(sample => sample.time <= last.time - STALLED_ROUND_SECONDS)
+  const isStalled = before?.values.mesh_sharded_settled === 0 && rounds(before) === rounds(last)
+  return isStalled ? series([node], "mesh_sharded_awaited").map(({labels}) => labels.peer) : []
+}
 
 /** Return the reason why a running node is not ready, or "". */
 export function unreadyReason({state, readiness: {status, failing}}) {
@@ -59,6 +70,8 @@ export function banner({nodes, leases}) {
   const aside = entities.filter(row => row.set_aside > 0), asideCount = sum(aside.map(row => row.set_aside))
   const blocked = series(nodes, "mesh_workflow_unfinished_runs").filter(({labels, value}) => labels.state === "blocked" && value > 0)
   const vacant = leases.entries.filter(lease => lease.state === "vacant" && lease.seconds >= VACANT_LEASE_SECONDS)
+  const stalled = running.filter(node => awaitedNodes(node).length)
+  const awaited = [...new Set(stalled.flatMap(awaitedNodes))].map(name => nodes.find(node => node.name === name)?.label ?? printable(name, 80))
   const silence = duration(Math.min(...silent.map(node => latest(FIGURES.commitAge, node))))
   // Only a node with entity types uses the store.
   const isOutage = running.every(node => lacksStore(node) || !node.entities.length)
@@ -70,6 +83,8 @@ export function banner({nodes, leases}) {
       notice("bad", "overview", `${labels(group)} ${group.length > 1 ? "are" : "is"} not ready`, `Reason: ${reason}.`)),
     failing.length > 0 && notice("warning", "entities", `Store operations fail on ${labels(failing)}`,
       "A row or a table may be locked. The log of the node has the error."),
+    stalled.length > 0 && notice("warning", "keys", "Keys cannot move",
+      `${labels(stalled)} ${stalled.length > 1 ? "wait" : "waits"} for ${list(awaited)}.`),
     vacant.length > 0 && notice("warning", "leases",
       `No holder for the ${vacant.length > 1 ? "leases" : "lease"} ${list(vacant.map(({name}) => printable(name, 40)))}`,
       `${plural(sum(vacant.flatMap(lease => lease.contenders).map(({count}) => count)), "contender")} waiting.`),

@@ -77,7 +77,8 @@ function details() {
   const {data, error, pending} = state.details
   const missing = error?.status === 404
   const field = (name, value) => value && [html("dt", name), html("dd", value)]
-  const pids = list => list && list.split(", ").map(pid => [processLink(pid, data.node), " "])
+  // A monitor's target can also be a key, such as `Room("red")`.
+  const pids = list => list && list.split(/(<[^<>\s]+>)/).map((part, at) => at % 2 ? processLink(part, data.node) : printable(part, 1000))
   const content = ({process, memory, stack, messages}) => [
     html("dl.fields",
       // A global name can lead to another node.

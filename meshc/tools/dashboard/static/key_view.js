@@ -1,0 +1,87 @@
+// The view of sharded services: the keys on each node, and the moves in progress. It reads only metrics.
+
+import {chart} from "./charts.js"
+import {nodeName} from "./cluster_views.js"
+import {card, empty, html, svg, table} from "./dom.js"
+import {FIGURES, series, sum} from "./figures.js"
+import {number, percent, plural, printable, shortName} from "./format.js"
+import {awaitedNodes} from "./health.js"
+import {state} from "./state.js"
+
+const total = entries => sum(entries.map(({value}) => value))
+
+function member(name) {
+  const node = state.nodes.find(each => each.name === name)
+  return node ? nodeName(node) : printable(name, 80)
+}
+
+/** Return the figures of each service on a running node. */
+const rowsOf = node => series([node], "mesh_sharded_node_state").map(({labels: {definition, state: role}}) => {
+  const read = name => series([node], `mesh_sharded_${name}`).filter(({labels, value}) => labels.definition === definition && value > 0)
+  const moved = direction => total(read("moves_total").filter(({labels}) => labels.direction === direction))
+  return {
+    node, definition, role,
+    level: total(series([node], "mesh_sharded_level_ratio")),
+    keys: total(read("keys")),
+    waiting: total(read("waiting_requests")),
+    movedIn: moved("in"),
+    movedOut: moved("out"),
+    losses: read("lost_states_total"),
+    arriving: read("keys_in_transit"),
+  }
+})
+
+function stateBadge({role, level}) {
+  // Rounding down keeps an unfinished move below 100%.
+  const progress = role === "joining" ? level : role === "leaving" ? 1 - level : null
+  return html(`span.badge.${["host", "joining", "leaving"].includes(role) ? role : ""}`,
+    printable(role, 20), progress !== null && ` ${percent(Math.floor(progress * 100) / 100)}`)
+}
+
+const losses = row => row.losses.length
+  ? html("div.badges", row.losses.map(({labels, value}) => html("span.badge.down", `${number(value)} ${printable(labels.reason, 20)}`)))
+  : "0"
+
+function service([definition, rows]) {
+  const count = rows => sum(rows.map(row => row.keys)), all = count(rows)
+  const bars = rows.filter(row => row.keys > 0).map((row, at, filled) => svg(`rect.${row.node.color}`,
+    {x: count(filled.slice(0, at)) / all, width: Math.max(0.001, row.keys / all - 0.002), height: 1}))
+  return card(shortName(definition), `${plural(all, "key")} on ${plural(rows.filter(row => row.role !== "caller").length, "host")}`,
+    svg("svg.shards", {viewBox: "0 0 1 1", preserveAspectRatio: "none", "aria-hidden": "true"}, bars),
+    table([
+      ["Node", row => nodeName(row.node)],
+      ["State", stateBadge],
+      ["Keys", row => number(row.keys), "number"],
+      ["Waiting", row => html(`span.${row.waiting > 0 ? "badge.one-sided" : ""}`, number(row.waiting)), "number"],
+      ["Moved in", row => number(row.movedIn), "number.wide"],
+      ["Moved out", row => number(row.movedOut), "number.wide"],
+      ["Lost", losses, "number"],
+    ], rows, row => row.node.name))
+}
+
+function moves(rows) {
+  const entries = rows.flatMap(({node, definition, arriving}) =>
+    arriving.map(({labels, value}) => ({definition, from: labels.peer, to: node, count: value})))
+  const stalled = state.nodes.filter(node => awaitedNodes(node).length)
+  return card("Moves", entries.length ? `${plural(sum(entries.map(({count}) => count)), "key")} in transit` : "",
+    entries.length ? table([
+      ["Service", ({definition}) => html("b", shortName(definition))],
+      ["From", ({from}) => member(from)],
+      ["To", ({to}) => nodeName(to)],
+      ["Keys", ({count}) => number(count), "number"],
+    ], entries, ({definition, from, to}) => `${definition} ${from} ${to.name}`) : html("p.muted", "No key is in transit."),
+    stalled.length > 0 && table([
+      ["Stalled node", nodeName],
+      ["Waits for", node => html("div.contenders", awaitedNodes(node).map(member)), "fill"],
+    ], stalled, node => node.name))
+}
+
+export function keys() {
+  const rows = state.nodes.flatMap(rowsOf)
+  if (!rows.length) return empty("No sharded services", "No running node has a service marked ", html("code", "@sharded"), ".")
+  return [
+    html("div.grid.entities.keys", [...Map.groupBy(rows, row => row.definition)].map(service)),
+    moves(rows),
+    html("div.grid", [FIGURES.keys, FIGURES.keyMoves, FIGURES.keyRequests].map(figure => chart(figure, state.nodes, state.time, 60))),
+  ]
+}
