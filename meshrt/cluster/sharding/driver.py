@@ -278,7 +278,7 @@ class Driver:
     def _send_slots(self) -> bool:
         """Send the slots for which there is room. Return whether any others could be sent."""
         has_backlog = False
-        for host in self.hosts.values() if self.agreement.is_agreed else ():
+        for host in self.hosts.values() if self.agreement.is_finished else ():
             for owner, queue in host.region.outgoing.items():
                 if queue and self._transfers[owner].send(host):
                     self._sent_round = self.agreement.round

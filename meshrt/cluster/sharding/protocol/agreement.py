@@ -134,6 +134,11 @@ class Agreement:
         self._next_round_at = max(self._next_round_at, until)
 
     @property
+    def is_finished(self) -> bool:
+        """Whether each peer has received all that this node has sent before the current round."""
+        return self._opened == self.round
+
+    @property
     def is_settled(self) -> bool:
         """Whether the current round has opened its shards, and no further round is due."""
         return self._wanted <= self._opened == self.round

@@ -5,8 +5,9 @@ waits in the key's slot while the shard is closed, the process is exiting, or a 
 that it will send the key.
 
 When a round is agreed, the region asks each process in another node's shard to exit after its
-current handler. The slot with its snapshot leaves in a later round. The markers of that round
-follow everything that the old process has sent, so no message of the new process can overtake it.
+current handler. The slot with its snapshot leaves once all peers have finished a later round. The
+markers of that round follow everything that the old process has sent, so no message of the new
+process can overtake it.
 """
 
 from __future__ import annotations
