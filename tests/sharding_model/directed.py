@@ -1,0 +1,184 @@
+"""Directed scripts, which force the races that the rules of the protocol exist for.
+
+A short cut holds the data of one link without losing it, so it fixes the order of two messages for
+any seed. The scripts treat all rooms alike, so they do not depend on the rooms' owners.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from tests.sharding_model.model import TAKEOVER_TIME
+from tests.sharding_model.scripts import Request, Script
+
+_ROOMS = range(10)
+_TAKEOVER_MS = int(TAKEOVER_TIME * 1000) + 100
+# A node checks its readiness at growing intervals, so it notices this one after about 630 ms.
+_WARM_UP_MS = 400
+
+
+def _each(action: str = "plain", ms: int = 0, *, after: int = 0) -> list[Request]:
+    """Return one cast for each room. The sender waits `after` ms before the first."""
+    first, *others = (Request(key, action, ms) for key in _ROOMS)
+    return [replace(first, delay=after), *others]
+
+
+def _cluster(hosts: str, callers: str = "", action: str = "plain") -> Script:
+    """Return a script that has started all rooms."""
+    script = Script(hosts, callers)
+    script.send(script.nodes[-1], _each(action))
+    script.census()
+    return script
+
+
+def join_with_slow_sender() -> Script:
+    """The new host gets a sender's later requests before the old host gets its earlier ones."""
+    script = _cluster("a", "x", "watch")
+    script.start("b", warm_up=_WARM_UP_MS)
+    script.send("x", _each("alarm", 1500, after=300) + _each(after=200) + _each(after=300))
+    script.sleep(450)
+    script.do("cut", "x", "a")
+    script.sleep(600)
+    script.do("heal")
+    script.census()
+    return script
+
+
+def join_with_slow_receiver() -> Script:
+    """A key sends one message before its move and one after it, and the first is delayed.
+
+    The key exits while the round for a second new host waits for the first one.
+    """
+    script = _cluster("a", "x")
+    script.start("b", warm_up=_WARM_UP_MS)
+    script.send("x", _each("emit", 800, after=450) + _each("emit") + _each(after=400))
+    script.sleep(300)
+    script.start("c", warm_up=_WARM_UP_MS)
+    script.sleep(550)
+    script.do("cut", "b", "a")
+    script.sleep(300)
+    script.do("cut", "a", "x")
+    script.sleep(250)
+    script.do("heal")
+    script.do("cut", "a", "x")
+    script.sleep(400)
+    script.do("heal")
+    script.census()
+    return script
+
+
+def stop_with_busy_keys() -> Script:
+    """A host and a caller stop while keys call each other, quit, crash or are busy for long."""
+    script = _cluster("ab", "x")
+    script.send("b", _each("watch"))
+    script.sleep(100)
+    script.send("b", [Request(key, "slow", 1500) for key in _ROOMS[6:]])
+    script.send("b", [Request(key, "relay", 300) for key in _ROOMS[:5]])
+    script.send("x", _each(after=200))
+    script.sleep(20)
+    script.remove("stop", "a")
+    script.sleep(300)
+    script.remove("stop", "x")
+    script.census()
+    for key, action in enumerate(["stop", "panic"]):
+        script.send("b", [Request(key, "alarm", 10), Request(key, action, 50), Request(key)])
+    script.census()
+    return script
+
+
+def joins_with_faults() -> Script:
+    """A node sends requests before it has met its peers. Another joins while a host hangs."""
+    script = _cluster("ab")
+    script.start("x", is_host=False)
+    script.do("cut", "x", "a")
+    script.do("cut", "x", "b")
+    script.sleep(5)
+    script.send("x", _each(), is_early=True)
+    script.sleep(500)
+    script.do("heal")
+    script.census()
+    script.do("pause", "b")
+    script.start("y", is_host=False)
+    script.send("x", _each(after=200))
+    script.sleep(1500)
+    script.do("resume", "b")
+    script.census()
+    return script
+
+
+def reset_and_crash() -> Script:
+    """A host is unreachable for a second, while a sender uses another. Then it crashes."""
+    script = _cluster("ab", "x", "watch")
+    for name in "bx":
+        script.do("cut", name, "a")
+        script.do("reset", name, "a")
+    script.send("x", _each(after=100) + _each(after=1200))
+    script.sleep(500)
+    script.do("heal")
+    # The detour of the first requests ends only after the next ones have arrived.
+    script.do("cut", "x", "b")
+    script.sleep(1000)
+    script.do("heal")
+    script.census()
+    script.send("x", _each("slow", 100))
+    for key in _ROOMS:
+        script.send("x", [Request(key, is_call=True, delay=10), Request(key, delay=50)])
+    script.sleep(60)
+    script.remove("crash", "a")
+    script.census()
+    return script
+
+
+def long_pause() -> Script:
+    """A host resumes after the two others have restarted its keys."""
+    script = _cluster("abc")
+    script.do("pause", "c")
+    script.send("a", _each(after=_TAKEOVER_MS))
+    script.sleep(_TAKEOVER_MS + 1200)
+    script.do("resume", "c")
+    script.sleep(1000)
+    script.census()
+    return script
+
+
+def even_partition() -> Script:
+    """Both sides run all keys, and each key is busy and has a mailbox when they meet again."""
+    script = _cluster("ab")
+    script.do("partition", "a")
+    for name in "ab":
+        script.send(name, _each("slow", 9000, after=_TAKEOVER_MS) + _each())
+    script.sleep(_TAKEOVER_MS + 1200)
+    script.do("heal")
+    script.sleep(9000)
+    script.census()
+    return script
+
+
+def pause_with_waiting_requests() -> Script:
+    """A host still has a sender's request in a slot when the sender has moved on without it."""
+    script = _cluster("abc")
+    script.do("cut", "c", "a")
+    script.do("reset", "a", "b")
+    script.send("b", _each(after=1000) + _each(after=_TAKEOVER_MS))
+    script.sleep(1200)
+    script.do("pause", "a")
+    script.sleep(_TAKEOVER_MS + 200)
+    script.do("resume", "a")
+    script.sleep(100)
+    script.do("heal")
+    script.sleep(1000)
+    script.census()
+    return script
+
+
+SCRIPTS: list[Callable[[], Script]] = [
+    join_with_slow_sender,
+    join_with_slow_receiver,
+    stop_with_busy_keys,
+    joins_with_faults,
+    reset_and_crash,
+    long_pause,
+    even_partition,
+    pause_with_waiting_requests,
+]

@@ -1,0 +1,21 @@
+"""Access to the simulator for `script.test.mpl`."""
+
+import sys
+
+
+def seed() -> int:
+    return sys.modules["meshrt.sim.kernel"].sim.options.seed
+
+
+def set_keys_per_step(count: int) -> None:
+    """Shorten the steps of a move. All machines of the run share this module."""
+    from meshrt.cluster.sharding.protocol import agreement
+
+    assert agreement.KEYS_PER_STEP
+    agreement.KEYS_PER_STEP = count
+
+
+def trim_trace() -> None:
+    """Remove the events that the model does not read, because saving them takes long."""
+    trace = sys.modules["meshrt.sim.kernel"].sim.trace
+    trace[:] = [each for each in trace if each.kind in ("note", "fault", "peer", "start", "exit")]

@@ -1,0 +1,3 @@
+import Keys
+
+fn main() = Keys.boot()

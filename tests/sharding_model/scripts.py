@@ -1,0 +1,113 @@
+"""Scripts: the faults and the requests of a run, for `program/script.test.mpl`."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+from dataclasses import asdict, dataclass, field
+
+from tests.sharding_model.model import TICK_TIME
+
+
+@dataclass(frozen=True)
+class Request:
+    """A request that its sender issues `delay` ms after the previous one has been sent or answered.
+
+    Only rooms have other actions than `plain`. `argument` is the duration of the action in ms:
+
+        slow: The handler sleeps.
+        relay, forward: The handler sleeps, and then calls the next room, or casts to it.
+        emit: The handler sleeps, and then sends a message to a process on the sender's node.
+        alarm, guard: The handler sets a timer, or monitors a process that exits later.
+        stop, panic: The handler sleeps, and then stops the key, or panics.
+        watch: The sender starts a process that monitors the key.
+    """
+
+    key: int
+    action: str = "plain"
+    argument: int = 0
+    is_call: bool = False
+    delay: int = 0
+    kind: str = "room"
+
+
+@dataclass(frozen=True)
+class Step:
+    """One statement of the test. `stop`, `deploy` and `send` run as jobs until `await_jobs`."""
+
+    verb: str
+    names: tuple[str, ...] = ()
+    number: int = 0
+    environment: dict[str, str] = field(default_factory=dict)
+    requests: list[dict[str, object]] = field(default_factory=list)
+
+
+class Script:
+    """A builder of a list of steps.
+
+    Attributes:
+        hosts, callers: The machines with and without the services' role that should be running.
+    """
+
+    def __init__(self, hosts: Iterable[str], callers: Iterable[str] = (), step: int = 1000) -> None:
+        """Start the machines, and wait for them. A step of a move has about `step` keys."""
+        self.hosts: list[str] = []
+        self.callers: list[str] = []
+        self._steps = [Step("keys_per_step", number=step)]
+        self._probed: dict[Request, None] = {}
+        for name in hosts:
+            self.start(name)
+        for name in callers:
+            self.start(name, is_host=False)
+        self.await_members()
+
+    @property
+    def nodes(self) -> list[str]:
+        return self.hosts + self.callers
+
+    def do(self, verb: str, *names: str, number: int = 0) -> None:
+        self._steps.append(Step(verb, names, number))
+
+    def sleep(self, ms: int) -> None:
+        self.do("sleep", number=ms)
+
+    def start(self, name: str, *, is_host: bool = True, build: int = 1, warm_up: int = 0) -> None:
+        """Start a new machine, which is ready `warm_up` ms after it has joined."""
+        environment = {
+            "MESH_NODE_ROLES": "host" if is_host else "",
+            "MESH_NET_TICKTIME_MS": str(int(TICK_TIME * 1000)),
+            "WARM_UP_MS": str(warm_up),
+        }
+        self._steps.append(Step("start", (name,), build, environment))
+        (self.hosts if is_host else self.callers).append(name)
+
+    def remove(self, verb: str, name: str) -> None:
+        """Stop or crash a machine for good."""
+        self.do(verb, name)
+        (self.hosts if name in self.hosts else self.callers).remove(name)
+
+    def send(self, name: str, requests: Iterable[Request], *, is_early: bool = False) -> None:
+        """Start a sender on a machine, if that has joined the cluster or the sender `is_early`."""
+        sender = f"s{len(self._steps)}"
+        fields = []
+        for number, request in enumerate(requests):
+            fields.append({**asdict(request), "sender": sender, "number": number})
+            if request.kind not in ("room", "booth"):
+                self._probed[Request(request.key, kind=request.kind, is_call=True)] = None
+        self._steps.append(Step("send_early" if is_early else "send", (name,), requests=fields))
+
+    def await_members(self) -> None:
+        """Wait until the machines that should be running are connected to each other."""
+        self.do("await_members", number=len(self.nodes))
+
+    def census(self) -> None:
+        """End a phase: wait for the senders and for the moves, and then find all keys."""
+        self.do("await_jobs")
+        self.await_members()
+        self.sleep(1500)
+        self.send(self.nodes[0], [*self._probed])
+        self.do("await_jobs")
+        self.do("census")
+
+    def to_json(self) -> str:
+        return json.dumps({"steps": [vars(step) for step in self._steps]})
