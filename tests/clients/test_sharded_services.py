@@ -33,8 +33,7 @@ from meshrt.python import (
     stop,
 )
 from tests.clients.bank_nodes import COOKIE
-from tests.clients.test_tokens import replies
-from tests.clients.token_fuzzer import pack, request, token_for
+from tests.clients.token_fuzzer import pack, replies, request, token_for
 from tests.cluster.mesh_programs import Program, killing_programs
 from tests.support import forking
 from tests.support.free_ports import reserved_ports
@@ -166,17 +165,19 @@ def test_invalid_requests_start_no_key(rooms: Any, nodes: list[RoomNode], has_to
     sent += [request(0, "service.keys", name) for name in ("Main.Gone", 1)]
     sent += [request(0, "service.call", key, ADD, pack([1])) for key in (1.5, True, 7)]
     secret = token_for("Room") if has_token else COOKIE
-    received = replies(nodes[0], secret, *sent)
+    received = replies(nodes[0].address, secret, *sent)
     assert [reply.status for reply in received] == [statuses.INCOMPATIBLE] * len(sent)
     assert "the keys of Room have the type String" in received[-1].value
-    (long,) = replies(nodes[0], secret, request(0, "service.call", "k" * 5000, ADD, pack([1])))
+    (long,) = replies(
+        nodes[0].address, secret, request(0, "service.call", "k" * 5000, ADD, pack([1]))
+    )
     assert long.status != statuses.OK and "the limit is 4096" in long.value
     assert rooms.Room.keys().count("hostile") == 0
 
 
 def test_token_cannot_send_an_ill_typed_argument(nodes: list[RoomNode]) -> None:
     sent = request(0, "service.call", "typed", ADD, pack(["one"]))
-    assert replies(nodes[0], token_for("Room"), sent)[0].status == statuses.FORBIDDEN
+    assert replies(nodes[0].address, token_for("Room"), sent)[0].status == statuses.FORBIDDEN
 
 
 def test_call_command_takes_the_key_first(

@@ -15,13 +15,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import trio
 
 import meshc.importer
 from meshrt.cluster.terms.codec import FUNCTION, PID, STRUCT
 from meshrt.cluster.terms.stored import decode_term
 from meshrt.cluster.wire import statuses, tokens
-from meshrt.cluster.wire.messages import MAX_TOKEN_MESSAGE, ClientReply, Message, Send
+from meshrt.cluster.wire.messages import MAX_TOKEN_MESSAGE, Message, Send
 from meshrt.durable.store.interface import encode_key
 from meshrt.durable.workflows.rules.record import TYPE_PREFIX, Record
 from meshrt.python import (
@@ -36,7 +35,15 @@ from meshrt.python import (
 )
 from meshrt.values import Ok
 from tests.clients.bank_nodes import COOKIE, BankNode
-from tests.clients.token_fuzzer import GRANTS, GUARDED, RawClient, fuzz, pack, request, token_for
+from tests.clients.token_fuzzer import (
+    GRANTS,
+    GUARDED,
+    fuzz,
+    pack,
+    replies,
+    request,
+    token_for,
+)
 from tests.support import forking
 from tests.support.python_host import python_host
 
@@ -79,19 +86,6 @@ def client(package: Any, node: BankNode) -> Iterator[Connect]:
     disconnect()
 
 
-def replies(node: BankNode, secret: str, *sent: Message) -> list[ClientReply]:
-    """Send each message after the reply to the previous one, on one new connection."""
-
-    async def exchange() -> list[ClientReply]:
-        async with trio.open_nursery() as nursery:
-            raw = await RawClient.open(nursery, node.address, secret)
-            received = [reply for message in sent for reply in await raw.exchange(message)]
-            nursery.cancel_scope.cancel()
-        return received
-
-    return trio.run(exchange)
-
-
 def deposit(number: int, key: str, value: object, signature: str = "(Int) -> Int") -> Any:
     fields = "Main.Account", encode_key(key), "deposit", signature, pack([value]), None, None
     return request(number, "entity.call", *fields)
@@ -101,7 +95,7 @@ def deposit(number: int, key: str, value: object, signature: str = "(Int) -> Int
 def test_token_cannot_send_a_function(node: BankNode, type_: str) -> None:
     function = pack({FUNCTION: ["audit", 0, "()", "Group<String>", []]})
     publish = request(1, "group.publish", "audit", type_, function)
-    (reply,) = replies(node, token_for("Group.publish:audit"), publish)
+    (reply,) = replies(node.address, token_for("Group.publish:audit"), publish)
     assert reply.status != statuses.OK
     assert "does not have the type Int" in reply.value or "can send only data" in reply.value
 
@@ -196,7 +190,7 @@ def test_ill_typed_values_and_pids_have_no_effect(node: BankNode) -> None:
         request(0, "group.members", "audit", "String"),
     ]
     numbered = [replace(each, request=number) for number, each in enumerate(hostile, 1)]
-    assert {reply.status for reply in replies(node, token_for(*GRANTS), *numbered)} == {
+    assert {reply.status for reply in replies(node.address, token_for(*GRANTS), *numbered)} == {
         statuses.FORBIDDEN
     }
     # These have the types that they claim, or name handlers of the runtime.
@@ -206,7 +200,7 @@ def test_ill_typed_values_and_pids_have_no_effect(node: BankNode) -> None:
         request(3, "service.call", prices, ("Service", "stop", ""), pack([])),
         deposit(4, "typed", 1),
     ]
-    *refused, accepted = replies(node, token_for("Account", "Prices"), *others)
+    *refused, accepted = replies(node.address, token_for("Account", "Prices"), *others)
     assert {reply.status for reply in refused} == {statuses.INCOMPATIBLE}
     assert accepted.value == pack(1)
 
@@ -216,14 +210,14 @@ def test_invented_types_cannot_use_up_the_room_for_signals(client: Connect, node
     run = TYPE_PREFIX + "Main.review", "crowded", "signal"
     signals = [("address :: Bool ", pack(True)), ("address :: Float", pack(1.5))]
     sent = [request(n, "workflow.change", *run, pack(s), None) for n, s in enumerate(signals, 1)]
-    received = replies(node, token_for("review.signal:address"), *sent)
+    received = replies(node.address, token_for("review.signal:address"), *sent)
     assert [reply.status for reply in received] == [statuses.INCOMPATIBLE] * 2
 
 
 def test_status_does_not_reveal_the_arguments_of_a_run(client: Connect, node: BankNode) -> None:
     client("checkout.start").checkout.start("private", 12345)
     read = request(1, "workflow.read", TYPE_PREFIX + "Main.checkout", "private", None)
-    (reply,) = replies(node, token_for("checkout.status"), read)
+    (reply,) = replies(node.address, token_for("checkout.status"), read)
     assert Record.from_term(decode_term(reply.value)).input == b""
 
 
@@ -232,7 +226,8 @@ def test_token_cannot_use_the_id_of_another_client(node: BankNode) -> None:
     secrets = COOKIE, token_for("Account"), token_for("Account", name="other")
     # The last one is a repetition with a renewed token, which gets the first reply.
     values = [
-        replies(node, secret, call)[0].value for secret in (*secrets, token_for("Account", ttl=99))
+        replies(node.address, secret, call)[0].value
+        for secret in (*secrets, token_for("Account", ttl=99))
     ]
     assert values == [pack(1), pack(2), pack(3), pack(2)]
 
@@ -249,7 +244,7 @@ def test_token_cannot_use_the_id_of_another_client(node: BankNode) -> None:
 )
 def test_violation_closes_the_connection(node: BankNode, message: Message) -> None:
     sent = request(1, "hello"), message, request(3, "hello")
-    assert [reply.request for reply in replies(node, token_for(), *sent)] == [1]
+    assert [reply.request for reply in replies(node.address, token_for(), *sent)] == [1]
 
 
 def test_large_message_fails_alone_or_closes_the_connection(
@@ -261,7 +256,7 @@ def test_large_message_fails_alone_or_closes_the_connection(
     monkeypatch.setattr(
         "meshrt.cluster.clients.client.target.MAX_TOKEN_MESSAGE", 2 * MAX_TOKEN_MESSAGE
     )
-    assert replies(node, token_for(), request(1, "hello", bytes(MAX_TOKEN_MESSAGE))) == []
+    assert replies(node.address, token_for(), request(1, "hello", bytes(MAX_TOKEN_MESSAGE))) == []
 
 
 def test_invalid_token_is_rejected_with_its_reason(node: BankNode, client: Connect) -> None:

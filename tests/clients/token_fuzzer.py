@@ -110,6 +110,19 @@ def request(number: int, operation: str, *arguments: object, client: int = 1) ->
     return ClientRequest(number, operation, arguments, 10_000, client, 0, None, ())
 
 
+def replies(address: str, secret: str, *sent: Message) -> list[ClientReply]:
+    """Send each message after the reply to the previous one, on one new connection."""
+
+    async def exchange() -> list[ClientReply]:
+        async with trio.open_nursery() as nursery:
+            raw = await RawClient.open(nursery, address, secret)
+            received = [reply for message in sent for reply in await raw.exchange(message)]
+            nursery.cancel_scope.cancel()
+        return received
+
+    return trio.run(exchange)
+
+
 class Packed(NamedTuple):
     """A part of a request that is serialized separately."""
 

@@ -37,8 +37,6 @@ PROCESS_WIDE = {
     "process.observe.runtime_metrics": {"COLLECTORS", "DECLARED", "REFRESHERS"},
     "process.behaviours.definitions": {"_NAMES"},
     "process.behaviours.service": {"CALL_OBSERVERS", "HANDLER_NAMES"},
-    "cluster.remote.sharding_interface": {"ON_NODE_START"},
-    "cluster.sharding.services": {"SERVICES"},
     "sql.instrument": {"INSTRUMENTS"},
     "web.client.instrument": {"INSTRUMENTS", "OBSERVERS"},
     "web.http.routes": {"_NO_PARAMETERS"},

@@ -54,10 +54,8 @@ def reject_if_isolated(problem: str, caller: Process | None = None) -> None:
 
 
 def require_local_keys() -> None:
-    """Panic if the keys of sharded services would run in a program that may be meant as a client.
-
-    Running processes are no evidence here, because a misplaced key causes no other error.
-    """
+    """Panic if the keys of sharded services would run in a program that may be a client."""
+    # Running processes do not count, because a misplaced key would cause no other error.
     if IS_LOCAL.value or IS_SERVER.value or TEST_MODE.is_active or is_node_or_host():
         return
     if RUN_MODE.is_hosted and not (RUN_MODE.is_standalone or STORE.is_set()):

@@ -117,9 +117,10 @@ def _service_request(
         yield from authorize(
             me, connection, Action("service", service, name), Value(data, signature)
         )
-    if handler is None or isinstance(target, bytes):
+    if isinstance(target, bytes):
         receiver = _decode(request, target)
     else:
+        assert handler is not None
         try:
             receiver = _sharded(handler[0]).key_pid(target, handler)
         except ValueError as error:
