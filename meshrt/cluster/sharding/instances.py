@@ -6,7 +6,7 @@ serializes the state and exits. However the process exits, it returns its mailbo
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Callable, Generator
 from functools import partial
 from time import monotonic, time_ns
@@ -27,6 +27,7 @@ from meshrt.cluster.wire.peer_log import Reporter
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import STOP, Request, Server, StopHandler, accept, serve
 from meshrt.process.core.dead_letters import DEAD_LETTERS
+from meshrt.process.core.mailbox import EMPTY
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal, Reason
 from meshrt.process.core.scheduler import scheduler
@@ -116,6 +117,12 @@ class KeyServer(Server):
         else:
             # The request that has started the key would start it again, without end.
             me.send(request)
+
+    def shrink(self) -> None:
+        """Free the queues of the first request, which take a fifth of the memory of a key."""
+        if self.process.waiting and self.process.mailbox.__class__ is deque:
+            self.process.mailbox = EMPTY
+            self.requests = {**self.requests}
 
     def take_mailbox(self) -> None:
         """Keep the unread messages for the next process, and prevent their calls from failing."""
@@ -212,6 +219,8 @@ class Instances:
             del restored, resources
         server.has_state = True
         server.install_terminate(me)
+        if me.mailbox:
+            scheduler.post(server.shrink)
         try:
             yield from serve(me, server)
         except (Exception, ExitSignal):
