@@ -21,7 +21,7 @@ from meshc.types.terms.print import show
 from meshc.types.terms.schemes import is_only_printed
 from meshc.types.terms.term import ERROR, INT, TFun, Type, list_of, resolve
 
-_LINKING = ("Process.link", "Process.spawn_link", "Node.spawn_link")
+_LINKING = ("Process.link", "Process.spawn_link", "Node.spawn_link", "Pg.listen")
 
 
 class ShardedChecking(ServiceChecking):
@@ -91,6 +91,6 @@ def check_sharded_services(cx: Context, modules: Modules) -> None:
                     "W0015",
                     f"a link does not move with a key of `{definition.name}`",
                     use.labels("this links the key's process"),
-                    helps=["a move exits with the reason `moved`; use `Process.monitor` instead"],
+                    helps=["a move restarts a linked key from `init`; use `Process.monitor`"],
                     warning=True,
                 )

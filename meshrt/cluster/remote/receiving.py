@@ -22,6 +22,7 @@ from meshrt.cluster.wire.messages import (
     Send,
     SendMany,
     ShardMessage,
+    ShardView,
     TracedRequest,
     TypedSend,
 )
@@ -126,6 +127,8 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
             try:
                 if SHARDING.value is not None:
                     SHARDING.value.receive(session, message)
+                elif isinstance(message, ShardView):
+                    session.shard_view = message
             except ProtocolError as error:
                 cluster.connection_lost(connection, f"protocol error: {error}", host.now)
                 host.flush()

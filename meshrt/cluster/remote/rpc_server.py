@@ -50,7 +50,7 @@ DRAIN_SHARE: Final = 0.8
 class OpenCalls:
     """The running functions and the calls that await a later reply, by connection and number.
 
-    The connection is None for a function that a process of this node has called.
+    The connection is None for a function or a key that a process of this node has called.
     """
 
     def __init__(self) -> None:
@@ -77,9 +77,10 @@ class OpenCalls:
             calls[number].abandon()
 
     def connection_closed(self, connection: Connection | None) -> None:
-        """Abandon all calls of a caller's node."""
+        """Abandon all calls of a caller's node. Local calls of keys do not need the node."""
         for call in [*self._calls.get(connection, {}).values()]:
-            call.abandon()
+            if connection is not None or isinstance(call, _CallTask):
+                call.abandon()
 
     async def drain(self, stopper: Process | None = None) -> None:
         """Wait for the functions that peers have called, and stop those that take too long.

@@ -6,6 +6,7 @@ the agreement has no peers, and all shards are open.
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from math import inf
 from time import monotonic
@@ -97,7 +98,7 @@ class Driver:
             host = self.hosts.get(name)
             if host is None or host.sharded.identity != sharded.identity:
                 host = PARTS.host(node, agreement, self.router, sharded, self._on_exit)
-            host.sharded = sharded
+            self.hosts.get(name, host).redefine(sharded)
             self.hosts[name], self.router.regions[name] = host, host.region
             if not cluster.is_started or sharded.role in ("", *cluster.settings.roles):
                 hosted.append(sharded.identity)
@@ -130,6 +131,10 @@ class Driver:
         self._transfers[session.name] = Transfer(self._node, connection)
         self.router.connections[session.name] = connection
         connection.send(self.agreement.marker(keys))
+        if session.shard_view is not None:
+            # The program has loaded its first sharded service after the nodes had connected.
+            with suppress(ProtocolError):
+                self.agreement.on_view(session.name, session.shard_view)
         self._schedule()
 
     def connection_closed(self, connection: Connection) -> None:
@@ -323,8 +328,10 @@ class Driver:
                     self._changed = trio.Event()
                 await self._changed.wait()
         for host in self.hosts.values() if is_first else ():
-            has_successor = agreement.has_successor(host.sharded.identity)
-            host.report_remaining("timeout" if has_successor else "no_host")
+            if agreement.has_successor(host.sharded.identity):
+                host.report_remaining("timeout")
+            elif scheduler.draining:
+                host.report_remaining("no_host")
 
     def _has_left(self) -> bool:
         agreement = self.agreement
@@ -339,9 +346,9 @@ class Driver:
         return not regions or (is_empty and is_confirmed and not agreement.member.level)
 
     def node_stopping(self) -> None:
-        """Fail the waiting requests, while their callers are still connected."""
+        """Fail the unanswered calls, while their callers are still connected."""
         for host in self.hosts.values():
-            host.region.fail_waiting("noconnection")
+            host.fail_remote_calls()
 
 
 def _shard_of(host: Instances, key: Key) -> int:

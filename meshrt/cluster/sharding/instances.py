@@ -71,13 +71,14 @@ class KeyServer(Server):
 
     Attributes:
         has_state: Whether `init` has returned.
+        init_casts: The requests that `init` has sent to its own key.
         is_used: Whether a request has arrived since the last search for idle keys.
         data, mailbox: The parts of its `Snapshot`, once the process is exiting.
     """
 
     __slots__ = (
         *("born", "data", "has_state", "host", "id", "is_closing", "is_used", "key", "mailbox"),
-        *("process", "side"),
+        *("init_casts", "process", "side"),
     )
     is_movable = True
 
@@ -93,6 +94,7 @@ class KeyServer(Server):
         self.side = 0
         self.has_state = self.is_closing = False
         self.is_used = True
+        self.init_casts: tuple[Request, ...] = ()
         self.data: bytes | None = None
         self.mailbox: list[Entry] | None = None
 
@@ -122,6 +124,7 @@ class KeyServer(Server):
         """Free the queues of the first request, which take a fifth of the memory of a key."""
         if self.process.waiting and self.process.mailbox.__class__ is deque:
             self.process.mailbox = EMPTY
+            self.init_casts = ()
             self.requests = {**self.requests}
 
     def take_mailbox(self) -> None:
@@ -130,6 +133,9 @@ class KeyServer(Server):
         for message in self.process.mailbox:
             if not isinstance(message, Request):
                 self.mailbox.append(migration.message_entry(message))
+            elif message in self.init_casts and not self.data:
+                # The next `init` sends it again, so one that crashes the key would never end.
+                continue
             elif not isinstance(handler := message.handler, StopHandler):
                 arguments = message.arguments[handler.hidden :]
                 context = handler.record_requeue(message.arguments)
@@ -143,6 +149,10 @@ class KeyServer(Server):
                     message.abandon()
                     self.forget(message)
                 self.mailbox.append(entry)
+
+    def stop(self) -> None:
+        """Stop as if the process had called `Service.stop(self())`."""
+        self.stop_self(self.process, Request(self.service.handlers[STOP[0]], (), None))
 
     def on_exit(self, process: Process) -> None:
         """Fail the calls that the process has begun, and return the rest to the region."""
@@ -190,6 +200,26 @@ class Instances:
         if self.sharded.idle and not self._is_sweeping:
             self._schedule_sweep()
         return server
+
+    def _servers(self) -> list[KeyServer]:
+        servers = (server for shard in self.region.running for server in shard.values())
+        return [server for server in servers if isinstance(server, KeyServer)]
+
+    def redefine(self, sharded: Sharded) -> None:
+        """Adopt a definition from the REPL. The running keys have other code, so they stop."""
+        if sharded is not self.sharded:
+            self.sharded = sharded
+            for server in self._servers():
+                server.stop()
+
+    def fail_remote_calls(self) -> None:
+        """Fail all waiting requests, and the calls of other nodes that have not been answered."""
+        self.region.fail_waiting("noconnection")
+        for server in self._servers():
+            for request in server.pending:
+                caller = getattr(request, "client", None)
+                if isinstance(caller, _KeyCaller) and caller.entry.node:
+                    caller.fail("noconnection")
 
     def _decode(self, key: Key, data: bytes) -> tuple[object, List | None] | None:
         """Return the state and the resources in `data`, or None if this build cannot use them."""
@@ -294,6 +324,8 @@ class Instances:
                 self.refuse(entry, reason)
             elif caller is not None and not caller.number:
                 self._node.cancel_call(None, 0)
+            elif scheduler.running is process and not instance.has_state and process.mailbox:
+                instance.init_casts += (process.mailbox[-1],)
 
     def refuse(self, entry: Entry, reason: str) -> None:
         """Fail a call with `reason`, or report that a cast or a message is dropped."""
@@ -332,9 +364,8 @@ class Instances:
             visited += len(self.region.running[shard])
             for server in self.region.running[shard].values():
                 assert isinstance(server, KeyServer)
-                process = server.process
-                if process.waiting and not (server.is_used or server.requests):
-                    server.stop_self(process, Request(server.service.handlers[STOP[0]], (), None))
+                if server.process.waiting and not (server.is_used or server.requests):
+                    server.stop()
                 server.is_used = False
         self._is_sweeping = False
         if self.region.count and self.sharded.idle:

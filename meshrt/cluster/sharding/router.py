@@ -33,13 +33,17 @@ if TYPE_CHECKING:
 class PendingCall:
     """A request for a key in `shard`, which was sent to the node `owner`, or "" for this node.
 
-    `on_reply` takes the call and its reply.
+    `shard` is None for a query that has no key. `on_reply` takes the call and its reply.
     """
 
     __slots__ = ("number", "on_reply", "owner", "region", "shard", "timer")
 
     def __init__(
-        self, region: Region, shard: int, owner: str, on_reply: Callable[[Any, CallReply], None]
+        self,
+        region: Region,
+        shard: int | None,
+        owner: str,
+        on_reply: Callable[[Any, CallReply], None],
     ) -> None:
         self.region = region
         self.shard = shard
@@ -51,7 +55,8 @@ class PendingCall:
     @property
     def nodes(self) -> tuple[str, str]:
         """The node that got the request, and the node to which it may have moved."""
-        return self.owner, self.region.table.owners[self.shard]
+        shard = self.shard
+        return self.owner, self.owner if shard is None else self.region.table.owners[shard]
 
 
 class Router:
@@ -93,7 +98,7 @@ class Router:
         owner = node or self._route(region, shard, due)
         if owner is None:
             raise CallFailed(record_timeout(name, ms or 0))
-        call = me.awaiting = PendingCall(region, shard, owner, me.resume)
+        call = me.awaiting = PendingCall(region, None if node else shard, owner, me.resume)
         try:
             self.begin(call, key, name, arguments, me.number)
             if ms is not None:
@@ -164,7 +169,7 @@ class Router:
         """Send the request of `call` for the process number `sender`, without waiting."""
         number = call.number = self._node.new_request_number()
         self._calls[number] = call
-        self._send(call.region, call.shard, call.owner, key, name, args, number, sender)
+        self._send(call.region, call.shard or 0, call.owner, key, name, args, number, sender)
 
     def _send(
         self,

@@ -33,6 +33,7 @@ from meshrt.cluster.terms.primitives import PidTriple
 
 if TYPE_CHECKING:
     from meshrt.cluster.wire.connection import Connection
+    from meshrt.cluster.wire.messages import ShardView
 
 CONNECTED, NOT_STARTED, NO_ANSWER, REFUSED = 0, -1, -2, -3
 """The return codes of `Node.connect`."""
@@ -153,6 +154,7 @@ class Session:
         claims: For each other incarnation that claims the name, the time at which the peer was last
             pinged because of it.
         contested: Whether the peer has responded to such a ping.
+        shard_view: The peer's latest marker, while this program has no sharded service.
     """
 
     connection: Connection
@@ -171,6 +173,7 @@ class Session:
     links: SessionLinks = field(default_factory=SessionLinks)
     claims: dict[int, float] = field(default_factory=dict)
     contested: bool = False
+    shard_view: ShardView | None = None
 
     @property
     def is_listed(self) -> bool:

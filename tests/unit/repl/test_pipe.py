@@ -400,6 +400,17 @@ def test_local_session_can_define_a_sharded_service(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
+def test_keys_restart_with_the_new_definition_of_their_service(tmp_path: Path) -> None:
+    text = "".join(
+        f"@sharded service Till do\nfn init(key :: Int) = {state}\n"
+        f"call Get() :: {type_} do |n| (n, n) end\nend\nTill.get(4)\n"
+        for state, type_ in (("key", "Int"), ('"new"', "String"))
+    )
+    done = repl(text, tmp_path)
+    assert (done.stdout.splitlines()[-1], done.stderr) == ('"new" :: String', "")
+
+
+@pytest.mark.slow
 def test_input_whose_type_is_undetermined_asks_for_an_annotation(tmp_path: Path) -> None:
     done = repl('Group.of("a")\nJson.decode("1")\n', tmp_path)
     assert done.stdout == ""

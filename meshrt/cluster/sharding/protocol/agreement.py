@@ -33,7 +33,8 @@ TAKEOVER_DELAY: Final = 2.0
 # The pause between two rounds, in seconds for each peer. A round costs each node a message for each
 # peer, so a large cluster must combine the changes that follow each other closely.
 _PAUSE_PER_PEER: Final = 0.0005
-_MAX_ROUND: Final = 2**62
+# The limit keeps a hostile peer from making the number of the round overflow.
+_MAX_ROUND_JUMP: Final = 2**32
 
 
 class Observer(Protocol):
@@ -172,8 +173,10 @@ class Agreement:
         member = _sender_in(marker, name, before.marker.round if before else 0)
         marker = replace(marker, members=intern_view(marker.members))
         knew_this_node = before is not None and _lists(before.marker, own_name)
+        # A new node that meets its first peer must not start a key that the peer starts too.
+        is_merge = not marker.is_new or (self.is_new and not self.peers)
         for table in self.tables.values():
-            if not knew_this_node and not marker.is_new:
+            if is_merge and not knew_this_node:
                 # The peer may run any key, or may have sent a request for it to another node.
                 table.open, table.opening = set(), set()
             elif marker.members != self.view and _lists(marker, own_name):
@@ -181,7 +184,7 @@ class Agreement:
                 table.close_others(owners_in(marker.members, table.service), own_name)
         peer = self.peers[name] = Peer(marker, member, before.done if before else 0)
         self._missing.pop(name, None)
-        self._wanted = max(self._wanted, marker.round)
+        self._wanted = max(self._wanted, min(marker.round, self.round + _MAX_ROUND_JUMP))
         if before is None or before.member != member:
             self.request_round()
         self.is_agreed = self.is_agreed and self._matches(peer)
@@ -283,7 +286,7 @@ def _lists(marker: ShardView, name: str) -> bool:
 def _sender_in(marker: ShardView, name: str, last_round: int) -> ShardMember:
     """Validate the marker of the peer `name`, and return the peer's own entry."""
     by_name = {member.name: member for member in marker.members}
-    if not last_round < marker.round < _MAX_ROUND:
+    if marker.round <= last_round:
         raise ProtocolError("ShardView for a round that is out of order")
     if name not in by_name or [member.name for member in marker.members] != sorted(by_name):
         raise ProtocolError("ShardView without its sender, or with members that are out of order")

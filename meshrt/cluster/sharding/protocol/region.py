@@ -124,7 +124,7 @@ class Region:
         self._agreement.is_new = False
         waiting = len(self.slots[key].requests) if key in self.slots else 0
         if not is_open:
-            waiting += self._closed_requests
+            waiting = max(waiting, self._closed_requests)
             self._closed_requests += 1
         if entry.request and waiting >= MAX_WAITING and entry.handler[1] != FIND:
             self._host.refuse(entry, "overloaded")

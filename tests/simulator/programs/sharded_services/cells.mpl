@@ -31,6 +31,11 @@ pub fn all_cells() -> Group<Cell> = Group.of("cells")
     state
   end
 
+  call Delayed(ms :: Int) :: Int do |state, reply|
+    Timer.send_after(reply, ms, 7)
+    state
+  end
+
   call Itself(key :: Int) :: Bool do |state|
     (state, Service.attempt(fn -> Cell.add(key, 0) end).is_err())
   end
@@ -100,5 +105,17 @@ end
 
   call Next() :: Int do |count|
     (count + 1, count + 1)
+  end
+end
+
+@sharded(role: "host") service Lazy do
+  fn init(key :: Int) do
+    Sim.note("started", "${key}")
+    Lazy.load(key)
+    0
+  end
+
+  cast Load() do |_|
+    panic("the database is down")
   end
 end

@@ -1,4 +1,4 @@
-from Cells import Blob, Cell, Visit, all_cells, idler
+from Cells import Blob, Cell, Lazy, Visit, all_cells, idler
 
 fn host(name :: String) = Sim.start(name, %{"MESH_NODE_ROLES" => "host"}, Node.start_from_env)
 
@@ -216,5 +216,50 @@ test("a node takes keys only when it is ready") do
     Timer.sleep(2000)
     assert_eq(homes(), 1)
     Sim.eventually("b has keys", 3000, fn -> homes() == 2 end)
+  end)
+end
+
+test("a cast from init that crashes its key does not restart the key forever") do
+  Sim.run(fn ->
+    Sim.allow_panic("the database is down")
+    start(["a"])
+    on_web(fn -> [Lazy.load(1), Lazy.load(1)] end)
+    Timer.sleep(1000)
+    assert(notes("started").length() <= 2)
+    assert_eq(on_web(Lazy.keys), [])
+  end)
+end
+
+test("the keys can be listed while a host stops") do
+  Sim.run(fn ->
+    start(["a", "b"])
+    add_to_all(1)
+    Sim.delay("a", 20)
+    let counts = Job.async(fn ->
+      on_web(fn -> (0..30).to_list().map(fn _ -> Cell.keys().length() end).uniq() end)
+    end)
+    Sim.stop("a")
+    assert_eq(Job.await(counts), Ok([12]))
+  end)
+end
+
+test("the stop of a node fails the remote calls of a stuck key, but not a local later reply") do
+  Sim.run(fn ->
+    start(["a"])
+    let remote = Job.async(fn ->
+      on_web(fn -> Service.attempt(fn -> Cell.slow(1, 1000000, timeout: 60000) end) end)
+    end)
+    Timer.sleep(100)
+    host("b")
+    Timer.sleep(500)
+    assert_eq(Sim.on("a", Node.stop), Ok(0))
+    assert_eq(Job.await(remote), Ok(Err(NoConnection)))
+    let local = Sim.on("b", fn ->
+      let later = Job.async(fn -> Cell.delayed(2, 500) end)
+      Timer.sleep(100)
+      Node.stop()
+      Job.await(later)
+    end)
+    assert_eq(local, Ok(Ok(7)))
   end)
 end

@@ -228,6 +228,21 @@ def test_returning_peer_closes_all_shards_and_has_the_smaller_side() -> None:
     assert network.open_shards() == ALL
 
 
+def test_two_new_nodes_do_not_keep_the_same_shards_open() -> None:
+    first, second = Node("a", ("S",), 0), Node("b", ("S",), 0)
+    for node in (first, second):
+        node.agreement.advance(0, 0)
+    first.agreement.on_view("b", second.agreement.marker(0))
+    assert not first.table.open
+
+
+def test_peer_cannot_make_the_round_overflow() -> None:
+    agreement = Node("a", ("S",), 0).agreement
+    agreement.on_view("b", ShardView(2**63 - 1, (member("b"),), 0, True))
+    agreement.advance(0, 0)
+    assert agreement.round < 2**40
+
+
 def member(name: str, level: int = 0) -> ShardMember:
     return ShardMember(name, level, False, ("S",))
 
@@ -236,7 +251,6 @@ def member(name: str, level: int = 0) -> ShardMember:
     ("number", "members"),
     [
         (5, (member("b"),)),
-        (2**62, (member("b"),)),
         (6, ()),
         (6, (member("c"),)),
         (6, (member("b"), member("a"))),
