@@ -243,6 +243,8 @@ class Driver:
         self._warn_at = inf
         for host in self.hosts.values():
             host.region.on_opened()
+        # The next round may be due before `_advance` runs.
+        self._send_slots()
 
     # ------------------------------------------------------------------------------------ progress
 

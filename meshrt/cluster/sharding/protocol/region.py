@@ -73,7 +73,7 @@ class Region:
     Attributes:
         running: The processes of each shard, by key.
         count: The number of processes.
-        outgoing: For each node, the keys whose slots can be sent to it while the round is agreed.
+        outgoing: For each node, the keys whose slots can be sent to it in the current round.
         expected: For each node, the keys that it has announced and has not sent yet.
     """
 
@@ -241,7 +241,7 @@ class Region:
     def take_slot(self, owner: str) -> tuple[Key, Slot] | None:
         """Remove and return the next slot to send to `owner`, if there is one."""
         queue = self.outgoing.get(owner)
-        if not queue or not self._agreement.is_agreed:
+        if not queue or not self._agreement.is_finished:
             return None
         key = queue.popleft()
         return key, self.slots.pop(key)

@@ -115,6 +115,8 @@ def test_slot_leaves_in_the_round_after_its_exit_and_small_states_leave_first() 
     assert node.region.needs_round
     assert node.region.take_slot("b") is None
     node.meet()
+    assert node.region.take_slot("b") is None
+    node.finish()
     taken = iter(lambda: node.region.take_slot("b"), None)
     assert [key for key, _ in taken] == [small, large]
     assert node.processes[busy].events == ["start", "move"]
