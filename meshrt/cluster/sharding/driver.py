@@ -285,12 +285,12 @@ class Driver:
     def _send_slots(self) -> bool:
         """Send the slots for which there is room. Return whether any others could be sent."""
         has_backlog = False
-        for host in self.hosts.values() if self.agreement.is_finished else ():
+        for host in self.hosts.values():
             for owner, queue in host.region.outgoing.items():
                 if queue and self._transfers[owner].send(host):
                     self._sent_round = self.agreement.round
                 has_backlog |= bool(queue)
-        return has_backlog
+        return has_backlog and self.agreement.is_finished
 
     def _warn_if_stalled(self, now: float) -> None:
         patience = 2 * self._node.cluster.settings.ticktime
