@@ -21,6 +21,8 @@ class RoomNode(Program):
 
     def __init__(self, name: str, *peers: RoomNode, **environment: str) -> None:
         path = Path(__file__).parent / "programs" / "observed_rooms.mpl"
+        # A stalled round must last until the test has seen it.
+        environment |= {"MESH_NET_TICKTIME_MS": "600000", "MESH_SHUTDOWN_TIMEOUT_MS": "600000"}
         super().__init__(path, name, COOKIE, *(peer.name for peer in peers), **environment)
         self.name = name
         self.expect("ready")

@@ -86,9 +86,9 @@ def test_metrics_follow_a_move(tmp_path: Path) -> None:
 @pytest.mark.slow
 def test_metrics_name_only_the_node_that_stalls_a_round() -> None:
     with node_names() as names:
-        a = RoomNode(names[0], MESH_NET_TICKTIME_MS="600000")
-        b = RoomNode(names[1], a, MESH_NET_TICKTIME_MS="600000")
-        c = RoomNode(names[2], a, b, MESH_NET_TICKTIME_MS="600000")
+        a = RoomNode(names[0])
+        b = RoomNode(names[1], a)
+        c = RoomNode(names[2], a, b)
         wait_until(
             lambda: all(node.metrics()["level_ratio"] == 1 for node in (a, b, c)), "all join"
         )

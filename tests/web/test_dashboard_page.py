@@ -514,10 +514,10 @@ def test_page_resumes_cancels_and_pauses_after_confirmation(
 @pytest.mark.external
 def test_page_shows_keys_their_moves_and_a_stalled_round(browser: Browser, tmp_path: Path) -> None:
     with node_names() as names:
-        a = RoomNode(names[0], MESH_NET_TICKTIME_MS="600000")
+        a = RoomNode(names[0])
         a.perform("gauge")
         a.perform("hold", tmp_path / "released")
-        b = RoomNode(names[1], a, MESH_NET_TICKTIME_MS="600000")
+        b = RoomNode(names[1], a)
         b.wait_for_keys_from(a)
         moving = int(b.metrics()[f"keys_in_transit Main.Room {a.name}"])
         a.perform("leave")
@@ -528,13 +528,14 @@ def test_page_shows_keys_their_moves_and_a_stalled_round(browser: Browser, tmp_p
             wait_for_text(page, ".keys .badge.down", "unsendable")
             wait_for_text(page, ".keys .badge", "caller")
             (tmp_path / "released").touch()
-            wait_for_text(page, "main", "No key is in transit.")
+            wait_for_text(page, "main", "No key is on its way")
             wait_for_text(page, ".keys .heading", f"Room{ROOMS} keys on 2 hosts")
 
-            c = RoomNode(names[2], a, b, MESH_NET_TICKTIME_MS="600000")
+            c = RoomNode(names[2], a, b)
             wait_until(lambda: c.metrics()["level_ratio"] == 1, "the third node has joined")
             c.process.send_signal(signal.SIGSTOP)
             b.process.send_signal(signal.SIGTERM)
             wait_for_text(page, "#banner", "Keys cannot move")
             wait_for_text(page, "#banner", " for c.")
             wait_for_text(page, ".keys .badge.leaving", "leaving 0%")
+            wait_for_text(page, ".keys .badge.down", "down")

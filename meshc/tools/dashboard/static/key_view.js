@@ -34,19 +34,26 @@ const rowsOf = node => series([node], "mesh_sharded_node_state").map(({labels: {
 function stateBadge({role, level}) {
   // Rounding down keeps an unfinished move below 100%.
   const progress = role === "joining" ? level : role === "leaving" ? 1 - level : null
-  return html(`span.badge.${["host", "joining", "leaving"].includes(role) ? role : ""}`,
+  return html(`span.badge.${["host", "joining", "leaving", "down"].includes(role) ? role : ""}`,
     printable(role, 20), progress !== null && ` ${percent(Math.floor(progress * 100) / 100)}`)
 }
 
 const losses = row => row.losses.length
-  ? html("div.badges", row.losses.map(({labels, value}) => html("span.badge.down", `${number(value)} ${printable(labels.reason, 20)}`)))
-  : "0"
+  ? html("div.badges", row.losses.map(({labels, value}) => html("span.badge.down", {title: labels.reason},
+    number(value), html("span.wide", ` ${printable(labels.reason, 20)}`))))
+  : number(row.keys === undefined ? null : 0)
+
+/** Return the nodes that do not answer the dashboard, but are still members for a running node. */
+const silentNodes = () => state.nodes.filter(node => node.state !== "up"
+  && series(state.nodes, "mesh_sharded_keys_in_transit").some(({labels}) => labels.peer === node.name))
 
 function service([definition, rows]) {
   const count = rows => sum(rows.map(row => row.keys)), all = count(rows)
   const bars = rows.filter(row => row.keys > 0).map((row, at, filled) => svg(`rect.${row.node.color}`,
     {x: count(filled.slice(0, at)) / all, width: Math.max(0.001, row.keys / all - 0.002), height: 1}))
-  return card(shortName(definition), `${plural(all, "key")} on ${plural(rows.filter(row => row.role !== "caller").length, "host")}`,
+  const hosts = rows.filter(row => row.role !== "caller").length
+  const silent = silentNodes().map(node => ({node, role: node.state, losses: []}))
+  return card(shortName(definition), hosts ? `${plural(all, "key")} on ${plural(hosts, "host")}` : html("span.badge.down", "no running host"),
     svg("svg.shards", {viewBox: "0 0 1 1", preserveAspectRatio: "none", "aria-hidden": "true"}, bars),
     table([
       ["Node", row => nodeName(row.node)],
@@ -56,24 +63,27 @@ function service([definition, rows]) {
       ["Moved in", row => number(row.movedIn), "number.wide"],
       ["Moved out", row => number(row.movedOut), "number.wide"],
       ["Lost", losses, "number"],
-    ], rows, row => row.node.name))
+    ], [...rows, ...silent], row => row.node.name))
 }
 
 function moves(rows) {
   const entries = rows.flatMap(({node, definition, arriving}) =>
     arriving.map(({labels, value}) => ({definition, from: labels.peer, to: node, count: value})))
-  const stalled = state.nodes.filter(node => awaitedNodes(node).length)
   return card("Moves", entries.length ? `${plural(sum(entries.map(({count}) => count)), "key")} in transit` : "",
     entries.length ? table([
       ["Service", ({definition}) => html("b", shortName(definition))],
       ["From", ({from}) => member(from)],
       ["To", ({to}) => nodeName(to)],
       ["Keys", ({count}) => number(count), "number"],
-    ], entries, ({definition, from, to}) => `${definition} ${from} ${to.name}`) : html("p.muted", "No key is in transit."),
-    stalled.length > 0 && table([
-      ["Stalled node", nodeName],
-      ["Waits for", node => html("div.contenders", awaitedNodes(node).map(member)), "fill"],
-    ], stalled, node => node.name))
+    ], entries, ({definition, from, to}) => `${definition} ${from} ${to.name}`) : html("p.muted", "No key is on its way to a running node."))
+}
+
+function stalledRound() {
+  const stalled = state.nodes.filter(node => awaitedNodes(node).length)
+  return stalled.length > 0 && card("Stalled round", "No key moves until the nodes agree", table([
+    ["Node", nodeName],
+    ["Waits for", node => html("div.contenders", awaitedNodes(node).map(member)), "wrap"],
+  ], stalled, node => node.name))
 }
 
 export function keys() {
@@ -81,7 +91,7 @@ export function keys() {
   if (!rows.length) return empty("No sharded services", "No running node has a service marked ", html("code", "@sharded"), ".")
   return [
     html("div.grid.entities.keys", [...Map.groupBy(rows, row => row.definition)].map(service)),
-    moves(rows),
+    html("div.grid", moves(rows), stalledRound()),
     html("div.grid", [FIGURES.keys, FIGURES.keyMoves, FIGURES.keyRequests].map(figure => chart(figure, state.nodes, state.time, 60))),
   ]
 }
