@@ -8,7 +8,6 @@ from traceback import walk_stack
 from typing import Any, Final, NoReturn
 
 from meshrt.sim import outages, patches
-from meshrt.sim.events.recording import title_of
 from meshrt.sim.kernel import sim
 from meshrt.sim.results import TEST, Position, Truncation
 from meshrt.values.panic import CallPanic, Panic
@@ -148,6 +147,7 @@ def fail_with_processes(kind: str, heading: str) -> NoReturn:
         if machine.incarnation.alive:
             machine.incarnation.enter()
             from meshrt.process.api import PROCESSES, scheduler
+            from meshrt.process.behaviours.definitions import key_title
             from meshrt.process.observe.process_info import position
 
             # The position of the running process would be read from this stack.
@@ -157,7 +157,7 @@ def fail_with_processes(kind: str, heading: str) -> NoReturn:
                 (pid, *at) for pid in PROCESSES.values() if (at := position(pid))[0]
             ]
             for pid, function, file, line in located_processes[:_LISTED]:
-                name = f"{pid} {title_of(pid)}".rstrip()
+                name = f"{pid} {key_title(pid)}".rstrip()
                 lines.append(f"  {name} on {machine.name}{state} in {function} at {file}:{line}")
                 positions.append((file, line))
             if len(located_processes) > _LISTED:

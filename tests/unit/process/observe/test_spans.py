@@ -251,3 +251,15 @@ meshrt.program.startup.run(lambda me: None)
 print([name for name in sys.modules if "observe.tracing" in name or "opentelemetry" in name])
 """
     assert subprocess.check_output([sys.executable, "-c", script], text=True) == "[]\n"
+
+
+def test_requeued_request_finishes_its_span_and_continues_the_trace(service: Service) -> None:
+    service.cast("clear", lambda _me, state: state)
+    tracer, handler = services._Tracer(), service.handlers["clear"]
+    received = tracer.request_received(handler, VALID, 2**70)
+    assert received is not None
+    twin, span = received
+    again = tracer.request_received(handler, twin.record_requeue((span,)), 2**70)
+    assert again is not None and again[1].parent_id == span.id
+    assert [*FINISHED] == [span]
+    assert span.attributes == {"mesh.key": str(2**70), "mesh.requeued": True}
