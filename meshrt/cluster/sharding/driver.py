@@ -336,16 +336,20 @@ class Driver:
                 host.report_remaining("no_host")
 
     def _has_left(self) -> bool:
+        """Return whether no key can move any more, and no request waits on this node."""
         agreement = self.agreement
-        regions = [
-            host.region
-            for host in self.hosts.values()
-            if host.sharded.identity in agreement.member.services
-            and agreement.has_successor(host.sharded.identity)
-        ]
-        is_empty = not any(region.count or region.slots for region in regions)
-        is_confirmed = agreement.is_settled and self._sent_round < agreement.round
-        return not regions or (is_empty and is_confirmed and not agreement.member.level)
+        if any(host.region.slots for host in self.hosts.values()):
+            return False
+        is_shared = False
+        for host in self.hosts.values():
+            service = host.sharded.identity
+            if service in agreement.member.services:
+                has_shards = host.region.count or agreement.member.level
+                if has_shards and agreement.has_successor(service):
+                    return False
+                # If all hosts stop, a key that is on its way must still arrive and terminate.
+                is_shared |= len(host.region.table.owners.hosts) > 1
+        return not is_shared or (agreement.is_settled and self._sent_round < agreement.round)
 
     def node_stopping(self) -> None:
         """Fail the unanswered calls, while their callers are still connected."""

@@ -16,7 +16,7 @@ from meshrt.cluster.remote.rpc_server import Caller
 from meshrt.cluster.remote.service_requests import accept_delivery
 from meshrt.cluster.sharding import migration
 from meshrt.cluster.sharding.protocol.agreement import Agreement
-from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key
+from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key, shard_of
 from meshrt.cluster.sharding.protocol.region import Instance, Loss, Region
 from meshrt.cluster.sharding.protocol.slots import DELIVER, FIND, MESSAGE, START, Entry, Snapshot
 from meshrt.cluster.sharding.router import Router
@@ -47,6 +47,8 @@ MAX_STATE: Final = 32_000_000
 
 # The number of keys that the search for idle ones visits before other processes run.
 _SWEEP_BATCH: Final = 2000
+# The seconds for which a restarted key must run before it gets the rest of a long backlog.
+_BACKLOG_DELAY: Final = 0.02
 
 _LOSSES: Final[dict[Loss, str]] = {
     "conflict": "another process ran for it during a partition, and has won",
@@ -101,6 +103,12 @@ class KeyServer(Server):
     @property
     def title(self) -> str:
         return self.host.sharded.title(self.key)
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether the key has no unanswered or unread request. Its timers may keep it busy."""
+        has_casts = any(isinstance(message, Request) for message in self.process.mailbox)
+        return self.has_state and not (self.is_closing or self.requests or has_casts)
 
     def move(self) -> None:
         """Exit with a snapshot of the state, after the current handler."""
@@ -327,6 +335,18 @@ class Instances:
             elif scheduler.running is process and not instance.has_state and process.mailbox:
                 instance.init_casts += (process.mailbox[-1],)
 
+    def resume_later(self, key: Key) -> None:
+        """Call `Region.resume` soon, unless the process of `key` has exited by then."""
+        running = self.region.running[shard_of(key)]
+        instance = running.get(key)
+
+        def resume(_timer: object) -> None:
+            if running.get(key) is instance and key in self.region.slots:
+                self.region.resume(key)
+                self.on_change()
+
+        scheduler.timers.start(monotonic() + _BACKLOG_DELAY, resume, awaited=True)
+
     def refuse(self, entry: Entry, reason: str) -> None:
         """Fail a call with `reason`, or report that a cast or a message is dropped."""
         if entry.request:
@@ -364,7 +384,7 @@ class Instances:
             visited += len(self.region.running[shard])
             for server in self.region.running[shard].values():
                 assert isinstance(server, KeyServer)
-                if server.process.waiting and not (server.is_used or server.requests):
+                if not server.is_used and server.is_idle:
                     server.stop()
                 server.is_used = False
         self._is_sweeping = False

@@ -2,13 +2,15 @@
 
 A *root* is a top-level supervisor, or an unsupervised service that has a `terminate` block. Trees
 stop before services, and newer roots before older ones. A root that another root may need in a
-`terminate` block waits for that root, which is its *holder*.
+`terminate` block waits for that root, which is its *holder*. The keys of sharded services stop
+before all roots, and together.
 """
 
 from __future__ import annotations
 
 from collections.abc import Container, Iterator, Mapping
 from heapq import heapify, heappop, heappush
+from itertools import chain
 from time import monotonic
 from typing import Final
 
@@ -33,10 +35,16 @@ def shutdown_order() -> Iterator[tuple[list[Process], int]]:
     done: set[Process] = set()
     # A service may finish its `init`, or start another one, during the first pass.
     for _ in range(2):
-        for group, ms in _current_roots():
+        for group, ms in chain([(_keys(), _SERVICE_TIMEOUT)], _current_roots()):
             if fresh := [process for process in group if process not in done]:
                 done.update(fresh)
                 yield fresh, ms
+
+
+def _keys() -> list[Process]:
+    """Return the processes of sharded services that have a `terminate` block."""
+    keys = (process for process in PROCESSES.values() if hasattr(process.role, "is_movable"))
+    return [process for process in keys if terminating_service(process)]
 
 
 def _current_roots() -> Iterator[tuple[list[Process], int]]:
@@ -52,7 +60,9 @@ def _current_roots() -> Iterator[tuple[list[Process], int]]:
     roots: dict[object, tuple[bool, int, Process]] = {
         p: (supervisor_state(p) is None, -server.rank, p)
         for p, server in servers.items()
-        if (supervisor_state(p) or terminating_service(p)) and p not in supervisors
+        if (supervisor_state(p) or terminating_service(p))
+        and p not in supervisors
+        and not hasattr(server, "is_movable")
     }
     held: dict[object, list[tuple[bool, int, Process]]] = {}
     for entry in roots.values():

@@ -28,6 +28,9 @@ Loss = Literal["conflict", "incompatible", "link", "no_host", "timeout", "unsend
 
 # Smaller states leave first, so that they do not wait for the larger ones.
 _LARGE_STATE: Final = 65_536
+# The number of requests that a key gets at first after a crash or a stop. If each request makes it
+# exit, passing the whole backlog to every process would take quadratic time.
+_RESTART_BATCH: Final = 32
 
 
 class Instance(Protocol):
@@ -59,6 +62,9 @@ class Host(Protocol):
 
     def accept(self, instance: Instance | None, entry: Entry) -> None:
         """Deliver a request or a message. `instance` is None only for `FIND`."""
+
+    def resume_later(self, key: Key) -> None:
+        """Call `Region.resume` soon, unless the process of `key` has exited by then."""
 
     def refuse(self, entry: Entry, reason: str) -> None:
         """Fail a call with `reason`, or report that a cast or a message is dropped."""
@@ -160,9 +166,9 @@ class Region:
         slot.exit_round = self._agreement.round
         if self.table.owners[shard] != self._agreement.member.name:
             self._exit_round = slot.exit_round
-        self._resume(key)
+        self.resume(key)
 
-    def _resume(self, key: Key) -> None:
+    def resume(self, key: Key) -> None:
         """Empty the slot of `key` into its process, unless the key must wait."""
         shard, slot = shard_of(key), self.slots[key]
         instance, snapshot = self.running[shard].get(key), slot.snapshot
@@ -184,10 +190,16 @@ class Region:
         elif snapshot is not None and snapshot.data is not None:
             instance = self._start(key, shard, snapshot)
         is_same_key = instance is not None and snapshot is not None and instance.id == snapshot.id
-        for entry in slot.entries():
+        if snapshot is not None and not is_same_key:
             # A message was sent to a pid, so a process with a new state does not get it.
-            if is_same_key or entry.handler[1] != MESSAGE:
-                self._accept(key, shard, self.running[shard].get(key), entry)
+            snapshot.mailbox = [entry for entry in snapshot.mailbox if entry.handler[1] != MESSAGE]
+        entries = slot.entries()
+        is_restart = snapshot is not None and snapshot.data is None
+        for entry in entries[:_RESTART_BATCH] if is_restart else entries:
+            self._accept(key, shard, self.running[shard].get(key), entry)
+        if is_restart and len(entries) > _RESTART_BATCH:
+            self.slots[key] = Slot(entries[_RESTART_BATCH:])
+            self._host.resume_later(key)
 
     # ------------------------------------------------------------------------------- conflicts
 
@@ -272,7 +284,7 @@ class Region:
         self._slot(key).requests += slot.requests
         if slot.snapshot is not None:
             self._merge(key, slot.snapshot)
-        self._resume(key)
+        self.resume(key)
 
     def on_opened(self) -> None:
         """Resume the keys whose shards are open, and fail those that have no host."""
@@ -282,7 +294,7 @@ class Region:
         if not self.table.owners.hosts:
             self.fail_waiting(self.no_host)
         for key in [*self.slots]:
-            self._resume(key)
+            self.resume(key)
 
     @property
     def no_host(self) -> str:

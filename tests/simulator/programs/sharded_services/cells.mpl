@@ -101,10 +101,26 @@ end
 end
 
 @sharded(role: "host", idle: 1000) service Visit do
-  fn init(_key :: String) = 0
+  fn init(key :: String) do
+    if key == "busy" do
+      Timer.send_every(self(), 100, :tick)
+    end
+    0
+  end
 
   call Next() :: Int do |count|
     (count + 1, count + 1)
+  end
+
+  receive do |count|
+    :tick ->
+      Timer.sleep(120)
+      count
+  end
+
+  terminate do |_|
+    Timer.sleep(200)
+    Sim.note("terminated", "visit")
   end
 end
 

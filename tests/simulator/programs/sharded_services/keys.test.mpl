@@ -142,11 +142,12 @@ end
 test("a key stops after one to two periods without a request") do
   Sim.run(fn ->
     start(["a"])
+    on_web(fn -> Visit.next("busy") end)
     for expected in 1..5 do
       assert_eq(on_web(fn -> Visit.next("ann") end), expected)
       Timer.sleep(900)
     end
-    Timer.sleep(1200)
+    Timer.sleep(1400)
     assert_eq(on_web(Visit.keys), [])
   end)
 end
@@ -261,5 +262,56 @@ test("the stop of a node fails the remote calls of a stuck key, but not a local 
       Job.await(later)
     end)
     assert_eq(local, Ok(Ok(7)))
+  end)
+end
+
+test("every key terminates when all hosts stop") do
+  Sim.run(fn ->
+    start(["a", "b"])
+    add_to_all(1)
+    let first = Job.async(fn -> Sim.stop("a") end)
+    Timer.sleep(Random.int(0..8))
+    Sim.stop("b")
+    assert_eq((Job.await(first), notes("terminated").length()), (Ok(()), 12))
+  end)
+end
+
+test("the keys of several services terminate together") do
+  Sim.run(fn ->
+    start(["a"])
+    on_web(fn -> (0..12).to_list().map(fn key -> Cell.add(key, Visit.next("${key}")) end) end)
+    let started = Timer.now_ms()
+    Sim.stop("a")
+    assert_eq((notes("terminated").length(), Timer.now_ms() - started < 1000), (24, true))
+  end)
+end
+
+test("a node that casts just after its start delivers the cast before it stops") do
+  Sim.run(fn ->
+    start(["a"])
+    Sim.start("job", fn ->
+      Node.start_from_env().unwrap()
+      Cell.push(1, 7)
+      Node.stop()
+    end)
+    Sim.eventually("the cast has run", 3000, fn -> add(1, 0) == 7 end)
+  end)
+end
+
+test("a long backlog keeps its order across restarts") do
+  Sim.run(fn ->
+    start(["a"])
+    let count = on_web(fn ->
+      Cell.remind(1, 100)
+      for n in 0..40 do
+        Cell.push(1, n)
+        Cell.quit(1)
+      end
+      for _ in 0..50 do
+        Cell.push(1, 0)
+      end
+      Cell.add(1, 3)
+    end)
+    assert_eq((count, notes("terminated").drop(1)), (3, (1..40).to_list().map(String.from)))
   end)
 end

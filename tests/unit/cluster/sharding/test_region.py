@@ -63,6 +63,9 @@ class Node:
         if isinstance(instance, Process):
             instance.events.append(entry.arguments[0])
 
+    def resume_later(self, key: Key) -> None:
+        pass
+
     def refuse(self, entry: Entry, reason: str) -> None:
         self.refused.append((entry.arguments[0], reason))
 
@@ -129,6 +132,17 @@ def test_next_process_gets_the_requests_but_not_the_messages_of_a_crashed_one() 
     node.send(OWN, request("later", 1))
     node.region.on_exit(OWN, None, [request("tick", handler=MESSAGE), request("queued")])
     assert node.processes[OWN].events == ["queued", "later"]
+
+
+def test_restarted_key_gets_only_the_start_of_a_long_backlog_at_first() -> None:
+    node = Node()
+    node.send(OWN, request("crash"))
+    texts = [str(number) for number in range(100)]
+    node.region.on_exit(OWN, None, [*map(request, texts)])
+    node.send(OWN, request("later", 1))
+    assert node.processes[OWN].events == texts[:32]
+    node.region.resume(OWN)
+    assert node.processes[OWN].events == [*texts, "later"]
 
 
 def test_query_for_a_key_does_not_start_it() -> None:
