@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from time import monotonic_ns
-
 from meshrt.library.functions import mesh
+from meshrt.system.uptime import uptime_ns
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -12,9 +11,6 @@ if TYPE_CHECKING:
     from typing import Any
 
     from meshrt.process.api import Pid, Process
-
-# The start time of the program, which imports this module at startup if it uses it.
-_STARTED_AT = monotonic_ns()
 
 
 @mesh("Timer.sleep", "(Int) -> ()", suspends=True)
@@ -92,11 +88,12 @@ def cancel(number: int) -> bool:
 def now_ms() -> int:
     """Return the milliseconds since the program started, from a monotonic clock.
 
-    Use it to measure durations. For wall-clock time, use `DateTime.utc_now`.
+    Use it to measure durations. For wall-clock time, use `DateTime.utc_now`. Each node has its
+    own start, but the key of a sharded service keeps its clock when it moves.
 
     Example: Timer.now_ms() <= Timer.now_ms()
     """
-    return (monotonic_ns() - _STARTED_AT) // 1_000_000
+    return uptime_ns() // 1_000_000
 
 
 @mesh("Timer.now_us", "() -> Int")
@@ -105,4 +102,4 @@ def now_us() -> int:
 
     Example: Timer.now_us() <= Timer.now_us()
     """
-    return (monotonic_ns() - _STARTED_AT) // 1_000
+    return uptime_ns() // 1_000

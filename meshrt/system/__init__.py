@@ -11,6 +11,7 @@ connect_policy     keeps a Python test from connecting to the application's clus
 crash_mode         the level of detail of crash reports
 muting             silences the output of a workflow during a replay
 wall_clock         the time of day, which a test of entities stops
+uptime             the monotonic time since the start of the program
 stdio              standard output and standard error
 line_reader        buffered line input for `IO` and the debugger
 nonblocking_write  non-blocking writes to a shared file descriptor

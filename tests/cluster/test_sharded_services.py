@@ -102,6 +102,17 @@ def test_large_states_a_stuck_key_and_a_killed_host_affect_only_their_own_keys()
     assert all(is_kept for is_kept, home in zip(intact, homes, strict=True) if "third" in home)
 
 
+@pytest.mark.slow
+def test_clock_of_a_key_does_not_go_back_on_a_younger_node() -> None:
+    old = start("old")
+    ask(old, "fill")
+    ask(old, "stopwatch")
+    young = start("young", old)
+    before = ask(old, "stopwatch")
+    old.end(signal.SIGTERM)
+    assert 0 < before <= ask(young, "stopwatch")
+
+
 def view(number: int) -> ShardView:
     return ShardView(number, (ShardMember(OWN, 0, False, ()),), 0, True)
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.simulator.running import traces
+from tests.simulator.running import outcomes, traces
 
 KEYS = "sharded_services/keys.test.mpl"
 
@@ -34,3 +34,9 @@ def test_each_lost_state_is_logged_with_its_reason() -> None:
 @pytest.mark.slow
 def test_keys_move_stop_and_restart() -> None:
     traces(KEYS, "--sim-seeds", "2")
+
+
+@pytest.mark.slow
+def test_simulation_cannot_run_a_private_copy_of_a_key() -> None:
+    (outcome,) = outcomes("sharded_services/outside.test.mpl").values()
+    assert "Cell outside the machines. Use it through `Sim.on`" in outcome.failure

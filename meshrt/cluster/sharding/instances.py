@@ -33,6 +33,7 @@ from meshrt.process.core.reason import ExitSignal, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn_unowned
 from meshrt.process.core.unique_ids import new_id
+from meshrt.system.uptime import OFFSETS, uptime_ns
 from meshrt.values.collections.list import List
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -73,6 +74,7 @@ class KeyServer(Server):
 
     Attributes:
         has_state: Whether `init` has returned.
+        clock_offset: The nanoseconds by which the key's `Timer.now_ms` is ahead of the node's.
         init_casts: The requests that `init` has sent to its own key.
         is_used: Whether a request has arrived since the last search for idle keys.
         data, mailbox: The parts of its `Snapshot`, once the process is exiting.
@@ -80,7 +82,7 @@ class KeyServer(Server):
 
     __slots__ = (
         *("born", "data", "has_state", "host", "id", "is_closing", "is_used", "key", "mailbox"),
-        *("init_casts", "process", "side"),
+        *("clock_offset", "init_casts", "process", "side"),
     )
     is_movable = True
 
@@ -93,7 +95,7 @@ class KeyServer(Server):
         self.key = key
         self.id = new_id()
         self.born = time_ns()
-        self.side = 0
+        self.side = self.clock_offset = 0
         self.has_state = self.is_closing = False
         self.is_used = True
         self.init_casts: tuple[Request, ...] = ()
@@ -169,6 +171,14 @@ class KeyServer(Server):
         self.host.on_change()
 
 
+def _clock_offset() -> int:
+    server = getattr(scheduler.running, "role", None)
+    return server.clock_offset if server.__class__ is KeyServer else 0
+
+
+OFFSETS.append(_clock_offset)
+
+
 class Instances:
     """The `Host` of one service's region. It calls `on_change` after a process has exited.
 
@@ -229,12 +239,12 @@ class Instances:
                 if isinstance(caller, _KeyCaller) and caller.entry.node:
                     caller.fail("noconnection")
 
-    def _decode(self, key: Key, data: bytes) -> tuple[object, List | None] | None:
-        """Return the state and the resources in `data`, or None if this build cannot use them."""
+    def _decode(self, key: Key, data: bytes) -> migration.Moved | None:
+        """Return the process in `data`, or None if this build cannot use them."""
         try:
             match self._node.terms.decode(data):
-                case (self.sharded.types, state, None | List() as resources):
-                    return state, resources
+                case (self.sharded.types, state, None | List() as resources, int(up), int(at)):
+                    return migration.Moved(state, resources, up, at)
             detail = "the type of the state or of the messages has changed"
         except UnknownType as error:
             detail = describe_unknown(error.name)
@@ -245,16 +255,19 @@ class Instances:
 
     @preemptible_in_callback
     def _run(
-        self, me: Process, server: KeyServer, restored: tuple[object, List | None] | None
+        self, me: Process, server: KeyServer, restored: migration.Moved | None
     ) -> Generator[Any, Any, None]:
         # If `init` fails, the queued calls fail with it, so that it is not retried in a loop.
         if restored is None:
             server.state = yield from self.sharded.init(me, server.key)
         else:
-            server.state, resources = restored
-            if resources is not None:
-                migration.restore(me, resources, self._router)
-            del restored, resources
+            server.state = restored.state
+            # The state may contain readings of the clock, which must not go back.
+            transit = max(0, time_ns() - restored.wall_time)
+            server.clock_offset = restored.uptime + transit - uptime_ns()
+            if restored.resources is not None:
+                migration.restore(me, restored.resources, self._router)
+            del restored, transit
         server.has_state = True
         server.install_terminate(me)
         if me.mailbox:
@@ -277,7 +290,8 @@ class Instances:
             self.state_lost(server.key, "link")
             raise ExitSignal(MOVED)
         try:
-            data = self._node.terms.pack([self.sharded.types, state, migration.capture(me)])
+            parts = [self.sharded.types, state, migration.capture(me), uptime_ns(), time_ns()]
+            data = self._node.terms.pack(parts)
             if len(data) > MAX_STATE:
                 raise Unsendable(f"{len(data)} bytes, of which at most {MAX_STATE} can move")
         except Unsendable as error:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from math import inf
 from time import monotonic
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from meshrt.cluster.sharding.key_monitors import KeyMonitor
 from meshrt.cluster.sharding.protocol.slots import MESSAGE, Entry
@@ -26,6 +26,15 @@ from meshrt.values.collections.list import List
 
 _TRAP_EXIT, _LIMIT, _TIMER, _MONITOR, _GROUP = range(5)
 _MESSAGE: Final = ("", MESSAGE, "")
+
+
+class Moved(NamedTuple):
+    """A process that has moved, with the readings of its two clocks at its exit, in nanoseconds."""
+
+    state: object
+    resources: List | None
+    uptime: int
+    wall_time: int
 
 
 def capture(me: Process) -> List | None:

@@ -87,8 +87,8 @@ class Router:
     ) -> Generator[Any, Any, Any]:
         """Call a handler of `key` with a timeout of `ms` milliseconds, and return the reply.
 
-        `node` is the receiver of a query that has no key. Raises `CallFailed`, or `Panic` if the
-        key is invalid or an argument cannot be sent.
+        `node` is the receiver of a query that has no key. Raises `CallFailed`, or `Panic` if an
+        argument cannot be sent.
         """
         region, shard = self.regions[name[0]], checked_shard(key)
         role: object = me.role
@@ -238,8 +238,8 @@ def _time_out(call: PendingCall, name: HandlerName, ms: int, _timer: Timer) -> N
 
 
 def checked_shard(key: Key) -> int:
-    """Return the shard of a program's key. Panics if the key is invalid."""
+    """Return the shard of a program's key. Raises `CallFailed` if the key is invalid."""
     try:
         return shard_of(key)
     except ValueError as error:
-        raise Panic(f"invalid key of a sharded service: {error}") from None
+        raise CallFailed(f"noproc: invalid key of a sharded service: {error}") from None

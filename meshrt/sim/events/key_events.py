@@ -14,6 +14,7 @@ from meshrt.sim.events.message_events import record_reply
 from meshrt.sim.events.node_events import KEY_CALLS
 from meshrt.sim.events.recording import call_text, machine_of, name_of, record
 from meshrt.sim.kernel import sim
+from meshrt.sim.results import TEST
 
 
 @patches.each_copy("meshrt.cluster.sharding.driver")
@@ -56,6 +57,10 @@ def _install(_module: object) -> None:
 
     class RecordedInstances(Instances):
         def start(self, key: Any, snapshot: Snapshot | None) -> KeyServer:
+            # An assertion would otherwise read a new key of the test's own, and might pass.
+            if sim.running.name == TEST and sim.has_own_machines:
+                subject = f"{self.sharded.name} outside the machines"
+                sim.fail("not simulated", f"not simulated: {subject}. Use it through `Sim.on`")
             server = super().start(key, snapshot)
             has_moved = snapshot is not None and snapshot.id == server.id
             text = f"{server.title} {'resumes' if has_moved else 'starts'} as {server.process}"

@@ -15,6 +15,14 @@
   end
 end
 
+@sharded(role: "host") service Stopwatch do
+  fn init(_key :: Int) = Timer.now_ms()
+
+  call Read() :: Int do |started|
+    (started, Timer.now_ms() - started)
+  end
+end
+
 fn keys() = (0..1500).to_list()
 
 # The first keys have states of 10 MB.
@@ -38,6 +46,7 @@ actor obey() do
       ["fill"] -> Json.encode(
         for_each_key(fn key -> Cell.grow(key, size_of(key), timeout: 60000) end)
       )
+      ["stopwatch"] -> Json.encode(Stopwatch.read(1, timeout: 60000))
       ["homes"] -> Json.encode(for_each_key(home_of))
       ["intact"] -> Json.encode(for_each_key(is_intact))
       ["home", key] -> Json.encode(home_of(String.to_int(key).unwrap()))

@@ -315,3 +315,8 @@ test("a long backlog keeps its order across restarts") do
     assert_eq((count, notes("terminated").drop(1)), (3, (1..40).to_list().map(String.from)))
   end)
 end
+
+test("a call with a key that is too long can be caught") do
+  let result = Service.attempt(fn -> Blob.grow(String.repeat("x", 5000), 1) end)
+  assert_eq(result, Err(NoProcess))
+end
