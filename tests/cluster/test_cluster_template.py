@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 import yaml
 
-from meshrt.system.settings import WORKFLOW_DRAIN_MS
+from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS, WORKFLOW_DRAIN_MS
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
 from tests.cluster.retried_requests import request
 from tests.kubernetes import builds
@@ -80,6 +80,9 @@ def test_manifests_refer_to_each_other(name: str, tmp_path: Path) -> None:
     delay = int(container["lifecycle"]["preStop"]["exec"]["command"][1])
     grace = deployment["spec"]["template"]["spec"]["terminationGracePeriodSeconds"]
     assert grace > delay + WORKFLOW_DRAIN_MS.seconds() + 10
+    # The keys of sharded services need a new host, and the time to move there.
+    assert deployment["spec"]["strategy"]["rollingUpdate"] == {"maxSurge": 1, "maxUnavailable": 0}
+    assert grace > delay + SHUTDOWN_TIMEOUT_MS.seconds()
 
 
 def test_workers_differ_from_the_other_pods_only_in_their_role(tmp_path: Path) -> None:

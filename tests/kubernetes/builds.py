@@ -1,21 +1,26 @@
-"""Three builds of the project that `meshc init --template cluster` generates.
+"""Builds of the project that `meshc init --template cluster` generates.
 
-They keep its `Dockerfile`. The program gets a large stock, a workflow that waits for a signal, a
-step with a role, and a Python client.
+They keep its `Dockerfile`. The shop gets a large stock, a workflow that waits for a signal, a
+step with a role, and a Python client. The lobby replaces the program with `samples/lobby`.
 """
 
 from __future__ import annotations
 
+import shutil
 import subprocess
 import sys
 from pathlib import Path
 from typing import Final
 
 from tests.support.project_files import write_files
+from tests.web.lobby import write_lobby
 
 FIRST: Final = "registry.example.com/shop:0.1.0"
 CHANGED: Final = "registry.example.com/shop:0.2.0"
 REFUSED: Final = "registry.example.com/shop:0.3.0"
+FIRST_LOBBY: Final = "registry.example.com/lobby:0.1.0"
+CHANGED_LOBBY: Final = "registry.example.com/lobby:0.2.0"
+ALL: Final = FIRST, CHANGED, REFUSED, FIRST_LOBBY, CHANGED_LOBBY
 
 STOCK: Final = 1_000_000
 PRODUCTS: Final = [f"tea-{number}" for number in range(12)]
@@ -79,11 +84,21 @@ def replace(path: Path, old: str, new: str) -> None:
     path.write_text(text.replace(old, new))
 
 
-def write_project(directory: Path, build: str) -> Path:
-    """Create the project of `FIRST`, `CHANGED` or `REFUSED` in `directory`, and return its path."""
-    command = [sys.executable, "-m", "meshc", "init", "shop", "--template", "cluster"]
+def _init(directory: Path, name: str) -> Path:
+    command = [sys.executable, "-m", "meshc", "init", name, "--template", "cluster"]
     subprocess.run(command, cwd=directory, check=True, capture_output=True)
-    project = write_files(directory / "shop", {"client.py": _CLIENT})
+    return directory / name
+
+
+def write_project(directory: Path, build: str) -> Path:
+    """Create the project of a build of `ALL` in `directory`, and return its path."""
+    if build in (FIRST_LOBBY, CHANGED_LOBBY):
+        project = _init(directory, "lobby")
+        shutil.rmtree(project / "tests")
+        for source in project.glob("*.mpl"):
+            source.unlink()
+        return write_lobby(project, is_changed=build == CHANGED_LOBBY)
+    project = write_files(_init(directory, "shop"), {"client.py": _CLIENT})
     api, sales, shipping = (project / f"{name}.mpl" for name in ("api", "sales", "shipping"))
     replace(sales, ") = 10\n", f") = {STOCK}\n")
     replace(sales, '["sencha", "assam", "rooibos"]', str(PRODUCTS).replace("'", '"'))

@@ -1,7 +1,7 @@
 """The images of the builds, which Buildah creates from the template's `Dockerfile`.
 
 Buildah's layers and the finished images stay in `CACHE`. An unchanged checkout builds nothing, and
-the second and third build share all layers up to the project's files with the first.
+the further builds share all layers up to the project's files with the first.
 """
 
 from __future__ import annotations
@@ -103,8 +103,8 @@ def build_images(base: str | None) -> None:
         work = Path(name)
         copy_context(_ROOT, work / "mesh")
         projects = {}
-        for build in builds.FIRST, builds.CHANGED, builds.REFUSED:
-            (directory := work / build.partition(":")[2]).mkdir()
+        for build in builds.ALL:
+            (directory := work / build.rpartition("/")[2].replace(":", "-")).mkdir()
             projects[build] = builds.write_project(directory, build)
         dockerfile = (projects[builds.FIRST] / "Dockerfile").read_text()
         (own_base,) = set(re.findall(r"(?m)^FROM (python:\S+)", dockerfile))

@@ -12,6 +12,7 @@ import yaml
 
 from tests.kubernetes import autoscaling, builds
 from tests.kubernetes.cluster import apply, get, kubectl, kubectl_command, run, wait_until
+from tests.kubernetes.lobby import deploy_lobby
 from tests.kubernetes.shop import (
     DATABASE_PORT,
     Pod,
@@ -271,4 +272,5 @@ SCENARIOS: dict[str, Callable[[Shop], str]] = {
     "python-client": python_client,
     "database-outage": database_outage,
     "cut-off-pod": cut_off_pod,
+    "lobby": lambda _shop: deploy_lobby(),
 }

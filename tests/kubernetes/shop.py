@@ -13,6 +13,7 @@ from contextlib import closing, contextmanager, suppress
 from http.client import HTTPConnection, HTTPException
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from itertools import count
+from pathlib import Path
 from typing import Any, NamedTuple
 
 from meshrt.cluster.wire import tokens
@@ -136,9 +137,16 @@ def wait_for_pods(number: int, build: str, selector: str = "app=shop") -> list[P
     return pods(selector)
 
 
-def _create_secret(name: str, **values: str) -> None:
+def create_secret(name: str, **values: str) -> None:
+    """Create a Secret with these keys."""
     literals = [f"--from-literal={key}={value}" for key, value in values.items()]
     kubectl("create", "secret", "generic", name, *literals)
+
+
+def read_manifests(path: Path) -> str:
+    """Return a file of the template's manifests, fitted to one small machine."""
+    # The scheduler would otherwise place only two pods for each core.
+    return path.read_text().replace("cpu: 500m", "cpu: 50m")
 
 
 class Shop:
@@ -169,19 +177,17 @@ class Shop:
         threading.Thread(target=warehouse.serve_forever, daemon=True).start()
         store = f"postgres://mesh@{HOST}:{DATABASE_PORT}/postgres"
         cookie = secrets.token_hex()
-        _create_secret("shop", cookie=cookie, store=store)
+        create_secret("shop", cookie=cookie, store=store)
         claims = tokens.Claims("web", ("Stock.sell",), int(time.time()), int(time.time()) + 86_400)
-        _create_secret("shop-web", token=tokens.issue(cookie, claims))
-        _create_secret("shop-env", WAREHOUSE_URL=f"http://{HOST}:{warehouse.server_port}/")
+        create_secret("shop-web", token=tokens.issue(cookie, claims))
+        create_secret("shop-env", WAREHOUSE_URL=f"http://{HOST}:{warehouse.server_port}/")
         self.deploy(builds.FIRST)
         self.address = get("service/shop")["spec"]["clusterIP"]
         self.settle()
 
     def manifests(self, name: str) -> str:
         """Return a file of the template, for the current build."""
-        text = (self.project / "deploy" / name).read_text().replace(builds.FIRST, self.build)
-        # The scheduler would otherwise place only two pods for each core.
-        return text.replace("cpu: 500m", "cpu: 50m")
+        return read_manifests(self.project / "deploy" / name).replace(builds.FIRST, self.build)
 
     def deploy(self, build: str) -> None:
         """Apply the manifests with this image, without waiting."""

@@ -21,7 +21,7 @@ SAMPLE: Final = Path(__file__).parents[2] / "samples" / "lobby"
 ROOMS: Final = [f"room-{number}" for number in range(12)]
 
 FAILURES: Final = ("cannot join", "loses its state", "lose their state", "panic", "dropped")
-"""The texts with which a node would log a failed request or a lost state."""
+"""The strings with which a node would log a failed request or a lost state."""
 
 _TIMEOUT = 60
 _GOING_AWAY = 1001

@@ -5,6 +5,7 @@ metadata: {name: "PROJECT_NAME"}
 spec:
   # All state is in PostgreSQL, so the pods need neither stable names nor persistent volumes.
   replicas: 3
+  # A new pod is ready before an old one stops, so the keys of sharded services always have a host.
   strategy:
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
   selector:
@@ -14,6 +15,7 @@ spec:
       labels: {app: "PROJECT_NAME", mesh-cluster: "PROJECT_NAME"}
     spec:
       # 5 seconds for the preStop hook, and 50 for a shutdown that waits for a long workflow step.
+      # Keep it above the hook plus MESH_SHUTDOWN_TIMEOUT_MS, which is 25 seconds by default.
       terminationGracePeriodSeconds: 55
       automountServiceAccountToken: false
       # Otherwise, a Service named mesh-cluster would set MESH_CLUSTER_PORT to a URL.
