@@ -35,9 +35,9 @@ def main() -> int:
     for start in range(0, len(seeds), _BATCH):
         batch = seeds[start : start + _BATCH]
         scripts = {seed: large_script() if options.large else random_script(seed) for seed in batch}
-        for seed, outcome in run(
-            scripts, cores=options.cores, has_full_traces=options.full
-        ).items():
+        limit = 3600 if options.large else 30
+        outcomes = run(scripts, limit=limit, cores=options.cores, has_full_traces=options.full)
+        for seed, outcome in outcomes:
             totals += outcome.coverage
             failed += bool(outcome.problems)
             for problem in outcome.problems[:_SHOWN_PROBLEMS]:

@@ -87,6 +87,42 @@ def stop_with_busy_keys() -> Script:
     return script
 
 
+def stop_with_slow_sender() -> Script:
+    """A host without keys gives up its shards while the first requests are on their way to it."""
+    script = Script("ab", "x")
+    script.census()
+    script.do("cut", "b", "a")
+    script.remove("stop", "a")
+    script.sleep(200)
+    script.do("heal")
+    script.do("cut", "x", "a")
+    script.send("x", _each())
+    script.sleep(2000)
+    script.do("heal")
+    script.census()
+    return script
+
+
+def join_with_broken_link() -> Script:
+    """A new host loses the old one for 3 seconds, before that has announced its keys."""
+    # With a short tick time, the caller would soon drop one of the two.
+    script = Script("a", "x", tick_time=15)
+    script.send("x", _each())
+    script.census()
+    script.start("b", warm_up=_WARM_UP_MS)
+    script.sleep(450)
+    script.do("cut", "x", "a")
+    script.sleep(450)
+    script.do("reset", "a", "b")
+    script.do("heal")
+    script.do("cut", "a", "b")
+    script.send("b", _each(after=50))
+    script.sleep(2400)
+    script.do("heal")
+    script.census()
+    return script
+
+
 def joins_with_faults() -> Script:
     """A node sends requests before it has met its peers. Another joins while a host hangs."""
     script = _cluster("ab")
@@ -131,12 +167,18 @@ def reset_and_crash() -> Script:
 
 
 def long_pause() -> Script:
-    """A host resumes after the two others have restarted its keys."""
-    script = _cluster("abc")
-    script.do("pause", "c")
-    script.send("a", _each(after=_TAKEOVER_MS))
+    """A host resumes after two others have restarted its keys, of which some were about to move."""
+    script = _cluster("ab")
+    script.start("c", warm_up=_WARM_UP_MS)
+    script.send("b", _each("slow", 600, after=450))
+    script.sleep(900)
+    script.do("cut", "b", "a")
+    script.sleep(300)
+    script.do("pause", "a")
+    script.do("heal")
+    script.send("b", _each(after=_TAKEOVER_MS))
     script.sleep(_TAKEOVER_MS + 1200)
-    script.do("resume", "c")
+    script.do("resume", "a")
     script.sleep(1000)
     script.census()
     return script
@@ -176,6 +218,8 @@ SCRIPTS: list[Callable[[], Script]] = [
     join_with_slow_sender,
     join_with_slow_receiver,
     stop_with_busy_keys,
+    stop_with_slow_sender,
+    join_with_broken_link,
     joins_with_faults,
     reset_and_crash,
     long_pause,

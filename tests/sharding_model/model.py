@@ -5,7 +5,8 @@ on the faults of a phase, which ends with a census of a cluster that has settled
 
 * Joins, graceful stops and short stalls excuse nothing.
 * A crash excuses the keys that may have been on the node or on their way to it.
-* A reset excuses the requests that are in flight, but no loss of state unless keys are moving.
+* A reset excuses the requests that are in flight, but no loss of state unless keys are moving. The
+  scripts let the two nodes reconnect within 2 seconds, or keep a third one connected to both.
 * A single long pause or partition excuses the loss of a life only if a rival wins against it.
 * Any other mix of faults excuses everything until the last connection has been restored.
 """
@@ -17,7 +18,7 @@ from collections.abc import Iterator
 from itertools import pairwise
 from math import inf
 
-from tests.sharding_model.history import History, Life, Node, Phase, Request, Turn
+from tests.sharding_model.history import History, Life, Node, Phase, Request, Stall, Turn
 
 TICK_TIME = 4.0
 """The tick time of all nodes, in seconds."""
@@ -43,6 +44,7 @@ def violations(history: History) -> list[str]:
     found = [*_check_requests(history), *_check_emissions(history)]
     for life in history.lives.values():
         found += _check_life(life)
+        found += _check_terminations(history, life)
     rules = None
     for phase in history.phases:
         rules = _PhaseRules(history, phase, rules)
@@ -97,11 +99,6 @@ def _check_life(life: Life) -> Iterator[str]:
         yield f"continuity: {life} moved to a build with another state type"
     if any(_is_final(turn) for turn in life.turns[:-1]):
         yield f"stop: {life} continued after its stop or its crash"
-    last = life.turns[-1].time if life.turns else life.started
-    for time in life.terminations:
-        is_idle = life.key.startswith("booth") and time - last >= _IDLE_TIME - _PRECISION
-        if time < last or len(life.terminations) > 1 or not (is_idle or _has_quit(life)):
-            yield f"terminate: {life} ran it at {time}"
     rings = [turn for turn in life.turns if turn.kind == "ring"]
     if len({ring.set_in_version for ring in rings}) < len(rings):
         yield f"timer: one of {life} fired twice"
@@ -114,6 +111,26 @@ def _check_life(life: Life) -> Iterator[str]:
             and ring.time < cause.time + cause.request.ms / 1000 - _PRECISION
         ):
             yield f"timer: one of {life} fired early, at {ring.time}"
+
+
+def _check_terminations(history: History, life: Life) -> Iterator[str]:
+    last = life.turns[-1].time if life.turns else life.started
+    for time in life.terminations:
+        is_idle = life.key.startswith("booth") and time - last >= _IDLE_TIME - _PRECISION
+        has_cause = is_idle or _has_quit(life) or _may_be_stranded(history, time)
+        if time < last or len(life.terminations) > 1 or not has_cause:
+            yield f"terminate: {life} ran it at {time}"
+
+
+def _may_be_stranded(history: History, time: float) -> bool:
+    """Return whether a host may be stopping at `time` without a connection to another one."""
+    (phase,) = (phase for phase in history.phases if time in phase)
+    is_cut_off = bool(phase.resets) or any(map(_is_long, phase.stalls))
+    return is_cut_off and any(node.stopped <= time <= node.exited for node in history.nodes)
+
+
+def _is_long(stall: Stall) -> bool:
+    return stall.end - stall.start >= _SAFE_STALL
 
 
 def _check_order(turns: list[Turn]) -> Iterator[str]:
@@ -155,17 +172,30 @@ class _PhaseRules:
             n for n in history.nodes if n.started <= phase.end and n.exited > phase.start
         ]
         self._crashed = [node for node in self._nodes if node.crashed in phase]
-        self._long_stalls = [s for s in phase.stalls if s.end - s.start >= _SAFE_STALL]
+        self._long_stalls = [*filter(_is_long, phase.stalls)]
         self._has_moves = any(n.started in phase or n.stopped in phase for n in self._nodes)
         self._is_connected = not (self._long_stalls or phase.resets)
         self._is_calm = self._is_connected and not self._crashed
-        self._is_single_stall = len(phase.stalls) == 1 and not (self._crashed or phase.resets)
-        self.split = None
-        if self._is_single_stall and self._long_stalls and not self._has_moves:
-            self.split = next((stall for stall in phase.stalls if stall.kind != "cut"), None)
+        self._has_only_stalls = not (self._crashed or phase.resets)
+        self.split = self._find_split()
         new = (life for life in history.lives.values() if life.started in phase)
         self.lives = [*self._inherited, *new]
         self.survivors = self._find_survivors()
+
+    def _find_split(self) -> Stall | None:
+        if not self._has_only_stalls or len(self._long_stalls) != 1:
+            return None
+        (stall,) = self._long_stalls
+        if stall.kind == "cut" or any(node.stopped in self._phase for node in self._nodes):
+            return None
+        # Keys can move away from a paused node unobserved, but then they get no rivals.
+        is_join_harmless = all(
+            stall.kind == "pause" and node.started < stall.start and node.name not in stall.names
+            for node in self._nodes
+            if node.started in self._phase
+        )
+        is_last = all(each is stall or each.end <= stall.start + 0.1 for each in self._phase.stalls)
+        return stall if is_join_harmless and is_last else None
 
     def _find_survivors(self) -> dict[Life, Turn]:
         # Rooms answer the census. Other keys are called just before it, and booths have stopped.
@@ -175,6 +205,7 @@ class _PhaseRules:
 
     def violations(self) -> Iterator[str]:
         yield from self._check_census()
+        yield from self._check_overlaps()
         yield from self._check_losses()
         for request in self._requests:
             yield from self._check_request(request)
@@ -197,6 +228,15 @@ class _PhaseRules:
                 yield f"one process: {life} returned after a census without it"
             if not turn.node.is_host:
                 yield f"role: {life} runs on {turn.node.name}"
+
+    def _check_overlaps(self) -> Iterator[str]:
+        """Check that a key has one life at a time, unless a node has been out of reach for long."""
+        last: dict[str, Life] = {}
+        for life in () if self._long_stalls else self.lives:
+            old = last.get(life.key)
+            if old and any(life.started < turn.time <= self._phase.end for turn in old.turns):
+                yield f"one process: {life} overlaps with {old.name}"
+            last[life.key] = life
 
     def _check_losses(self) -> Iterator[str]:
         for life in self.lives:
@@ -349,8 +389,8 @@ class _PhaseRules:
             if life not in self.lives or watch.before.time > self._phase.end:
                 continue
             if life in self.survivors:
-                # A node that has lost its connection cannot know that the state still exists.
-                is_excused = not self._is_connected or node.stopped <= watch.fired
+                # A node that is out of reach cannot know that the state still exists.
+                is_excused = self._long_stalls or node.stopped <= watch.fired
                 if watch.fired in self._phase and not is_excused:
                     yield f"monitor: {name} fired at {watch.fired}, but {life} continued"
             elif watch.fired > self._phase.end and node.exited > self._phase.end:
@@ -377,7 +417,7 @@ class _PhaseRules:
 
     def _check_hang(self) -> Iterator[str]:
         """Check that a paused node delays no key that neither is on it nor moves."""
-        if not (self._is_single_stall and self._phase.stalls[0].kind == "pause"):
+        if not self._has_only_stalls or [each.kind for each in self._phase.stalls] != ["pause"]:
             return
         (pause,) = self._phase.stalls
         requests: defaultdict[str, list[Request]] = defaultdict(list)

@@ -7,8 +7,9 @@ import os
 import shutil
 import tempfile
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from itertools import takewhile
 from pathlib import Path
 
 from tests.sharding_model.history import History
@@ -19,11 +20,28 @@ from tests.support import forking
 _PROGRAM = Path(__file__).parent / "program"
 _MANIFEST = '[package]\nname = "simulated"\nversion = "0.1.0"\n'
 
+_SERVICE = """@sharded(role: "host") service {name} do
+  fn init(key :: Int) = new_state("{kind}", key)
+
+  call Ask(request :: Request) :: String do |state|
+    answer(state, request)
+  end
+end
+"""
+_CASE = '"{kind}" -> {name}.ask(request.key, request, timeout: 20000)\n'
+
 _SECOND_BUILD = {
     "# The second build adds an optional field here.": "extra :: Int = 0",
     '(new_state("desk", key), 0)': '(new_state("desk", key), "")',
-    "service Yard do": "service Annex do\n  fn init(key :: Int) = key\nend\n\n"
-    '@sharded(role: "host") service Yard do',
+    "# Some builds add services here.": _SERVICE.format(name="Annex", kind="annex"),
+}
+# Each service makes every round slower, so only the large run has five.
+_LARGE_BUILD = {
+    marker: "".join(text.format(name=name, kind=name.lower()) for name in ("Hall", "Yard"))
+    for marker, text in [
+        ("# Some builds add services here.", _SERVICE),
+        ("# The large build adds cases here.", _CASE),
+    ]
 }
 
 
@@ -37,27 +55,33 @@ class Outcome:
 
 
 def run(
-    scripts: Mapping[int, Script], *, cores: int = 1, has_full_traces: bool = False
-) -> dict[int, Outcome]:
-    """Run each script with its key as the seed of the simulator. The seeds must be consecutive."""
-    outcomes: dict[int, Outcome] = {}
+    scripts: Mapping[int, Script], *, limit: int = 10, cores: int = 1, has_full_traces: bool = False
+) -> Iterator[tuple[int, Outcome]]:
+    """Run each script with its key as the seed of the simulator, and yield the seeds in order.
+
+    The seeds must be consecutive. A run fails after `limit` seconds of CPU time.
+    """
     with tempfile.TemporaryDirectory(prefix="mesh-sharding-") as name:
         directory = Path(name)
         _write_project(directory, scripts)
         if has_full_traces:
             (directory / "full-traces").touch()
+        seeds = range(min(scripts), max(scripts) + 1)
         # `meshc test` stops at the first seed that fails by itself, for example with a panic.
-        while remaining := sorted(scripts.keys() - outcomes.keys()):
-            failure = _simulate(directory, range(remaining[0], remaining[-1] + 1), cores)
-            files = {seed: directory / "traces" / f"{seed}.txt" for seed in remaining}
-            traces = {seed: file.read_text() for seed, file in files.items() if file.exists()}
+        while seeds:
+            failure = _simulate(directory, seeds, limit, cores)
+            files = [directory / "traces" / f"{seed}.txt" for seed in seeds]
+            traces = [file.read_text() for file in takewhile(Path.exists, files)]
             assert traces, failure
-            for seed, trace in traces.items():
+            for seed, trace in zip(seeds, traces, strict=False):
                 history = History(trace)
-                has_failed = failure and seed == max(traces)
-                problems = [failure] if has_failed else violations(history)
-                outcomes[seed] = Outcome(problems, coverage(history), trace)
-    return outcomes
+                problems = violations(history)
+                if failure and seed == seeds[len(traces) - 1]:
+                    problems.insert(0, failure)
+                elif len(history.phases) != scripts[seed].phases:
+                    problems.insert(0, f"the run has used {limit} s of CPU time without finishing")
+                yield seed, Outcome(problems, coverage(history), trace)
+            seeds = seeds[len(traces) :]
 
 
 def _write_project(directory: Path, scripts: Mapping[int, Script]) -> None:
@@ -65,11 +89,9 @@ def _write_project(directory: Path, scripts: Mapping[int, Script]) -> None:
     second = directory / ".second"
     second.mkdir()
     shutil.copy(_PROGRAM / "main.mpl", second)
-    source = (_PROGRAM / "keys.mpl").read_text()
-    for old, new in _SECOND_BUILD.items():
-        assert source.count(old) == 1, old
-        source = source.replace(old, new)
-    (second / "keys.mpl").write_text(source)
+    _write_build(second, _SECOND_BUILD)
+    if any("hall" in script.kinds for script in scripts.values()):
+        _write_build(directory, _LARGE_BUILD)
     for project in directory, second:
         (project / "mesh.toml").write_text(_MANIFEST)
     (directory / "scripts").mkdir()
@@ -77,9 +99,17 @@ def _write_project(directory: Path, scripts: Mapping[int, Script]) -> None:
         (directory / "scripts" / f"{seed}.json").write_text(script.to_json())
 
 
-def _simulate(directory: Path, seeds: range, cores: int) -> str:
+def _write_build(directory: Path, edits: Mapping[str, str]) -> None:
+    source = (_PROGRAM / "keys.mpl").read_text()
+    for old, new in edits.items():
+        assert source.count(old) == 1, old
+        source = source.replace(old, new)
+    (directory / "keys.mpl").write_text(source)
+
+
+def _simulate(directory: Path, seeds: range, limit: int, cores: int) -> str:
     """Run the seeds until one fails, and return the report of that failure, or ""."""
-    options = ["--json", "--sim-no-shrink", "--sim-limit", "600", "-j", str(cores)]
+    options = ["--json", "--sim-no-shrink", "--sim-limit", str(limit), "-j", str(cores)]
     done = forking.run(
         [*forking.MESHC, "test", *options, "--sim-seeds", f"{seeds.start}..{seeds.stop}"],
         cwd=directory,

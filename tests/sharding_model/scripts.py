@@ -47,12 +47,24 @@ class Script:
 
     Attributes:
         hosts, callers: The machines with and without the services' role that should be running.
+        kinds: The services that have got requests.
     """
 
-    def __init__(self, hosts: Iterable[str], callers: Iterable[str] = (), step: int = 1000) -> None:
-        """Start the machines, and wait for them. A step of a move has about `step` keys."""
+    def __init__(
+        self,
+        hosts: Iterable[str],
+        callers: Iterable[str] = (),
+        step: int = 1000,
+        tick_time: float = TICK_TIME,
+    ) -> None:
+        """Start the machines, and wait for them. A step of a move has about `step` keys.
+
+        A script with a longer `tick_time` must have no long stall, which the model would misjudge.
+        """
+        self._tick_time = tick_time
         self.hosts: list[str] = []
         self.callers: list[str] = []
+        self.kinds: set[str] = set()
         self._steps = [Step("keys_per_step", number=step)]
         self._probed: dict[Request, None] = {}
         for name in hosts:
@@ -65,6 +77,10 @@ class Script:
     def nodes(self) -> list[str]:
         return self.hosts + self.callers
 
+    @property
+    def phases(self) -> int:
+        return sum(step.verb == "census" for step in self._steps)
+
     def do(self, verb: str, *names: str, number: int = 0) -> None:
         self._steps.append(Step(verb, names, number))
 
@@ -75,7 +91,7 @@ class Script:
         """Start a new machine, which is ready `warm_up` ms after it has joined."""
         environment = {
             "MESH_NODE_ROLES": "host" if is_host else "",
-            "MESH_NET_TICKTIME_MS": str(int(TICK_TIME * 1000)),
+            "MESH_NET_TICKTIME_MS": str(int(self._tick_time * 1000)),
             "WARM_UP_MS": str(warm_up),
         }
         self._steps.append(Step("start", (name,), build, environment))
@@ -92,6 +108,7 @@ class Script:
         fields = []
         for number, request in enumerate(requests):
             fields.append({**asdict(request), "sender": sender, "number": number})
+            self.kinds.add(request.kind)
             if request.kind not in ("room", "booth"):
                 self._probed[Request(request.key, kind=request.kind, is_call=True)] = None
         self._steps.append(Step("send_early" if is_early else "send", (name,), requests=fields))

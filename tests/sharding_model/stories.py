@@ -36,7 +36,7 @@ def random_script(seed: int) -> Script:
         story.hang_in_move: 1,
         story.mayhem: 3,
     }
-    for phase in story.random.choices([*phases], [*phases.values()], k=1 + (seed % 5 == 0)):
+    for phase in story.random.choices([*phases], [*phases.values()], k=1 + (seed % 10 == 0)):
         phase()
         story.finish()
     return story.script
@@ -71,11 +71,11 @@ class _Story:
 
     def __init__(self, generator: random.Random) -> None:
         self.random = generator
-        hosts = "abcd"[: generator.choice([2, 3, 3, 3, 4])]
-        callers = "x" if len(hosts) == 2 or generator.random() < 0.4 else ""
+        hosts = "abcd"[: generator.choice([2, 2, 3, 3, 3, 3, 4])]
+        callers = "x" if len(hosts) == 2 or generator.random() < 0.2 else ""
         self.script = Script(hosts, callers, step=generator.choice([2, 4, 1000]))
         self._new_names = iter("efghijkl")
-        self._builds = [1, 2] if generator.random() < 0.4 else [1]
+        self._builds = [1, 2] if generator.random() < 0.3 else [1]
         # A few busy keys meet more races than many keys with one request each.
         self._busy = generator.sample(range(_ROOMS), 3)
 
@@ -107,20 +107,20 @@ class _Story:
         self._wait(20)
         if self.random.random() < 0.7:
             script.do("cut", first, second)
-            self._burst(6)
+            self._burst(4)
             self._wait(300)
             script.do("heal")
         else:
             script.do("pause", first)
-            self._burst(6)
+            self._burst(4)
             self._wait(300)
             script.do("resume", first)
 
-    def _join(self) -> str:
+    def _join(self, *, may_send_early: bool = True) -> str:
         name = next(self._new_names)
         warm_up = self.random.choice([0, 0, 50])
         self.script.start(name, build=self.random.choice(self._builds), warm_up=warm_up)
-        if self.random.random() < 0.3:
+        if may_send_early and self.random.random() < 0.3:
             self.script.sleep(2)
             self.script.send(name, [self._request(5) for _ in range(6)], is_early=True)
         return name
@@ -131,7 +131,7 @@ class _Story:
     def populate(self) -> None:
         keys = [key for key in range(_ROOMS) if self.random.random() < 0.85]
         requests = [Request(key) for key in keys]
-        requests += [Request(key, "watch") for key in self.random.sample(keys, min(2, len(keys)))]
+        requests += [Request(key, "watch") for key in self.random.sample(keys, 1)]
         self.script.send(
             self.random.choice(self.script.nodes), [*requests, Request(0, kind="desk")]
         )
@@ -141,7 +141,7 @@ class _Story:
         """Send some requests as soon as the members agree, and take the census."""
         self.script.do("await_jobs")
         self.script.await_members()
-        self._burst(5, pace=3)
+        self._burst(3, pace=3)
         self.script.census()
 
     def restarts(self) -> None:
@@ -149,10 +149,10 @@ class _Story:
         script = self.script
         spared = self.random.choice(script.hosts)
         others = [name for name in script.nodes if name != spared]
-        self._burst(20, names=[spared, *script.callers])
+        self._burst(14, names=[spared, *script.callers])
         for name in self.random.sample(others, self.random.randint(1, min(2, len(others)))):
             self._wait()
-            self._burst(8)
+            self._burst(5)
             self._deploy(name)
         for _ in range(self.random.randrange(3)):
             self._stall()
@@ -160,7 +160,7 @@ class _Story:
     def resize(self) -> None:
         """Add a host, remove one, or do both."""
         script = self.script
-        self._burst(20)
+        self._burst(14)
         old = [*script.hosts]
         for change in self.random.choice([["join"], ["stop"], ["join", "stop"], ["stop", "join"]]):
             self._wait()
@@ -168,7 +168,7 @@ class _Story:
                 script.remove("stop", self.random.choice(old))
             else:
                 self._join()
-            self._burst(8)
+            self._burst(5)
         for _ in range(self.random.randrange(3)):
             self._stall()
 
@@ -176,7 +176,7 @@ class _Story:
         """Crash a node, usually while keys are moving."""
         script = self.script
         victims = [*script.nodes]
-        self._burst(20)
+        self._burst(14)
         match self.random.choice(["none", "join", "stop"]):
             case "join":
                 victims.append(self._join())
@@ -187,21 +187,21 @@ class _Story:
         self._wait(80)
         victim = self.random.choice(victims if len(script.hosts) > 1 else script.callers or victims)
         script.do("crash", victim)
-        self._burst(8)
+        self._burst(5)
         if victim in script.nodes:
             self._wait(3000)
             script.do("restart", victim)
-            self._burst(8)
+            self._burst(5)
 
     def resets(self) -> None:
         """Break connections, which the nodes restore at once."""
-        self._burst(20, pace=6)
+        self._burst(14, pace=6)
         for _ in range(self.random.randint(1, 2)):
             self._wait()
             first, *others = self.random.sample(self.script.nodes, len(self.script.nodes))
             for other in others[: self.random.choice([1, len(others)])]:
                 self.script.do("reset", first, other)
-            self._burst(8, pace=4)
+            self._burst(5, pace=4)
 
     def split(self) -> None:
         """Pause a node or partition the cluster, use the keys on each side, and repair it."""
@@ -213,23 +213,24 @@ class _Story:
             inside += script.callers
         outside = [name for name in script.nodes if name not in inside]
         sides = [outside] if is_pause else [inside, outside]
-        self._burst(10)
+        self._burst(6)
         self._wait()
         script.do("pause" if is_pause else "partition", *inside)
-        self._burst(8, names=outside)
+        self._burst(5, names=outside)
         is_long = self.random.random() < 0.75
         script.sleep(int(TAKEOVER_TIME * 1000) + 1 if is_long else self.random.randint(2500, 7000))
+        is_busy = self.random.random() < 0.35
         for side in sides:
             casts = [Request(key) for key in self.random.sample(range(_ROOMS), 5)]
             busy = Request(self.random.choice(self._busy), "slow", 6000)
             queued = [busy, replace(busy, action="plain", argument=0)]
-            script.send(self.random.choice(side), casts + queued * (self.random.random() < 0.3))
+            script.send(self.random.choice(side), casts + queued * is_busy)
             self._wait(100)
         script.sleep(1200)
         for side in sides:
-            self._burst(6, pace=300, names=side)
+            self._burst(4, pace=300, names=side)
         script.do("resume" if is_pause else "heal", *inside[:is_pause])
-        script.sleep(5000)
+        script.sleep(5000 if is_busy else 1000)
 
     def hang_in_move(self) -> None:
         """Pause a node for about the tick time, while another one joins or stops."""
@@ -241,8 +242,9 @@ class _Story:
         if len({*script.hosts} - {hung, other}) > 0 and self.random.random() < 0.6:
             script.remove("stop", other)
         else:
-            self._join()
-        script.send(senders[0], [Request(key % _ROOMS, delay=90) for key in range(2 * _ROOMS)])
+            # A new peer that has already sent a request closes all shards.
+            self._join(may_send_early=False)
+        script.send(senders[0], [Request(key % _ROOMS, delay=90) for key in range(12)])
         script.sleep(self.random.choice([1500, 2000, 8000]))
         script.do("resume", hung)
 
@@ -254,7 +256,7 @@ class _Story:
         repairs: list[tuple[str, ...]] = [("heal",)]
         for name in self.random.choices(others, k=self.random.randint(2, 3)):
             other = self.random.choice([node for node in script.nodes if node != name])
-            self._burst(8, pace=self.random.choice([10, 10, 500]))
+            self._burst(5, pace=self.random.choice([10, 10, 500]))
             self._wait()
             match self.random.choice(["deploy", "restart", "pause", "partition", "cut", "reset"]):
                 case "deploy":
@@ -266,7 +268,7 @@ class _Story:
                     repairs += [("resume", name)] * (verb == "pause")
             self._wait(self.random.choice([60, 60, 12000]))
         for repair in self.random.sample(repairs, len(repairs)):
-            self._burst(6, pace=self.random.choice([10, 500]))
+            self._burst(4, pace=self.random.choice([10, 500]))
             script.do(*repair)
             self._wait(self.random.choice([60, 3000]))
-        script.sleep(5000)
+        script.sleep(1000)

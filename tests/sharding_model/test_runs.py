@@ -13,14 +13,13 @@ from tests.sharding_model.stories import random_script
 
 def test_forced_races_violate_no_guarantee() -> None:
     # The scripts share one test, because most of its time is the start of the simulator.
-    outcomes = run({seed: script() for seed, script in enumerate(SCRIPTS)})
-    problems = {SCRIPTS[seed].__name__: each.problems for seed, each in outcomes.items()}
-    assert problems == {script.__name__: [] for script in SCRIPTS}
+    for seed, outcome in run({seed: script() for seed, script in enumerate(SCRIPTS)}):
+        assert outcome.problems == [], SCRIPTS[seed].__name__
 
 
 @pytest.mark.slow
 def test_random_faults_violate_no_guarantee() -> None:
-    outcomes = run({seed: random_script(seed) for seed in range(30)})
+    outcomes = dict(run({seed: random_script(seed) for seed in range(30)}, limit=30))
     assert {seed: each.problems for seed, each in outcomes.items() if each.problems} == {}
     reached = sum((each.coverage for each in outcomes.values()), Counter[str]())
     assert {*reached} == {

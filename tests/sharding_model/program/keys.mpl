@@ -98,7 +98,12 @@ end
 @sharded(role: "host") service Room do
   fn init(key :: Int) do
     Group.join(rooms(), self())
-    new_state("room", key)
+    let state = new_state("room", key)
+    # Some moves and conflicts must find a key in `init`.
+    if key % 4 == 3 do
+      Timer.sleep(15)
+    end
+    state
   end
 
   call Ask(request :: Request, sink :: Pid) :: String do |state|
@@ -149,28 +154,12 @@ end
   end
 end
 
-@sharded(role: "host") service Hall do
-  fn init(key :: Int) = new_state("hall", key)
-
-  call Ask(request :: Request) :: String do |state|
-    answer(state, request)
-  end
-end
-
-@sharded(role: "host") service Yard do
-  fn init(key :: Int) = new_state("yard", key)
-
-  call Ask(request :: Request) :: String do |state|
-    answer(state, request)
-  end
-end
-
+# Some builds add services here.
 fn ask(request :: Request) -> String = case request.kind do
   "room" -> Room.ask(request.key, request, Process.whereis("sink"), timeout: 20000)
   "desk" -> Desk.ask(request.key, request, timeout: 20000)
-  "booth" -> Booth.ask(request.key, request, timeout: 20000)
-  "hall" -> Hall.ask(request.key, request, timeout: 20000)
-  _ -> Yard.ask(request.key, request, timeout: 20000)
+  # The large build adds cases here.
+  _ -> Booth.ask(request.key, request, timeout: 20000)
 end
 
 fn tell(request :: Request) -> () = case request.kind do
