@@ -54,7 +54,7 @@ def capture(me: Process) -> List | None:
 
 
 def restore(me: Process, resources: List, router: Router) -> None:
-    """Give `me` the resources that `capture` has returned. Raises `ProtocolError`."""
+    """Recreate in `me` the resources that `capture` has returned. Raises `ProtocolError`."""
     timers = scheduler.timers
     for kind, *parts in resources:
         match parts:

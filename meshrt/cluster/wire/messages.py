@@ -648,7 +648,7 @@ class ShardSlot(Message):
     service: str
     key: Term
     id: U64
-    born: I64
+    born: U64
     side: U32
     data: bytes | None
 

@@ -358,7 +358,7 @@ def main(me):
     ) -> None:
         # All delays start at the same instant, even if the OS process stalls between the calls.
         now = monotonic()
-        monkeypatch.setattr("meshrt.std.timer.monotonic", lambda: now)
+        monkeypatch.setattr("meshrt.process.behaviours.delayed_messages.monotonic", lambda: now)
         ran = program("""
 def main(me):
     Timer_.send_after(me, 4, "c")

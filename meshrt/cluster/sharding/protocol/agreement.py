@@ -82,7 +82,7 @@ class ShardTable:
         return len(self.companions) + 1
 
     def close_others(self, owners: Owners, name: str) -> None:
-        """Close the shards that `owners` does not give to the node `name`."""
+        """Close the shards that `owners` does not assign to the node `name`."""
         self.open = {shard for shard in self.open if owners[shard] == name}
         self.opening = {shard for shard in self.opening if owners[shard] == name}
 

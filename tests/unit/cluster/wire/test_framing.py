@@ -147,7 +147,7 @@ def test_field_count_and_types_are_validated(cls: type[Message]) -> None:
     for at, field in enumerate(dataclasses.fields(cls), 1):  # type: ignore[arg-type]
         if field.type == "Term":
             continue
-        for junk in (-1, 1.5, b"x", [1], {"a": 1}, object()):
+        for junk in (-1, 1.5, "x" if "bytes" in field.type else b"x", [1], {"a": 1}, object()):
             with pytest.raises(ProtocolError, match=cls.__name__):
                 message_of((*whole[:at], junk, *whole[at + 1 :]))
 
