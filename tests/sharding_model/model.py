@@ -316,8 +316,9 @@ class _PhaseRules:
         if request.time not in self._phase or request.node.crashed in self._phase:
             return False
         # Only keys outlive the graceful stop of their node.
-        if request.node.stopped in self._phase and request.sender not in self._history.lives:
-            return request.finished < inf or request.time < request.node.stopped
+        is_cut_short = request.time >= request.node.stopped and request.finished == inf
+        if is_cut_short and request.sender not in self._history.lives:
+            return False
         if self._is_calm or request.time > self._phase.settled:
             return True
         lives = [life for life in self.lives if life.key == request.key]
