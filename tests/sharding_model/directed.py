@@ -95,6 +95,7 @@ def stop_with_slow_sender() -> Script:
     script.remove("stop", "a")
     script.sleep(200)
     script.do("heal")
+    script.do("cut", "a", "x")
     script.do("cut", "x", "a")
     script.send("x", _each())
     script.sleep(2000)
