@@ -340,7 +340,8 @@ class Driver:
         agreement = self.agreement
         if any(host.region.slots for host in self.hosts.values()):
             return False
-        is_shared = False
+        # A successor may be about to reconnect.
+        is_shared = agreement.awaits_host and self.key_count > 0
         for host in self.hosts.values():
             service = host.sharded.identity
             if service in agreement.member.services:

@@ -144,6 +144,11 @@ class Agreement:
         """Whether the current round has opened its shards, and no further round is due."""
         return self._wanted <= self._opened == self.round
 
+    @property
+    def awaits_host(self) -> bool:
+        """Whether a lost host may still reconnect in time."""
+        return bool(self._missing)
+
     def marker(self, keys: int) -> ShardView:
         """Return the marker of the current round, for a node that runs `keys` keys."""
         return ShardView(self.round, self.view, keys, self.is_new)

@@ -320,3 +320,14 @@ test("a call with a key that is too long can be caught") do
   let result = Service.attempt(fn -> Blob.grow(String.repeat("x", 5000), 1) end)
   assert_eq(result, Err(NoProcess))
 end
+
+test("a stopping host waits for a successor whose connection was reset") do
+  Sim.run(fn ->
+    start(["a", "b"])
+    add_to_all(1)
+    Sim.reset("a", "b")
+    Timer.sleep(1)
+    Sim.stop("b")
+    assert_eq(add_to_all(0).uniq(), [1])
+  end)
+end

@@ -236,6 +236,18 @@ def test_two_new_nodes_do_not_keep_the_same_shards_open() -> None:
     assert not first.table.open
 
 
+def test_shard_closes_as_soon_as_either_view_assigns_it_to_another_node() -> None:
+    network = cluster("ab")
+    first, second = network.nodes.values()
+    first.agreement.update(replace(first.agreement.member, level=0))
+    first.agreement.advance(network.now, 0)
+    assert not first.table.open
+    marker = first.agreement.marker(0)
+    members = (replace(marker.members[0], level=SHARDS), replace(marker.members[1], level=0))
+    second.agreement.on_view("a", replace(marker, members=members))
+    assert not second.table.open
+
+
 def test_peer_cannot_make_the_round_overflow() -> None:
     agreement = Node("a", ("S",), 0).agreement
     agreement.on_view("b", ShardView(2**63 - 1, (member("b"),), 0, True))
