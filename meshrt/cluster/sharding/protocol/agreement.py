@@ -24,8 +24,8 @@ from meshrt.cluster.sharding.protocol.ownership import SHARDS, Owners, View, int
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire.messages import ShardMember, ShardView
 
-KEYS_PER_STEP: Final = 1000
-"""The approximate number of keys that one change of a level moves."""
+KEYS_PER_STEP: Final = 400
+"""The approximate number of keys that one change of a level moves. Their calls wait for it."""
 
 TAKEOVER_DELAY: Final = 2.0
 """The seconds in which a lost host can reconnect before its keys start elsewhere."""

@@ -10,7 +10,7 @@ from math import inf
 
 import pytest
 
-from meshrt.cluster.sharding.protocol.agreement import TAKEOVER_DELAY, Agreement
+from meshrt.cluster.sharding.protocol.agreement import KEYS_PER_STEP, TAKEOVER_DELAY, Agreement
 from meshrt.cluster.sharding.protocol.ownership import SHARDS
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire.messages import ShardDone, ShardMember, ShardView
@@ -160,7 +160,7 @@ def test_node_takes_no_shard_before_it_is_ready() -> None:
     assert network.open_shards("a", "b") == ALL
 
 
-def test_join_and_leave_move_about_a_thousand_keys_in_each_round() -> None:
+def test_join_and_leave_move_few_keys_in_each_round() -> None:
     network = cluster("ab", keys=20)
     network.add("c")
     network.run()
@@ -170,7 +170,7 @@ def test_join_and_leave_move_about_a_thousand_keys_in_each_round() -> None:
     counts = node.opened_counts
     steps = [abs(after - before) * 20 for before, after in pairwise(counts)]
     assert max(counts) > 300
-    assert 700 < max(steps) < 1500
+    assert 0.7 < max(steps) / KEYS_PER_STEP < 1.6
     assert network.open_shards("a", "b") == ALL
 
 
