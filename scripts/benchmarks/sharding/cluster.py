@@ -126,6 +126,8 @@ class Cluster(ExitStack):
             "MESH_NODE_ROLES": role,
             "MESH_PEERS": ",".join([*peers, name]),
             "MESH_CLUSTER_COOKIE": self._cookie,
+            # A slow machine must report its time, instead of losing the remaining keys.
+            "MESH_SHUTDOWN_TIMEOUT_MS": "300000",
         }
         command = [sys.executable, "-m", "meshc", "run", str(PROGRAM)]
         started = self.enter_context(child(name, command, variables))

@@ -1,8 +1,8 @@
 # A node in `bench sharding`. It reads one command from each line of its input, and prints each
 # result as JSON. Times are in seconds, on a clock that all OS processes share.
 
-@python("time.monotonic") fn now() -> Float
-@python("time.process_time") fn cpu_time() -> Float
+@python("time.monotonic", :here) fn now() -> Float
+@python("time.process_time", :here) fn cpu_time() -> Float
 @python("scripts.benchmarks.memory.resident") fn resident() -> Int
 @python("scripts.benchmarks.sharding.counters.process_count") fn process_count() -> Int
 
