@@ -223,6 +223,7 @@ class Driver:
     def round_started(self, marker: wire.ShardView) -> None:
         """Send `marker` on all connections."""
         SHARDED_ROUNDS.add()
+        self.router.on_new_view()
         for connection in self._sessions:
             connection.send(marker)
         for host in self.hosts.values():

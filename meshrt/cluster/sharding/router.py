@@ -36,7 +36,7 @@ class PendingCall:
     `shard` is None for a query that has no key. `on_reply` takes the call and its reply.
     """
 
-    __slots__ = ("number", "on_reply", "owner", "region", "shard", "timer")
+    __slots__ = ("nodes", "number", "on_reply", "owner", "region", "shard", "timer")
 
     def __init__(
         self,
@@ -48,15 +48,16 @@ class PendingCall:
         self.region = region
         self.shard = shard
         self.owner = owner
+        # All nodes to which the request may have moved.
+        self.nodes: tuple[str, ...] = (owner,)
         self.on_reply = on_reply
         self.number = 0
         self.timer: Timer | None = None
 
     @property
-    def nodes(self) -> tuple[str, str]:
-        """The node that got the request, and the node to which it may have moved."""
-        shard = self.shard
-        return self.owner, self.owner if shard is None else self.region.table.owners[shard]
+    def current_owner(self) -> str:
+        """The node that should have the request by now."""
+        return self.owner if self.shard is None else self.region.table.owners[self.shard]
 
 
 class Router:
@@ -206,7 +207,7 @@ class Router:
     def cancel(self, call: PendingCall) -> None:
         """Stop waiting for the reply to `call`, and end its reply address if it has one."""
         del self._calls[call.number]
-        for node in dict.fromkeys(call.nodes):
+        for node in call.nodes:
             if node in self.connections:
                 self.connections[node].send(CancelCall(call.number))
             else:
@@ -217,6 +218,12 @@ class Router:
         if (call := self._calls.pop(reply.request, None)) is not None:
             call.on_reply(call, reply)
 
+    def on_new_view(self) -> None:
+        """Record the nodes to which the pending calls may move."""
+        for call in self._calls.values():
+            if (owner := call.current_owner) not in call.nodes:
+                call.nodes += (owner,)
+
     def lost_calls(self, node: str, has_stopped: bool) -> list[int]:
         """Return the numbers of the calls that a lost node may have held, by the current view.
 
@@ -225,7 +232,7 @@ class Router:
         return [
             number
             for number, call in self._calls.items()
-            if node == call.nodes[1] or (node == call.owner and not has_stopped)
+            if node == call.current_owner or (node in call.nodes and not has_stopped)
         ]
 
 
