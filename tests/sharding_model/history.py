@@ -157,12 +157,14 @@ class History:
         self.phases: list[Phase] = []
         self._phase = Phase(-inf)
         self._running: dict[str, Node] = {}
-        for time, machine, kind, text in _LINE.findall(trace[: trace.rfind("counted =") + 9]):
+        for rounded, machine, kind, text in _LINE.findall(trace[: trace.rfind("counted =") + 9]):
+            # A fault can follow a census within the same microsecond.
+            time = max(float(rounded), self._phase.start + 1e-7)
             if kind == "note":
                 name, _, *words = text.split()
-                self._add_note(float(time), self._running.get(machine), name, words)
+                self._add_note(time, self._running.get(machine), name, words)
             else:
-                self._add_event(float(time), machine, kind, text)
+                self._add_event(time, machine, kind, text)
 
     def _add_event(self, time: float, machine: str, kind: str, text: str) -> None:
         phase = self._phase

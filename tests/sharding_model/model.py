@@ -221,7 +221,14 @@ class _PhaseRules:
         for key, count in Counter(members).items():
             if count > 1:
                 yield f"one process: {key} has {count} at {self._phase.census}"
-        if sorted(members) != sorted(self._phase.listed):
+        # A key answers the census only after its current handler.
+        busy = {
+            turn.life.key
+            for turn in self._turns
+            if _action(turn) == "slow" and turn.time + turn.request.ms / 1000 > self._phase.census
+        }
+        listed = sorted(self._phase.listed)
+        if sorted([*members, *(busy & {*listed} - {*members})]) != listed:
             yield f"group: it has {sorted(members)}, but the keys are {self._phase.listed}"
         for life, turn in self.survivors.items():
             if life not in self.lives:
@@ -411,8 +418,15 @@ class _PhaseRules:
 
     def _check_delays(self) -> Iterator[str]:
         """Check that a request waits only for its own key, if all nodes respond or are down."""
+        # A node that loses a peer while it joins may not redial at once, and then waits for 2 s.
+        has_cut_join = any(
+            0 < crashed.crashed - node.started < _PROMPT
+            for crashed in self._crashed
+            for node in self._nodes
+        )
+        limit = _PROMPT + (2 if has_cut_join else 0)
         for request in () if self._phase.stalls or self._phase.resets else self._requests:
-            is_late = request.runs and request.runs[0].time > request.time + _PROMPT
+            is_late = request.runs and request.runs[0].time > request.time + limit
             if is_late and not self._is_behind_slow_handler(request):
                 yield f"delay: {request} ran only at {request.runs[0].time}"
 
