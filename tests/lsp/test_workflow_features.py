@@ -41,6 +41,7 @@ def test_completion_offers_decorators_options_and_library_functions(shared: Edit
         "entity",
         "index",
         "python",
+        "sharded",
         "step",
         "stored",
         "workflow",

@@ -79,15 +79,14 @@ class Clock:
 
 def tickers(ticks: int) -> list[int]:
     """Run timers for days of mock time. Return samples of the number of allocated blocks."""
-    from meshrt.process.behaviours import job, service, supervisor
+    from meshrt.process.behaviours import delayed_messages, job, service, supervisor
     from meshrt.process.core import carrier, process
     from meshrt.process.scheduling import dispatcher
-    from meshrt.std import timer
 
     clock = Clock()
     # Patch every module that starts timers. A deadline from another clock would expire immediately
     # or never.
-    clock.install(dispatcher, job, process, carrier, service, supervisor, timer)
+    clock.install(dispatcher, job, process, carrier, service, supervisor, delayed_messages)
     _program("tickers", str(ticks))
     check_no_growth(clock.blocks)
     return clock.blocks
