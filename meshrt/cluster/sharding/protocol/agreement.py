@@ -83,8 +83,9 @@ class ShardTable:
 
     def close_others(self, owners: Owners, name: str) -> None:
         """Close the shards that `owners` does not assign to the node `name`."""
-        self.open = {shard for shard in self.open if owners[shard] == name}
-        self.opening = {shard for shard in self.opening if owners[shard] == name}
+        own_shards = owners.shards_of(name)
+        self.open &= own_shards
+        self.opening &= own_shards
 
 
 class Agreement:
@@ -225,8 +226,7 @@ class Agreement:
         if is_current and not self.is_agreed and all(map(self._matches, self.peers.values())):
             self.is_agreed, self._agreed = True, self.round
             for table in self.tables.values():
-                owners, name = table.owners, self.member.name
-                table.opening = {shard for shard in range(SHARDS) if owners[shard] == name}
+                table.opening = table.owners.shards_of(self.member.name)
             self._observer.agreed()
         self._open(now)
 

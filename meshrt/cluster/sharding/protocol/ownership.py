@@ -40,23 +40,17 @@ def shard_of(key: Key) -> int:
     return crc32(data) % SHARDS
 
 
-class Owners(dict[int, str]):
-    """The owner of each shard among `hosts`, or "" if there are none. Entries are lazy."""
+class Owners(list[str]):
+    """The owner of each shard among `hosts`, or "" if there are none."""
 
     def __init__(self, hosts: View) -> None:
         self.hosts = hosts
-        self._candidates = [
-            (host.name, host.level, _scores(host.name), _LEAVING * host.is_leaving + _NOT_ELIGIBLE)
-            for host in hosts
-        ]
+        candidates = zip(*map(_ranks, hosts), strict=True)
+        super().__init__([name for _, name in map(min, candidates)] or [""] * SHARDS)
 
-    def __missing__(self, shard: int) -> str:
-        ranks = [
-            (scores[shard] if shard < level else scores[shard] + penalty, name)
-            for name, level, scores, penalty in self._candidates
-        ]
-        owner = self[shard] = min(ranks)[1] if ranks else ""
-        return owner
+    def shards_of(self, name: str) -> set[int]:
+        """Return the shards of the node `name`."""
+        return {shard for shard, owner in enumerate(self) if owner == name}
 
 
 @lru_cache(maxsize=64)
@@ -73,6 +67,13 @@ def owners_in(view: View, service: str) -> Owners:
 _owners_among: Final = lru_cache(maxsize=64)(Owners)
 
 
+def _ranks(host: ShardMember) -> list[tuple[int, str]]:
+    """Return the rank of `host` for each shard. The lowest rank wins."""
+    penalty = _NOT_ELIGIBLE + _LEAVING * host.is_leaving
+    return _scores(host.name, 0)[: host.level] + _scores(host.name, penalty)[host.level :]
+
+
 @lru_cache(maxsize=256)
-def _scores(node: str) -> list[int]:
-    return [int.from_bytes(score_nodes(str(shard), [node])[0][0]) for shard in range(SHARDS)]
+def _scores(node: str, penalty: int) -> list[tuple[int, str]]:
+    digests = (score_nodes(str(shard), [node])[0][0] for shard in range(SHARDS))
+    return [(int.from_bytes(digest) + penalty, node) for digest in digests]
