@@ -11,8 +11,8 @@ from meshrt.cluster.terms.codec import TermCodec
 from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire import names
 from meshrt.cluster.wire.codec import MessageCodec
-from meshrt.cluster.wire.dialling import TransportConfig, dial
-from meshrt.cluster.wire.handshake import Identity
+from meshrt.cluster.wire.dialling import DialFailed, TransportConfig, dial
+from meshrt.cluster.wire.handshake import Identity, Rejection
 from meshrt.cluster.wire.messages import (
     Call,
     CallReply,
@@ -82,7 +82,7 @@ def against(
         wire = TransportConfig(identity, None, codec, Reporter(lambda line: None))
         hostile = Hostile()
         with trio.fail_after(60):
-            hostile.connection = await dial(wire, names.parse(address(program)))
+            hostile.connection = await _connect(wire, program)
             async with trio.open_nursery() as nursery:
                 nursery.start_soon(hostile.connection.run, hostile)
                 if not flags:
@@ -92,6 +92,16 @@ def against(
                 nursery.cancel_scope.cancel()
 
     trio.run(main)
+
+
+async def _connect(wire: TransportConfig, program: Program) -> TlsConnection:
+    """Dial `program`. It refuses while it still has the previous connection, or redials it."""
+    while True:
+        try:
+            return await dial(wire, names.parse(address(program)))
+        except DialFailed as failure:
+            if failure.rejection not in (Rejection.ALREADY_CONNECTED, Rejection.ALREADY_CONNECTING):
+                raise
 
 
 def address(program: Program) -> str:
