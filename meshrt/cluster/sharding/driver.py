@@ -224,7 +224,8 @@ class Driver:
         """Send `marker` on all connections."""
         SHARDED_ROUNDS.add()
         self.router.on_new_view()
-        for connection in self._sessions:
+        # A node that has stopped loses its peers one by one, and they need not follow its views.
+        for connection in self._sessions if self._node.cluster.is_started else ():
             connection.send(marker)
         for host in self.hosts.values():
             host.region.outgoing = {}

@@ -110,6 +110,7 @@ class Agreement:
         self.is_new = True
         # The rounds that were last agreed and last opened, and the lowest number of the next one.
         self._agreed = self._opened = self._wanted = 0
+        self._is_round_due = False
         self._next_round_at = -inf
         # The time until which each lost host is awaited.
         self._missing: dict[str, float] = {}
@@ -130,6 +131,7 @@ class Agreement:
     def request_round(self) -> None:
         """Start another round soon, even if the view stays the same."""
         self._wanted = max(self._wanted, self.round + 1)
+        self._is_round_due = True
 
     def postpone(self, until: float) -> None:
         """Start no round before the time `until`, unless a peer is lost."""
@@ -170,7 +172,7 @@ class Agreement:
         if not self.peers and not self.member.is_leaving:
             # A node with keys keeps them until the peer takes them in steps. One without any joins.
             self.update(replace(self.member, level=SHARDS if keys else 0))
-            if self._wanted > self.round:
+            if self._is_round_due:
                 self._start_round(now, keys)
 
     def on_view(self, name: str, marker: ShardView) -> None:
@@ -191,7 +193,9 @@ class Agreement:
         peer = self.peers[name] = Peer(marker, member, before.done if before else 0)
         self._missing.pop(name, None)
         self._wanted = max(self._wanted, min(marker.round, self.round + _MAX_ROUND_JUMP))
-        if before is None or before.member != member:
+        # A round cannot succeed while the views differ, so first wait for the cause of the change.
+        can_follow = marker.round > self.round and marker.members == self.view
+        if can_follow or before is None or before.member != member:
             self.request_round()
         self.is_agreed = self.is_agreed and self._matches(peer)
 
@@ -220,13 +224,13 @@ class Agreement:
 
     def advance(self, now: float, keys: int) -> None:
         """Take the next steps of the protocol. `keys` is the number of keys on this node."""
-        if self._wanted > self.round and (now >= self._next_round_at or not self.peers):
+        if self._is_round_due and (now >= self._next_round_at or not self.peers):
             self._start_round(now, keys)
         is_current = self._wanted <= self.round
         if is_current and not self.is_agreed and all(map(self._matches, self.peers.values())):
             self.is_agreed, self._agreed = True, self.round
             for table in self.tables.values():
-                table.opening = table.owners.shards_of(self.member.name)
+                table.opening = set(table.owners.shards_of(self.member.name))
             self._observer.agreed()
         self._open(now)
 
@@ -248,7 +252,7 @@ class Agreement:
 
     def next_deadline(self) -> float:
         """Return the time at which `advance` must next run, which may be infinite."""
-        next_round = self._next_round_at if self._wanted > self.round else inf
+        next_round = self._next_round_at if self._is_round_due else inf
         return min([next_round, *self._missing.values()])
 
     # ---------------------------------------------------------------------------------- rounds
@@ -260,7 +264,8 @@ class Agreement:
             for table in self.tables.values():
                 table.owners = owners_in(view, table.service)
                 table.close_others(table.owners, self.member.name)
-        self.view, self.is_agreed = view, False
+        self.view = view
+        self.is_agreed = self._is_round_due = False
         self.round = max(self._wanted, self.round + 1)
         self._next_round_at = now + _PAUSE_PER_PEER * len(self.peers)
         self._observer.round_started(self.marker(keys))

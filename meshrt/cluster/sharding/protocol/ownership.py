@@ -45,12 +45,15 @@ class Owners(list[str]):
 
     def __init__(self, hosts: View) -> None:
         self.hosts = hosts
+        self._shards: dict[str, frozenset[int]] = {}
         candidates = zip(*map(_ranks, hosts), strict=True)
         super().__init__([name for _, name in map(min, candidates)] or [""] * SHARDS)
 
-    def shards_of(self, name: str) -> set[int]:
+    def shards_of(self, name: str) -> frozenset[int]:
         """Return the shards of the node `name`."""
-        return {shard for shard, owner in enumerate(self) if owner == name}
+        if name not in self._shards:
+            self._shards[name] = frozenset(i for i, owner in enumerate(self) if owner == name)
+        return self._shards[name]
 
 
 @lru_cache(maxsize=64)

@@ -138,6 +138,17 @@ def test_each_shard_opens_on_exactly_one_node(seed: int) -> None:
     assert all(node.agreement.is_settled and node.table.open for node in network.nodes.values())
 
 
+@pytest.mark.parametrize("seed", range(5))
+def test_change_takes_one_round_even_if_nodes_hear_of_it_late(seed: int) -> None:
+    network = cluster("abcdefgh", seed=seed)
+    first = network.nodes["a"].agreement
+    before = first.round
+    first.update(replace(first.member, level=0, is_leaving=True))
+    network.run()
+    assert {node.agreement.round for node in network.nodes.values()} == {before + 1}
+    assert network.open_shards(*"bcdefgh") == ALL
+
+
 def test_number_of_messages_does_not_depend_on_the_number_of_services() -> None:
     assert cluster("abc").message_count == cluster("abc", services=5).message_count
 
