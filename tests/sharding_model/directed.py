@@ -124,6 +124,29 @@ def join_with_broken_link() -> Script:
     return script
 
 
+def broken_link_and_crash() -> Script:
+    """Two hosts lose each other for a while, and a caller reaches their round with another view.
+
+    The caller starts that round because it is the last to notice the crash of another caller.
+    """
+    script = Script("ab", "xy", tick_time=15)
+    script.send("x", _each())
+    script.census()
+    script.do("cut", "a", "b")
+    script.do("reset", "a", "b")
+    script.sleep(100)
+    script.do("cut", "y", "x")
+    script.remove("crash", "y")
+    script.sleep(100)
+    script.do("heal")
+    script.do("cut", "a", "b")
+    script.send("a", _each(after=50))
+    script.sleep(2200)
+    script.do("heal")
+    script.census()
+    return script
+
+
 def joins_with_faults() -> Script:
     """A node sends requests before it has met its peers. Another joins while a host hangs."""
     script = _cluster("ab")
@@ -163,6 +186,22 @@ def reset_and_crash() -> Script:
         script.send("x", [Request(key, is_call=True, delay=10), Request(key, delay=50)])
     script.sleep(60)
     script.remove("crash", "a")
+    script.census()
+    return script
+
+
+def crash_of_an_intermediate_owner() -> Script:
+    """Calls move to a second host, which crashes in their handlers after a third has joined."""
+    script = _cluster("ab", "x")
+    script.send("x", _each("slow", 300))
+    for key in _ROOMS:
+        script.send("x", [Request(key, "slow", 3000, is_call=True, delay=50)])
+    script.sleep(100)
+    script.remove("stop", "a")
+    script.sleep(600)
+    script.start("c")
+    script.sleep(1000)
+    script.remove("crash", "b")
     script.census()
     return script
 
@@ -226,4 +265,6 @@ SCRIPTS: list[Callable[[], Script]] = [
     long_pause,
     even_partition,
     pause_with_waiting_requests,
+    broken_link_and_crash,
+    crash_of_an_intermediate_owner,
 ]

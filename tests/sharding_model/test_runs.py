@@ -26,10 +26,3 @@ def test_random_faults_violate_no_guarantee() -> None:
         *("requests", "failed calls", "fired monitors", "conflicts"),
         *("moves", "moves between builds", "timers that moved"),
     }
-
-
-@pytest.mark.slow
-def test_call_fails_when_an_earlier_owner_of_its_shard_is_lost() -> None:
-    # The call moves to a node that crashes in the handler, after the shard has moved on again.
-    ((_, outcome),) = run({1044: random_script(1044)}, limit=30)
-    assert outcome.problems == []
