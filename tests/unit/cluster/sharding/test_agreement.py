@@ -139,7 +139,7 @@ def test_each_shard_opens_on_exactly_one_node(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(5))
-def test_change_takes_one_round_even_if_nodes_hear_of_it_late(seed: int) -> None:
+def test_change_takes_one_round_even_if_nodes_receive_it_late(seed: int) -> None:
     network = cluster("abcdefgh", seed=seed)
     first = network.nodes["a"].agreement
     before = first.round
