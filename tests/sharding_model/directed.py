@@ -32,6 +32,17 @@ def _cluster(hosts: str, callers: str = "", action: str = "plain") -> Script:
     return script
 
 
+def _unready_host() -> Script:
+    """Return a script whose host runs all rooms at level 0, so that any new host takes some."""
+    script = Script("")
+    script.start("a", warm_up=2500)
+    script.start("x", is_host=False)
+    script.await_members()
+    script.send("x", _each())
+    script.sleep(300)
+    return script
+
+
 def join_with_slow_sender() -> Script:
     """The new host gets a sender's later requests before the old host gets its earlier ones."""
     script = _cluster("a", "x", "watch")
@@ -254,6 +265,41 @@ def pause_with_waiting_requests() -> Script:
     return script
 
 
+def brief_host_in_own_view() -> Script:
+    """A host sends requests to a new host, which leaves before any round has finished."""
+    script = _unready_host()
+    script.do("cut", "x", "a")
+    script.start("b", warm_up=5000)
+    script.send("a", _each(after=400) + _each(after=400))
+    script.sleep(600)
+    script.do("cut", "x", "b")
+    script.remove("stop", "b")
+    script.sleep(400)
+    script.do("heal")
+    script.sleep(1500)
+    script.census()
+    return script
+
+
+def brief_host_in_view_of_caller() -> Script:
+    """A caller sends requests to a new host, which leaves before the old host's view has it."""
+    script = _unready_host()
+    script.start("b", warm_up=5000)
+    script.do("pause", "x")
+    script.sleep(200)
+    # The old host has the connection, but does not learn that the join is complete.
+    script.do("cut", "b", "a")
+    script.do("resume", "x")
+    script.send("x", _each(after=300) + _each(after=400))
+    script.sleep(500)
+    script.remove("stop", "b")
+    script.sleep(400)
+    script.do("heal")
+    script.sleep(1500)
+    script.census()
+    return script
+
+
 SCRIPTS: list[Callable[[], Script]] = [
     join_with_slow_sender,
     join_with_slow_receiver,
@@ -267,4 +313,6 @@ SCRIPTS: list[Callable[[], Script]] = [
     pause_with_waiting_requests,
     broken_link_and_crash,
     crash_of_an_intermediate_owner,
+    brief_host_in_own_view,
+    brief_host_in_view_of_caller,
 ]
