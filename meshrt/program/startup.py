@@ -116,7 +116,7 @@ def check_host_settings() -> None:
     for message in settings.check():
         from meshrt.system.log import report
 
-        report("warning", settings.LOGGER, message, prefix="Mesh warning: ")
+        report("warning", settings.LOGGER, message)
 
 
 def run(main: Callable[..., Any], *, halt: bool = False, admin: bool = False) -> int:

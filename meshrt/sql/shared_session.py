@@ -110,7 +110,7 @@ class SharedSession:
         if owner.exit_reason == NORMAL:
             from meshrt.system import log
 
-            text = f"Mesh warning: {owner} has exited before its COMMIT, so the transaction is "
+            text = f"{owner} has exited before its COMMIT, so the transaction is "
             log.report("warning", "mesh.sql", text + "rolled back")
         self._session.reset()
         self._pass_on()

@@ -18,6 +18,7 @@ from pathlib import Path
 
 from tests.support import forking
 from tests.support.free_ports import reserved_ports
+from tests.support.log_lines import without_heads
 
 SLOWDOWN = float(os.environ.get("TEST_SLOWDOWN", 1))
 """The factor for timeouts and polling intervals, if other servers take most of the machine."""
@@ -82,7 +83,7 @@ class Program:
     @staticmethod
     def _read(stream: Iterator[str], kept: list[str], lines: queue.Queue[str | None]) -> None:
         for line in stream:
-            kept.append(line.rstrip("\n"))
+            kept.append(without_heads(line).rstrip("\n"))
             lines.put(kept[-1])
         lines.put(None)
 

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.cluster.mesh_programs import Program
+from tests.support.log_lines import without_times
 
 SOURCE = """\
 fn share(n :: Int) -> Int = 100 / n
@@ -43,8 +44,8 @@ def test_failed_calls_name_the_original_crash(program: Callable[..., Program]) -
         "Err(panic: service call failed: division by zero)",
         "Err(Crashed(division by zero))",
     ], errors
-    lines = errors.splitlines()
-    for start in ("Mesh warning: the call of indirect failed: crash at ", "  caused by: crash at "):
+    lines = without_times(errors).splitlines()
+    for start in ("[warning] the call of indirect failed: crash at ", "  caused by: crash at "):
         (line,) = (each for each in lines if each.startswith(start))
         assert line.endswith(f"shop.mpl:1 on {name}")
 

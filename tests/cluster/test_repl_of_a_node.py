@@ -15,6 +15,7 @@ import pytest
 from tests.cluster.mesh_programs import COOKIE, Program
 from tests.support import forking
 from tests.support.free_ports import reserved_ports
+from tests.support.log_lines import without_heads
 
 MODULE = "pub fn price(id :: Int) -> Int = id * 3\n"
 MAIN = """\
@@ -71,7 +72,7 @@ def test_inputs_are_evaluated_and_logged_on_the_node(tmp_path: Path) -> None:
             "hi",
         ]
         assert any(" clerk " in line and "main.mpl:" in line for line in lines)
-        assert lines[-1] == "Mesh panic at <repl>:1: division by zero"
+        assert without_heads(lines[-1]) == "Mesh panic at <repl>:1: division by zero"
         assert done.returncode == 1
         log = program.end(signal.SIGTERM)[2]
         assert all(repr(line + "\n") in log for line in text.splitlines() if line[0] != ":")

@@ -19,6 +19,7 @@ import pytest
 
 from tests.support import forking
 from tests.support.free_ports import free_ports
+from tests.support.log_lines import without_times
 from tests.support.trace_collector import KINDS, PARENT, Collector, attributes, outline
 
 pytestmark = pytest.mark.slow
@@ -308,7 +309,8 @@ def test_invalid_endpoint_stops_the_start(tmp_path: Path) -> None:
     done = run_spans(tmp_path, 1, OTEL_EXPORTER_OTLP_ENDPOINT="localhost:4318")
     assert done.returncode == 1
     assert (
-        done.stderr == "OTEL_EXPORTER_OTLP_ENDPOINT must be a URL, such as http://localhost:4318\n"
+        without_times(done.stderr)
+        == "[error] OTEL_EXPORTER_OTLP_ENDPOINT must be a URL, such as http://localhost:4318\n"
     )
 
 

@@ -45,6 +45,7 @@ from tests.docs.code_blocks import (
 )
 from tests.support import forking
 from tests.support.free_ports import free_ports, reserved_ports
+from tests.support.log_lines import TIME, without_heads
 from tests.support.tiers import sampled
 
 README = BLOCKS[ROOT / "README.md"]
@@ -124,7 +125,7 @@ def test_invalid_program_reports_the_documented_error(
         finalize=False,
         late_preemption=True,
     )
-    assert report.text in re.sub(r" +$", "", done.stdout, flags=re.MULTILINE)
+    assert report.text in re.sub(r" +$", "", re.sub(TIME, "…", done.stdout), flags=re.MULTILINE)
     assert "Traceback" not in done.stdout
 
 
@@ -207,7 +208,7 @@ def test_two_node_example_prints_the_documented_output(document: str, tmp_path: 
         worker.terminate()
         out, err = worker.communicate(timeout=TIMEOUT)
         assert out == ""
-        assert re.fullmatch(EXPECTED_STDERR.get(first, ""), err), err
+        assert re.fullmatch(EXPECTED_STDERR.get(first, ""), without_heads(err)), err
     finally:
         worker.kill()
         worker.wait()

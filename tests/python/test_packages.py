@@ -17,6 +17,7 @@ import pytest
 
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
 from tests.support import forking
+from tests.support.log_lines import without_heads
 
 PROGRAMS = Path(__file__).parent / "programs"
 
@@ -107,7 +108,7 @@ def test_python_code_that_blocks_the_scheduler_is_reported_once() -> None:
     # The fork server disables this warning.
     command = [*forking.MESHC, "run", str(path)]
     done = subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
-    assert done.stderr.splitlines() == [
+    assert without_heads(done.stderr).splitlines() == [
         f"Mesh: {path}:{line}: `{name}` is blocking all processes; remove `:here` to run it "
         "in a thread"
         for line, name in ((16, "sleep"), (19, "burn"))

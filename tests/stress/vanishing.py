@@ -119,7 +119,7 @@ class Server:
         for line in self._process.stderr:
             if line.endswith("it was asked for\n"):
                 self.panics += 1
-            elif summary := re.match(r"… and ([0-9,]+) more crash", line):
+            elif summary := re.search(r"… and ([0-9,]+) more crash", line):
                 self.panics += int(summary[1].replace(",", ""))
             else:
                 self._unexpected.append(line)

@@ -34,6 +34,8 @@ from itertools import repeat
 from pathlib import Path
 from typing import Any
 
+from tests.support.log_lines import without_heads
+
 ROOT = Path(__file__).parents[2]
 MESHC = [sys.executable, "-m", "meshc"]
 
@@ -177,7 +179,10 @@ def run(
     check: bool = False,
     **options: Any,
 ) -> subprocess.CompletedProcess[Any]:
-    """Run a command like `subprocess.run`, through the fork server where possible."""
+    """Run a command like `subprocess.run`, through the fork server where possible.
+
+    Standard error that is captured as text has passed through `log_lines.without_heads`.
+    """
     if input is not None:
         options["stdin"] = subprocess.PIPE
     if capture_output:
@@ -188,6 +193,8 @@ def run(
         except BaseException:
             process.kill()
             raise
+    if isinstance(errors, str):
+        errors = without_heads(errors)
     done = subprocess.CompletedProcess(command, process.wait(), output, errors)
     if check:
         done.check_returncode()

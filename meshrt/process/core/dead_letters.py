@@ -79,7 +79,7 @@ def record_dead_letter(pid: Pid, cause: Cause, site: str = "", service: str = ""
 
     origin = f" from {site}" if site else ""
     receiver = f"{service} {pid}" if service else pid
-    text = f"Mesh warning: dropped a message{origin} to {receiver}: {_EXPLANATIONS[cause]}"
+    text = f"dropped a message{origin} to {receiver}: {_EXPLANATIONS[cause]}"
     if count := _suppressed.pop(key, 0):
         text += f" (and {count:,} more since the last warning)"
     log.report("warning", "mesh.dead_letters", text)

@@ -54,9 +54,7 @@ def _warn(process: Process) -> None:
     function, file, line = position(process)
     where = f" in {function} at {file}:{line}" if function else ""
     waiting = process.unread
-    log.report(
-        "warning", "mesh.runtime", f"Mesh warning: {process}{where} has {waiting} messages waiting"
-    )
+    log.report("warning", "mesh.runtime", f"{process}{where} has {waiting} messages waiting")
 
 
 def install(limit: int) -> None:

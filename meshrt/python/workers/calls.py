@@ -89,7 +89,7 @@ def _warn_of_thread(site: WorkerSite) -> None:
             "debugger and in Python hosts, where a timeout cannot stop it and a crash stops the "
             "program. Set MESH_WORKERS to `always` for a worker, or to `never` to accept this."
         )
-        log.report("warning", "mesh.python", text, prefix="Mesh warning: ")
+        log.report("warning", "mesh.python", text)
 
 
 def _in_node(

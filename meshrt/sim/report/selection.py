@@ -31,13 +31,13 @@ _IRRELEVANT: Final = 14
 
 _RUNTIME_LOG: Final = re.compile(
     r"mesh node: (lost |partition:|discovery:|\S+ (joined|left)|.* closed during the handshake$)"
-    r"|\[mesh-rt\] .* listening on |Mesh panic at |  process: <|  in \S+ at \S+:\d+$"
+    r"|\[mesh-rt\] .* listening on |Mesh panic at |^  process: <|^  in \S+ at \S+:\d+$"
 )
-_WARNING: Final = re.compile(r"\[(warning|error)\] |^mesh node: ")
+_WARNING: Final = re.compile(r"\[(warning|error)\] ")
 # The commits of a run that say that it cannot continue.
 _SETBACK: Final = re.compile(r"[:;] (fail|refuse): ")
 _DATA: Final = re.compile(r'"[^"]*"|-?\b\w*\d\w*|(?<=[)"]) from [\w-]+(?=:)')
-_PID_OR_TIME: Final = re.compile(r"<[\w.-]+>|\b\d+\.\d{3}\b|\b\d+ ms\b")
+_PID_OR_TIME: Final = re.compile(r"^\S+Z |<[\w.-]+>|\b\d+\.\d{3}\b|\b\d+ ms\b")
 _VALUE: Final = re.compile(r"\b[\w-]*\d[\w-]*")
 
 _Proposals = Iterator[tuple[float, int]]
@@ -127,7 +127,7 @@ def _candidates(trace: Sequence[Event]) -> Iterator[Row]:
                 yield Row(event, f"never {verb}")
             elif end is not None and end.kind != "lost" and end.time - event.time >= _SLOW:
                 yield Row(event, f"{verb} only at {end.time:.3f}")
-        elif not (event.is_detail or (event.kind == "output" and _RUNTIME_LOG.match(event.text))):
+        elif not (event.is_detail or (event.kind == "output" and _RUNTIME_LOG.search(event.text))):
             yield Row(event)
 
 

@@ -163,7 +163,7 @@ def report(failure: BaseException, *, title: str = "Mesh panic", limited: bool =
     file, line = position_of(failure)
     if not limited or HISTORY.admit(f"{file}:{line}"):
         if isinstance(failure, UnhandledErr) and failure.of_main:
-            _write(f"Error: {message}", [], {})
+            _write(f"Error: {message}", [], {}, is_exit_message=True)
         else:
             _report(failure, f"{title} at {file}:{line}: {message}", file, line)
     if hooks.note_failure is not None:
@@ -222,15 +222,29 @@ def _details(context: Context, stack: list[str], cause: str) -> list[str]:
     ]
 
 
-def _write(summary: str, details: list[str], fields: dict[str, Any]) -> None:
+def _write(
+    summary: str,
+    details: list[str],
+    fields: dict[str, Any],
+    *,
+    level: str = "error",
+    is_exit_message: bool = False,
+) -> None:
     try:
         from meshrt.system import log
     except (ImportError, OSError):
         # A program without processes loads the module now, and may have no descriptor left.
         write_error("".join(f"{safe_line(line)}\n" for line in (summary, *details)))
     else:
-        nonempty_fields = {name: value for name, value in fields.items() if value}
-        log.report("error", "mesh.crash", summary, details=details, fields=nonempty_fields)
+        fields = {name: value for name, value in fields.items() if value}
+        log.report(
+            level,
+            "mesh.crash",
+            summary,
+            details=details,
+            fields=fields,
+            is_exit_message=is_exit_message,
+        )
 
 
 def _report_suppressed(position: str, count: int) -> None:
@@ -275,7 +289,7 @@ def crash_site(failure: BaseException) -> str:
 def report_failed_call(function: str, site: str) -> None:
     """Name the `crash_site` that caused an `Err` of `Node.call`, whose text has no position."""
     if crash_mode() != "short" and HISTORY.admit(site):
-        _write(f"Mesh warning: the call of {function} failed: crash at {site}", [], {})
+        _write(f"the call of {function} failed: crash at {site}", [], {}, level="warning")
 
 
 def message_of(failure: BaseException, *, has_python_caller: bool = False) -> str:

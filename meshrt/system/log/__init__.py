@@ -51,7 +51,7 @@ _PROGRAM_LOGGER: Final = "mesh.app"
 
 
 def write(level: str, text: str, fields: str = "{}", logger: str = _PROGRAM_LOGGER) -> None:
-    """Log `text` with a timestamp, if `logger` accepts `level`.
+    """Log `text`, if `logger` accepts `level`.
 
     `level` is `debug`, `info`, `warning` or `error`. `fields` is the text of a JSON object. Any
     other JSON value, and text that is not JSON, becomes the field `value`. All records are
@@ -89,12 +89,15 @@ def report(
     prefix: str = "",
     details: Sequence[str] = (),
     fields: Mapping[str, Any] | None = None,
+    is_exit_message: bool = False,
 ) -> None:
-    """Log a message of the runtime that has no timestamp in the text format.
+    """Log a message of the runtime.
 
     The text format shows `prefix` and `text`, and then the lines in `details`. The JSON format
     shows `text` and `fields`, whose values are strings, integers or lists of strings. They replace
     context fields of the same name. All strings may be untrusted: they are redacted and escaped.
+
+    An exit message belongs to the program's output, so its text has no time or level.
     """
     if not is_enabled(get_logger(logger), LEVELS[level]):
         return
@@ -104,14 +107,16 @@ def report(
     if is_json():
         line = json_line(level, logger, text, members)
     else:
-        line = "\n".join([prefix + escape_controls(text), *map(safe_line, details)])
+        first = escape_controls(text) if is_exit_message else text_line(level, prefix + text, {})
+        line = "\n".join([first, *map(safe_line, details)])
     _emit(level, logger, escape_controls(text), members, line)
 
 
 def report_exit(message: object) -> None:
     """Log the argument of Python's `sys.exit("…")`, which may have several lines."""
     first, *rest = str(message).split("\n")
-    report("error", "mesh.crash", str(message) if is_json() else first, details=rest)
+    text = str(message) if is_json() else first
+    report("error", "mesh.crash", text, details=rest, is_exit_message=True)
 
 
 def _redact_value(value: Any) -> Any:

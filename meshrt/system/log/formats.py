@@ -59,7 +59,9 @@ def without_reserved_names(fields: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _now() -> str:
-    seconds, ms = divmod(wall_clock.now(), 1000)
+    # A reading of the running clock would change the time at which a test stops it.
+    now = wall_clock.now() if wall_clock.is_stopped else int(time.time() * 1000)
+    seconds, ms = divmod(now, 1000)
     return f"{time.strftime('%Y-%m-%dT%H:%M:%S', time.gmtime(seconds))}.{ms:03}Z"
 
 

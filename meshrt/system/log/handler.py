@@ -146,12 +146,14 @@ def report_at_startup(level: str, text: str) -> None:
 
     This does not configure `logging`, because the program's Python modules may still do that.
     """
-    prefix = "Mesh warning: " if level == "warning" else ""
-    queue_error_line(json_line(level, LOGGER, text, {}) if is_json() else prefix + text)
+    line = text_line(level, text, {}) if level == "warning" else text
+    queue_error_line(json_line(level, LOGGER, text, {}) if is_json() else line)
 
 
 def _format_fatal(text: str) -> str:
-    return json_line("error", "mesh.runtime", redact(text), {}) if is_json() else safe_line(text)
+    if is_json():
+        return json_line("error", "mesh.runtime", redact(text), {})
+    return text_line("error", redact(text), {})
 
 
 def _capture_python_output() -> None:

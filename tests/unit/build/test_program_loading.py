@@ -12,6 +12,7 @@ import pytest
 
 from meshrt.program.startup import start
 from meshrt.system.loading.loader import install
+from tests.support.log_lines import without_heads
 
 
 @pytest.fixture(autouse=True)
@@ -77,7 +78,7 @@ def test_panic_is_reported_on_one_line(
     install({"mesh.main": module(f"\ndef __mesh_main__():\n    {body}")})
     assert start("mesh.main", uses_processes=False) == 1
     line = 4 if "\n" in body else 3
-    assert capsys.readouterr().err == f"Mesh panic at shop/main.mpl:{line}: {text}\n"
+    assert without_heads(capsys.readouterr().err) == f"Mesh panic at shop/main.mpl:{line}: {text}\n"
 
 
 def test_exception_in_native_code_is_reported_at_the_mesh_call_site() -> None:
@@ -90,13 +91,18 @@ def test_exception_in_native_code_is_reported_at_the_mesh_call_site() -> None:
     )
     done = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True)
     assert done.returncode == 1
-    assert done.stderr.startswith("Mesh panic at shop/main.mpl:4: internal error: ValueError: ")
+    assert without_heads(done.stderr).startswith(
+        "Mesh panic at shop/main.mpl:4: internal error: ValueError: "
+    )
 
 
 def test_panic_in_a_top_level_value_is_reported(capsys: pytest.CaptureFixture[str]) -> None:
     install({"mesh.main": module("\n\nX = 1 // 0")})
     assert start("mesh.main", uses_processes=False) == 1
-    assert capsys.readouterr().err == "Mesh panic at shop/main.mpl:3: division by zero\n"
+    assert (
+        without_heads(capsys.readouterr().err)
+        == "Mesh panic at shop/main.mpl:3: division by zero\n"
+    )
 
 
 def test_interrupt_exits_with_status_130_and_no_output(capsys: pytest.CaptureFixture[str]) -> None:

@@ -13,6 +13,7 @@ import pytest
 
 from tests.support import forking
 from tests.support.late_preemption import late_tick_handler
+from tests.support.log_lines import without_heads
 from tests.unit.process.prelude import PRELUDE, load
 
 
@@ -58,7 +59,7 @@ def program(
             if request.path.stem not in PREEMPTED and not CPU_BOUND.search(source):
                 patch.setattr("meshrt.process.scheduling.preemption._on_tick", late_tick_handler())
             status = run(names["main"], halt=halt)
-        return RunResult(status, names["log"], capfd.readouterr().err, names)
+        return RunResult(status, names["log"], without_heads(capfd.readouterr().err), names)
 
     return start
 

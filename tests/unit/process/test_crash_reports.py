@@ -11,6 +11,7 @@ from meshrt.process.observe import crash_context
 from meshrt.process.observe.collection import collect
 from meshrt.system.crash import history as crash_history
 from meshrt.system.crash.report import recent_reports, report
+from tests.support.log_lines import without_times
 
 Program = Callable[..., Any]
 
@@ -243,7 +244,10 @@ def main(me):
     yield from settle(me)
     pid.send("after its end")
 """)
-    assert ran.error == "Mesh warning: <0.2> in slow at program.mpl:3 has 10 messages waiting\n"
+    assert (
+        without_times(ran.error)
+        == "[warning] <0.2> in slow at program.mpl:3 has 10 messages waiting\n"
+    )
 
 
 def test_empty_mailbox_threshold_disables_the_warning(

@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 
 from meshrt.system.crash.report import position_of
+from tests.support.log_lines import without_heads
 from tests.support.tiers import sampled, slow
 
 Start = Callable[..., "subprocess.Popen[str]"]
@@ -150,7 +151,9 @@ def main(me):
     lines = err.splitlines()
     assert len(lines) == 3
     for line in lines:
-        assert line.startswith("Mesh panic at ") and line.endswith(": stack overflow")
+        assert without_heads(line).startswith("Mesh panic at ") and line.endswith(
+            ": stack overflow"
+        )
 
 
 def test_deep_recursion_can_be_preempted(in_own_process: Start) -> None:

@@ -10,6 +10,7 @@ import sys
 import pytest
 
 from meshrt.system.settings import LOG
+from tests.support.log_lines import without_times
 
 
 def python(code: str, **environment: str) -> subprocess.CompletedProcess[str]:
@@ -54,7 +55,12 @@ log.set_level("error")
 log.report("error", "mesh.app", "enabled again")
 """
     done = python(code, MESH_LOG="none,mesh.http=info")
-    assert done.stderr.splitlines() == ["http info", "http error", "crash error", "enabled again"]
+    assert [line.partition("] ")[2] for line in done.stderr.splitlines()] == [
+        "http info",
+        "http error",
+        "crash error",
+        "enabled again",
+    ]
 
 
 @pytest.mark.slow
@@ -103,7 +109,7 @@ log.write("error", "", '{"price":1.5}')
         "mesh.crash ERROR Mesh panic at <unknown>:0: no tea",
         "{'price': 1.5}",
     ]
-    assert done.stderr == "before the host has a handler\n"
+    assert without_times(done.stderr) == "[info] before the host has a handler\n"
 
 
 @pytest.mark.slow
@@ -134,4 +140,8 @@ loader.start_logging()
 logging.warning("early")
 log.report("error", "mesh.crash", "no tea", details=["  in main"])
 """
-    assert python(code).stderr.splitlines() == ["WARNING:root:early", "no tea", "  in main"]
+    assert without_times(python(code).stderr).splitlines() == [
+        "WARNING:root:early",
+        "[error] no tea",
+        "  in main",
+    ]

@@ -7,8 +7,7 @@ import re
 import pytest
 
 from meshrt.system import log
-
-TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z"
+from tests.support.log_lines import TIME
 
 
 def lines(capfd: pytest.CaptureFixture[str]) -> list[str]:
@@ -56,4 +55,4 @@ def test_report_shows_details_as_text_and_fields_as_json(
         stack = ["ftp://a:b@c"]
         log.report("error", "mesh.crash", "a", prefix="> ", details=stack, fields={"stack": stack})
     start = '{"time":"TIME","level":"error","message":"a","logger":"mesh.crash"'
-    assert lines(capfd) == ["> a", "ftp://***@c", start + ',"stack":["ftp://***@c"]}']
+    assert lines(capfd) == ["TIME [error] > a", "ftp://***@c", start + ',"stack":["ftp://***@c"]}']

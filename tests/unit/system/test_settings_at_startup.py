@@ -20,6 +20,7 @@ from meshrt.system import unknown_variables
 from meshrt.system.settings import InvalidSetting
 from tests.support import forking
 from tests.support.free_ports import consecutive_ports
+from tests.support.log_lines import without_times
 
 ERROR = (
     "MESH_NET_TICKTIME_MS must be an integer number of milliseconds from 50 to 999999999999, "
@@ -113,7 +114,7 @@ def test_python_host_is_warned_once(
     for _ in range(2):
         with meshrt.python.running():
             pass
-    assert capfd.readouterr().err == f"Mesh warning: {WARNING}\n"
+    assert without_times(capfd.readouterr().err) == f"[warning] {WARNING}\n"
 
 
 @pytest.mark.slow

@@ -13,6 +13,7 @@ from meshrt.testing.diff import difference
 from meshrt.values.panic import Panic
 from meshrt.values.printer import format_value
 from tests.support.hostile_text import ESCAPED, HOSTILE, assert_harmless
+from tests.support.log_lines import without_times
 
 Capture = pytest.CaptureFixture[str]
 
@@ -46,7 +47,7 @@ def test_truncating_inside_a_password_does_not_reveal_it() -> None:
 
 def test_runtime_report_is_one_line_without_passwords(capsys: Capture) -> None:
     log.report("error", "mesh.runtime", f"{HOSTILE} http://ann:secret@host")
-    assert capsys.readouterr().err == f"{ESCAPED} http://***@host\n"
+    assert without_times(capsys.readouterr().err) == f"[error] {ESCAPED} http://***@host\n"
 
 
 @pytest.mark.parametrize("failure", [Panic, RuntimeError])

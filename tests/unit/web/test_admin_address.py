@@ -7,6 +7,7 @@ import sys
 import pytest
 
 from meshrt.program.startup import run
+from tests.support.log_lines import without_times
 
 
 def test_missing_package_stops_the_start_with_one_line(
@@ -16,8 +17,8 @@ def test_missing_package_stops_the_start_with_one_line(
     monkeypatch.delitem(sys.modules, "meshrt.process.observe.prometheus", raising=False)
     monkeypatch.setitem(sys.modules, "prometheus_client", None)
     assert run(lambda _me: print("started"), admin=True) == 1
-    error = "MESH_ADMIN needs prometheus_client: pip install 'mesh-lang-py[observe]'\n"
-    assert capfd.readouterr() == ("", error)
+    error = "[error] MESH_ADMIN needs prometheus_client: pip install 'mesh-lang-py[observe]'\n"
+    assert [*map(without_times, capfd.readouterr())] == ["", error]
 
 
 def test_empty_value_and_other_runs_open_no_port(

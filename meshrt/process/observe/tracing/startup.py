@@ -34,7 +34,6 @@ def install() -> None:
             settings.LOGGER,
             "tracing was enabled after Mesh modules were imported, so traces will lack spans. "
             f"Set {variable} before you import meshc, meshrt or a Mesh package",
-            prefix="Mesh warning: ",
         )
     scheduler.at_shutdown(exporter.flush)
     RANDOM.seed(os.urandom(16))

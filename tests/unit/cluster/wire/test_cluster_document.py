@@ -228,9 +228,13 @@ def test_status_example_matches_the_command_output() -> None:
     assert as_text("shop@10.0.0.7:4370", status) == sample("target:")
 
 
+def _log_lines(start: str) -> list[str]:
+    return sample(f"… [warning] {start}").replace("… [warning] ", "").splitlines()
+
+
 def test_duplicate_name_example_matches_the_log_lines() -> None:
     """`tests/cluster/test_duplicate_nodes.py` checks both lines against running nodes."""
-    rejection, failure = sample("mesh node: rejected a duplicate node").splitlines()
+    rejection, failure = _log_lines("mesh node: rejected a duplicate node")
     tests = (ROOT / "tests" / "cluster" / "test_duplicate_nodes.py").read_text()
     assert rejection.replace("shop@10.0.0.7:4370", "{b.name}") in tests
     assert failure.partition(":4370: ")[2] in tests
@@ -238,5 +242,5 @@ def test_duplicate_name_example_matches_the_log_lines() -> None:
 
 def test_connection_error_example_matches_the_program_output() -> None:
     """`tests/docs/test_readme.py` runs the two programs that produce this error."""
-    (shown,) = sample("mesh node: cannot connect to missing").splitlines()
+    (shown,) = _log_lines("mesh node: cannot connect to missing")
     assert re.search(re.escape(shown).replace("…", ".*"), EXPECTED_STDERR["shop.mpl"])
