@@ -179,7 +179,7 @@ def test_ill_typed_values_and_pids_have_no_effect(node: BankNode) -> None:
         request(0, "schedule.list", "", "", 10),
         request(0, "service.call", prices, ("Main.Prices", "quote", "(Int) -> Int"), pack(["x"])),
         request(0, "workflow.change", *run, "start", pack(start), None),
-        request(0, "workflow.change", *run, "signal", pack(("a :: Int", pack(""))), None),
+        request(0, "workflow.change", *run, "signal", pack(("a :: Bool", pack(""))), None),
         request(0, "schedule.change", "s", "schedule", pack(("Main.checkout", "", "", start))),
         request(0, "group.publish", "room/1", "Int", pack("")),
         request(0, "service.cast", prices, ("Main.Prices", "watch", "(Pid<Int>)"), pack([pid])),

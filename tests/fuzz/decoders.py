@@ -129,7 +129,7 @@ def check_stream(parts: list[bytes]) -> bool:
         for chunk in parts:
             fed += len(chunk)
             accepted += reader.receive(chunk)
-            if len(reader._buffer) + len(reader._pieces) > fed:
+            if len(reader._buffer) + len(reader.pieces) > fed:
                 raise Broken("the reader buffers more bytes than it received")
             if len(reader._buffer) > MAX_PAYLOAD + _HEADER.size:
                 raise Broken("the reader buffers more than one frame")

@@ -109,6 +109,20 @@ def deliver(
     yield from _repeat(me, target, handler[0] if handler else "", attempt, end, waits_for_room=True)
 
 
+def wait_for_room(
+    me: Process, target: Pid | str, service: str, backlog: int, timeout: float
+) -> Generator[Any, Any, None]:
+    """Wait until a service has fewer than `backlog` unread messages. Raises `CallFailed`."""
+    end = monotonic() + timeout
+
+    def attempt(pid: Pid) -> _Attempt:
+        if isinstance(pid, Process):
+            return None, refusal_of(pid, backlog)
+        return (yield from pid.call(me, DELIVERY, (backlog,), _ms_until(end)))
+
+    yield from _repeat(me, target, service, attempt, end, waits_for_room=True)
+
+
 def serve_delivery(process: Process, connection: Connection, request: Request) -> None:
     """Perform a peer's request for `DELIVERY` or `ASK`, and reply."""
     context = request.context if request.__class__ is TracedRequest else ""
@@ -120,12 +134,14 @@ def serve_delivery(process: Process, connection: Connection, request: Request) -
 
 
 def accept_delivery(process: Process, fields: tuple[Any, ...], context: str) -> str | None:
-    """Perform a `DELIVERY`, or check for room if it has no `fields`. Return None or a refusal."""
+    """Perform a `DELIVERY`, or check for room if it has no message. Return None or a refusal."""
     match fields:
         case ((str(), str(), str()) as handler, tuple(arguments)):
             return _enqueue(process, handler, arguments, context)
         case (None, (_,) | (_, _) as arguments):
             return _enqueue(process, None, tuple(arguments), context)
+        case (int(backlog),):
+            return refusal_of(process, backlog)
         case () if not process.alive:
             return NOPROC.text
         case ():

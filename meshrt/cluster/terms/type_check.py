@@ -19,6 +19,7 @@ from typing import Any, Final
 import msgpack
 
 from meshrt.cluster.terms import codec
+from meshrt.cluster.terms.size import MAX_ELEMENTS, excess
 from meshrt.values import INT_MAX, TYPES, Atom
 from meshrt.values.adt import Struct, wire_name
 from meshrt.values.calendar.civil import in_range
@@ -81,6 +82,8 @@ def check_term(
         other_fields: The optional fields of other builds.
     """
     type_ = _parse_type(printed, is_signature=is_signature)
+    if limit := excess(data):
+        raise IllTyped(f"the value {limit}")
     try:
         # An array becomes a tuple, and a map becomes a list of pairs.
         term = msgpack.unpackb(
@@ -159,6 +162,8 @@ def _is_leaf(term: Any, name: str, tag: Any, content: Any) -> bool:
     if term.__class__ is int:
         return term <= INT_MAX if name == "Int" else name == "DateTime" and in_range(term)
     if name == "Json" and term.__class__ is str:
+        if sum(map(term.count, "[:,")) > MAX_ELEMENTS:
+            raise IllTyped(f"a Json value has more than {MAX_ELEMENTS:,} elements")
         try:
             parse_json(term)
         except JsonSyntaxError:

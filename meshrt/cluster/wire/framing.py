@@ -84,13 +84,14 @@ _MANY_RECEIVER = 6
 class FrameWriter:
     """A queue that accepts messages and produces frames.
 
-    `queued_bytes` excludes frame headers and the contents of an open `outbox`.
+    `queued_bytes` excludes frame headers and the contents of an open `outbox`. `fragmented_bytes`
+    is the part of a long message that has been written, and stays in memory with the rest.
     """
 
     def __init__(self, codec: MessageCodec) -> None:
         self.outbox = Outbox(codec.terms.pack_raw)
         self._outbox_used = False
-        self.queued_bytes = 0
+        self.queued_bytes = self.fragmented_bytes = 0
         self._codec = codec
         self._queue: deque[bytes | Batch] = deque()
         self._urgent: deque[bytes | Batch] = deque()
@@ -178,6 +179,7 @@ class FrameWriter:
 
     def _finish_fragmented(self) -> None:
         self._fragmenting = None
+        self.fragmented_bytes = 0
         self._lanes = set()
         waiting = self._waiting
         while waiting and self._fragmenting is None:
@@ -304,6 +306,7 @@ class FrameWriter:
         self.queued_bytes -= size
         if size < len(rest):
             self._fragmenting = rest[size:]
+            self.fragmented_bytes += size
             return _HEADER.pack(PIECE, size) + rest[:size]
         self._finish_fragmented()
         return _HEADER.pack(LAST, size) + rest[:size]
@@ -321,7 +324,7 @@ class FrameReader:
         self._max_message = codec.max_received
         self._on_unknown = on_unknown
         self._buffer = b""
-        self._pieces = bytearray()
+        self.pieces = bytearray()
 
     def receive(self, data: bytes) -> list[Message]:
         """Consume `data` and return the messages that it completes, in order.
@@ -388,13 +391,13 @@ class FrameReader:
                 self._decode_message(part, messages)
 
     def _piece(self, kind: int, payload: bytes, messages: list[Message]) -> None:
-        if len(self._pieces) + len(payload) > self._max_message:
+        if len(self.pieces) + len(payload) > self._max_message:
             raise ProtocolError("message too long")
         if not payload:
             raise ProtocolError("empty fragment")
-        self._pieces += payload
+        self.pieces += payload
         if kind == LAST:
-            reassembled, self._pieces = self._pieces, bytearray()
+            reassembled, self.pieces = self.pieces, bytearray()
             self._decode_message(reassembled, messages)
 
 

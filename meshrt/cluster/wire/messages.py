@@ -43,8 +43,8 @@ Fragmentation would allow larger messages, but encoding and decoding block the w
 string takes a third of a second on each side, and collections take longer.
 """
 
-MAX_TOKEN_MESSAGE = 2 * 1024 * 1024
-"""The maximum size of a message from a client with a token, which must not block the node."""
+MAX_TOKEN_MESSAGE = 17 * 1024 * 1024
+"""The maximum size of a message from a client with a token. The largest value fits into it."""
 
 I64 = Annotated[int, "i64"]
 Term = Annotated[Any, "term"]

@@ -22,7 +22,7 @@ timeout restarts.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from time import monotonic
 from typing import Final
 
@@ -68,7 +68,7 @@ class TlsConnection:
 
     Messages may be queued immediately, but are not transferred until `run` is called. A connection
     that will not be run must be aborted, which notifies no owner. `trailing` holds the bytes that
-    arrived with the last handshake message.
+    arrived with the last handshake message. If `pace` is set, received bytes wait until it returns.
     """
 
     def __init__(
@@ -86,8 +86,8 @@ class TlsConnection:
         self.reauthentication = reauthentication
         self._now = trio.lowlevel.current_clock().current_time
         self.last_received = self.last_sent = self._now()
-        self.received_bytes = len(trailing)
-        self.sent_bytes = 0
+        self.received_bytes = self.sent_bytes = 0
+        self.pace: Callable[[TlsConnection], Awaitable[None]] | None = None
         self._stream = stream
         self._report = report
         self._trailing = trailing
@@ -128,6 +128,16 @@ class TlsConnection:
     @property
     def queued_bytes(self) -> int:
         return self._writer.queued_bytes + self._writer.outbox.size + self._in_flight
+
+    @property
+    def retained_bytes(self) -> int:
+        """The size of the messages that are not completely sent, or 0 after the close."""
+        return 0 if self.closed else self.queued_bytes + self._writer.fragmented_bytes
+
+    @property
+    def partial_bytes(self) -> int:
+        """The bytes that have arrived of a fragmented message."""
+        return 0 if self._reader is None else len(self._reader.pieces)
 
     @property
     def full(self) -> bool:
@@ -296,8 +306,6 @@ class TlsConnection:
 
     async def _read_until_closed(self) -> None:
         try:
-            if self._trailing:
-                self._deliver(self._trailing)
             await self._read()
             self._lose("closed by the peer")
         except StreamBroken as broken:
@@ -310,7 +318,7 @@ class TlsConnection:
         receive = self._stream.receive_now
         in_a_row = 0
         while True:
-            data = receive()
+            data, self._trailing = self._trailing or receive(), b""
             if data is None:
                 in_a_row = 0
                 data = await self._next()
@@ -318,6 +326,8 @@ class TlsConnection:
                 return
             self.last_received = self._now()
             self.received_bytes += len(data)
+            if self.pace is not None:
+                await self.pace(self)
             self._deliver(data)
             in_a_row += 1
             if in_a_row == _OPERATIONS_PER_CHECKPOINT:

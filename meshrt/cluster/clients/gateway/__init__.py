@@ -1,6 +1,7 @@
 """The gateway: the part of a node that serves clients.
 
 server        the connections of clients
+budget        the memory budget of a token or a client
 window        flow control for the entity calls of a client
 operations    the registry of the operations that clients can request
 services      the operations on services, names and groups

@@ -7,15 +7,17 @@ silent, or that does not read its replies, is disconnected.
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import defaultdict
 from collections.abc import Callable, Generator
 from dataclasses import replace
 from functools import partial
 from hashlib import sha256
+from sys import getsizeof
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import trio
 
+from meshrt.cluster.clients.gateway.budget import BUDGET, Budget, charge_for
 from meshrt.cluster.clients.gateway.operations import (
     FOR_TOKENS,
     OPERATIONS,
@@ -39,6 +41,7 @@ from meshrt.cluster.wire.messages import (
 )
 from meshrt.cluster.wire.peer_log import PREFIX
 from meshrt.cluster.wire.statuses import INCOMPATIBLE, OK, OVERLOADED, REDIRECTED, UNKNOWN
+from meshrt.cluster.wire.transport import HIGH_WATER
 from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED
@@ -62,18 +65,13 @@ if _IS_TRACING:
     from meshrt.cluster.remote.spans import traced_operation
 
 MAX_REQUESTS: Final = 10_000
-MAX_REQUEST_BYTES: Final = 64 << 20
-"""The number and the size of a client's open requests from which it is overloaded."""
+"""The number of a client's open requests from which it is overloaded."""
 
-MAX_SCHEMA_BYTES: Final = 16 << 20
-"""The total size of a connection's call schemas above which it is closed."""
+MAX_TOKEN_CONNECTIONS: Final = 1000
+"""The number of connections of one token name. Their buffers are not charged to its budget."""
 
 MAX_TOKEN_SCHEMA: Final = 256 << 10
 """The size of a call schema from a client with a token. Its comparison blocks the node."""
-
-MAX_UNREAD: Final = 64 << 20
-MAX_TOTAL_UNREAD: Final = 256 << 20
-"""The bytes of unread replies at which a client is disconnected: its own, and those of all."""
 
 SILENCE_TIMEOUT: Final = 60.0
 """The seconds after which a client that sends nothing is disconnected.
@@ -91,9 +89,6 @@ _MAX_ACKNOWLEDGEMENTS: Final = 5
 # The seconds for which a stopping node waits for its clients to move, and between two checks.
 _DRAIN_TIMEOUT: Final = 5.0
 _CHECK_INTERVAL: Final = 1.0
-
-# The memory that an item of a collection in a request is assumed to take, in bytes.
-_ITEM_SIZE: Final = 64
 
 # The operation whose requests pass the client's window.
 _WINDOWED: Final = "entity.call"
@@ -119,16 +114,19 @@ class _Client:
 
     Attributes:
         open: The process and the request for each number. A request in `window` has no process yet.
+        charges: The bytes that each open request takes of `budget`.
         claimed_id, id: For a client with a token, the id that it uses, and its id in the cluster.
     """
 
-    def __init__(self, connection: TlsConnection) -> None:
+    def __init__(self, connection: TlsConnection, budget: Budget) -> None:
         self.connection = connection
+        self.budget = budget
+        self.charges: dict[int, int] = {}
         self.connected_at = trio.current_time()
         self.open: dict[int, tuple[Process | None, ClientRequest]] = {}
         self.window = Window()
         self.schemas = [""]
-        self.request_count = self.request_bytes = self.schema_bytes = self.acknowledgements = 0
+        self.request_count = self.schema_bytes = self.acknowledgements = 0
         self.is_dismissed = self.is_ticking = False
         self.claimed_id = self.id = 0
 
@@ -167,11 +165,11 @@ class ClientServer:
         self._clients: dict[Connection, _Client] = {}
         self._is_draining = self._is_checking = self._has_hook = False
         self._emptied = trio.lowlevel.ParkingLot()
-        # The bytes that were queued for all clients at the last count, plus those queued since.
-        self._unread = 0
+        self._budgets: defaultdict[str, Budget] = defaultdict(Budget)
+        # This one counts only the unread replies, of all clients.
+        self._total = Budget()
         self.request_count = self.dropped_count = 0
         self.tokens = TokenStatus()
-        self._token_connections: Counter[str] = Counter()
 
     @property
     def refusal(self) -> str:
@@ -183,7 +181,8 @@ class ClientServer:
     def token_overload(self, claims: Claims) -> str:
         """Return the reason why a token may open no further connection, or ""."""
         # The node needs descriptors for its peers, its store and the clients of other tokens.
-        if (count := self._token_connections[claims.name]) < connection_limit() // 2:
+        count = len(self._budgets[claims.name].connections)
+        if count < min(connection_limit() // 2, MAX_TOKEN_CONNECTIONS):
             return ""
         return f"the token `{claims.name}` has {count} connections to this node"
 
@@ -191,6 +190,10 @@ class ClientServer:
     def connected_count(self) -> int:
         """The number of connected clients."""
         return len(self._clients)
+
+    def reserve(self, me: Process, connection: Connection, size: int) -> Generator[Any, Any, None]:
+        """Wait until a client has room for a reply of `size` bytes. See `Budget.reserve`."""
+        return self._clients[connection].budget.reserve(me, size)
 
     def statuses(self) -> list[ClientStatus]:
         """Return the connected clients, oldest first."""
@@ -210,9 +213,12 @@ class ClientServer:
 
     async def serve(self, connection: TlsConnection) -> None:
         """Serve one connection until it closes."""
-        self._clients[connection] = _Client(connection)
-        if (claims := connection.peer.claims) is not None:
-            self._token_connections[claims.name] += 1
+        claims = connection.peer.claims
+        budget = Budget() if claims is None else self._budgets[claims.name]
+        budget.connections[connection] = self._total.connections[connection] = None
+        self._clients[connection] = _Client(connection, budget)
+        connection.pace = budget.pace
+        if claims is not None:
             text = f"client {connection.peer.name} connected from {connection.address} with the "
             text += f"token `{claims.name}`, which expires at {claims.expiry_text}"
             log.report("info", "mesh.node", text, prefix=PREFIX)
@@ -252,9 +258,7 @@ class ClientServer:
 
     def _disconnect(self, client: _Client, reason: str) -> None:
         client.connection.abort(reason)
-        requests, client.open = client.open, {}
-        client.window.waiting.clear()
-        for process, _ in requests.values():
+        for process in [self._close(client, number) for number in [*client.open]]:
             if process is not None:
                 process.interrupt(KILLED)
 
@@ -284,6 +288,8 @@ class ClientServer:
         """Enforce the limits, and ask the clients to move if other nodes can serve them better."""
         for client in self._clients.values():
             connection, client.acknowledgements = client.connection, 0
+            is_congested = client.budget.is_congested
+            is_stalled = now - connection.last_sent >= READ_TIMEOUT
             if (claims := connection.peer.claims) and (reason := self.tokens.refusal(claims)):
                 # Its open requests get one more check to finish, so that they are not in doubt.
                 if client.is_dismissed:
@@ -293,39 +299,30 @@ class ClientServer:
                     client.is_dismissed = True
                     connection.send(Goodbye(reason, False))
             elif now - connection.last_received >= SILENCE_TIMEOUT:
-                self._drop(client, f"it has sent nothing for {SILENCE_TIMEOUT:g} s")
-            elif connection.full and now - connection.last_sent >= READ_TIMEOUT:
+                verb = "had no room for its requests" if is_congested else "sent nothing"
+                self._drop(client, f"it has {verb} for {SILENCE_TIMEOUT:g} s")
+            elif is_stalled and connection.retained_bytes > HIGH_WATER:
                 self._drop(client, f"it has read nothing for {READ_TIMEOUT:g} s")
-        self._limit_total()
+            elif is_congested:
+                # The client's ping may be waiting behind its requests.
+                self.send(connection, Pong(0))
         if refusal := self.refusal:
             self._dismiss(refusal)
-
-    def _limit_total(self) -> None:
-        """Count the unread bytes, and disconnect the clients with the most until half fit."""
-        clients = [client for client in self._clients.values() if not client.connection.closed]
-        self._unread = sum(client.connection.queued_bytes for client in clients)
-        if self._unread > MAX_TOTAL_UNREAD:
-            clients.sort(key=lambda client: client.connection.queued_bytes)
-            while self._unread > MAX_TOTAL_UNREAD // 2:
-                client = clients.pop()
-                self._unread -= client.connection.queued_bytes
-                self._drop(
-                    client, f"the clients have {MAX_TOTAL_UNREAD >> 20} MiB of unread replies"
-                )
 
     def send(self, connection: Connection, message: Message) -> None:
         """Queue a message for a client, or disconnect it at a limit. Raises `TooLarge`."""
         client = self._clients.get(connection)
         if client is None or connection.closed:
             return
-        before = connection.queued_bytes
-        if before > MAX_UNREAD:
-            self._drop(client, f"it has {MAX_UNREAD >> 20} MiB of unread replies")
-            return
+        before = client.connection.retained_bytes
         connection.send(message)
-        self._unread += connection.queued_bytes - before
-        if self._unread > MAX_TOTAL_UNREAD:
-            self._limit_total()
+        size = client.connection.retained_bytes - before
+        # The size of most replies is unknown until they exist, and then they cannot wait.
+        for budget, limit in (client.budget, BUDGET // 2), (self._total, BUDGET):
+            budget.unread += size
+            while budget.exceeds(limit):
+                worst = max(budget.connections, key=lambda each: each.retained_bytes)
+                self._drop(self._clients[worst], f"{limit >> 20} MiB of replies are unread")
 
     # Requests.
 
@@ -367,28 +364,24 @@ class ClientServer:
         number, schemas = request.schema_number, client.schemas
         if not request.schema and number < len(schemas):
             return replace(request, schema=schemas[number]) if number else request
-        # Each entry also costs memory of its own.
-        client.schema_bytes += len(request.schema) + 64
         if not request.schema or number != len(schemas):
             self._drop(client, f"unexpected schema number {number}")
-        elif client.schema_bytes > MAX_SCHEMA_BYTES:
-            self._drop(client, f"it has sent {MAX_SCHEMA_BYTES >> 20} MiB of schemas")
-        else:
-            schemas.append(request.schema)
-            return request
-        return None
+            return None
+        client.schema_bytes += getsizeof(request.schema)
+        client.budget.held += getsizeof(request.schema)
+        schemas.append(request.schema)
+        return request
 
     def _start(self, client: _Client, request: ClientRequest) -> None:
         client.request_count += 1
         self.request_count += 1
         if len(client.open) >= MAX_REQUESTS:
             status, text = OVERLOADED, f"the client has {MAX_REQUESTS} open requests"
-        elif client.request_bytes >= MAX_REQUEST_BYTES:
-            status, text = OVERLOADED, f"the client has {MAX_REQUEST_BYTES >> 20} MiB of requests"
         elif client.is_dismissed:
             status, text = REDIRECTED, ""
         else:
-            client.request_bytes += _size_of(request)
+            client.charges[request.request] = charge = charge_for(request)
+            client.budget.held += charge
             if request.operation != _WINDOWED or client.window.take(client.connection.full):
                 self._spawn(client, request)
             else:
@@ -465,9 +458,9 @@ class ClientServer:
     def _close(self, client: _Client, number: int) -> Process | None:
         if number not in client.open:
             return None
-        process, request = client.open.pop(number)
+        process, _ = client.open.pop(number)
         client.window.waiting.pop(number, None)
-        client.request_bytes -= _size_of(request)
+        client.budget.held -= client.charges.pop(number)
         return process
 
     def message_dropped(self, connection: Connection, message: Message, name: str) -> None:
@@ -476,9 +469,10 @@ class ClientServer:
 
     def connection_lost(self, connection: Connection, reason: str) -> None:
         """End the requests of a closed connection."""
-        self._disconnect(self._clients.pop(connection), reason)
-        if (claims := connection.peer.claims) is not None:
-            self._token_connections[claims.name] -= 1
+        client = self._clients.pop(connection)
+        self._disconnect(client, reason)
+        client.budget.held -= client.schema_bytes
+        del client.budget.connections[client.connection], self._total.connections[client.connection]
         if not self._clients:
             self._emptied.unpark_all()
 
@@ -491,25 +485,6 @@ def _aged(request: ClientRequest, seconds: float) -> ClientRequest:
         timeout_ms=None if timeout is None else max(timeout - ms, 0),
         age_ms=None if age is None else age + ms,
     )
-
-
-def _size_of(request: ClientRequest) -> int:
-    """Return the bytes and characters that an open request can hold on to."""
-    size = _length_of(request.args) + len(request.trace)
-    for node in request.lost_nodes:
-        size += len(node.name) + _ITEM_SIZE
-    return size
-
-
-def _length_of(terms: tuple[Any, ...]) -> int:
-    # An operation rejects any other collection at once.
-    length = 0
-    for term in terms:
-        if term.__class__ is bytes or term.__class__ is str:
-            length += len(term)
-        elif term.__class__ is tuple:
-            length += _length_of(term) + _ITEM_SIZE * len(term)
-    return length
 
 
 def _unknown_operation(

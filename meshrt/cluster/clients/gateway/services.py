@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Generator, Iterator
 from typing import TYPE_CHECKING, Any, Final
 
+from meshrt.cluster.clients.gateway.budget import decoded_size
 from meshrt.cluster.clients.gateway.operations import (
     RequestFailed,
     malformed,
@@ -23,6 +24,7 @@ from meshrt.cluster.remote import service_requests
 from meshrt.cluster.remote.sending import unsendable_message
 from meshrt.cluster.remote.sharding_interface import KEYS_OF, Keys
 from meshrt.cluster.terms.primitives import ProtocolError
+from meshrt.cluster.terms.size import count_elements
 from meshrt.cluster.wire.messages import ClientEvent, ClientRequest
 from meshrt.cluster.wire.statuses import INCOMPATIBLE, MATCH_BUILDS, PANICKED
 from meshrt.process.behaviours.call_failure import CallFailed
@@ -41,6 +43,9 @@ Steps = Generator[Any, Any, Any]
 MAX_UNREAD_EVENTS: Final = 8 << 20
 """The bytes that a client may leave unread before its subscriptions pause."""
 
+# A token's request that is not small waits until a mailbox of such requests would have this size.
+_MAILBOX_BYTES: Final = 32 << 20
+_SMALL_VALUE: Final = 16 << 10
 
 _SUBSCRIBE: Final = Action("group", "", "subscribe")
 _PUBLISH: Final = Action("group", "", "publish")
@@ -125,6 +130,11 @@ def _service_request(
             receiver = _sharded(handler[0]).key_pid(target, handler)
         except ValueError as error:
             raise _incompatible(str(error)) from None
+    if claims and (size := decoded_size(data, count_elements(data))) > _SMALL_VALUE:
+        # A cast, and a call that has timed out, stay in the mailbox when their charge ends.
+        backlog = max(_MAILBOX_BYTES // size, 1)
+        steps = service_requests.wait_for_room(me, receiver, service, backlog, timeout_of(request))
+        yield from _reporting(steps)
     arguments = _decode(request, data)
     if not isinstance(receiver, Pid | str) or arguments.__class__ is not tuple:
         raise malformed(request)

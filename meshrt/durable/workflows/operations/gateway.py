@@ -32,6 +32,7 @@ from meshrt.cluster.wire import statuses
 from meshrt.cluster.wire.statuses import TIMED_OUT
 from meshrt.durable.entities.interface.runtime import (
     CallFields,
+    Driver,
     EntityCallFailed,
     authorize_stored,
     checked_driver,
@@ -239,32 +240,33 @@ def _change(me: Process, connection: Connection, request: ClientRequest) -> Step
             change = ResumeRun()
         case _:
             raise malformed(request)
-    if isinstance(change, StartRun):
-        value = Value(change.arguments, change.parameters)
-        yield from authorize_stored(me, connection, action(type_, "start"), value)
-    elif isinstance(change, SignalRun):
-        text, signal_type = split_signal_name(change.name)
-        value = Value(change.data, signal_type, is_signature=False)
-        yield from authorize_stored(me, connection, action(type_, "signal"), value, text)
-        if connection.peer.claims is not None:
-            _check_signal_type(signal_type)
-    else:
-        yield from authorize(me, connection, action(type_, change.TAG))
+    text = split_signal_name(change.name)[0] if isinstance(change, SignalRun) else ""
+    wanted = action(type_, change.TAG)
+    yield from authorize(me, connection, wanted, text=text)
     driver = yield from checked_driver(me, request, type_, deadline)
+    if connection.peer.claims is not None and isinstance(change, StartRun | SignalRun):
+        yield from authorize_stored(me, connection, wanted, _value_of(driver, type_, change), text)
     seconds = deadline - time.monotonic()
     origin = origin_of(request, driver.membership.members)
     send = partial(client.send, me, driver, address, change, seconds, id_, origin)
     return (yield from client.to_existing(me, driver, address, send, seconds))
 
 
-def _check_signal_type(type_: str) -> None:
-    """Raise `Denied` unless the program has a signal of this type.
-
-    Each invented type is another name, and a run with too many unread names refuses all signals.
-    """
-    if not any(type_ in uses for uses in current_schema().signals.values()):
-        text = f"the node has no signal of type {safe_line(type_, 200)}. {statuses.MATCH_BUILDS}"
-        raise Denied(statuses.INCOMPATIBLE, text)
+def _value_of(driver: Driver, type_: str, change: StartRun | SignalRun) -> Value:
+    """Return the value in a token's request. Raises `Denied` if its type rules it out already."""
+    if isinstance(change, StartRun):
+        value = Value(change.arguments, change.parameters)
+        # The owner may be a member with another build.
+        is_known = value.type == WORKFLOWS[type_].parameters or any(driver.membership.others())
+    else:
+        value = Value(change.data, split_signal_name(change.name)[1], is_signature=False)
+        # Each invented type is another name, and too many unread names block all signals.
+        is_known = any(value.type in uses for uses in current_schema().signals.values())
+    if not is_known:
+        subject = "such workflow with the parameters" if value.is_signature else "signal of type"
+        text = f"the node has no {subject} {safe_line(value.type, 200)}"
+        raise Denied(statuses.INCOMPATIBLE, f"{text}. {statuses.MATCH_BUILDS}")
+    return value
 
 
 def decode_plain(request: ClientRequest, data: bytes) -> Any:

@@ -15,6 +15,7 @@ class FakeConnection:
 
     address = "127.0.0.1"
     full = False
+    partial_bytes = 0
 
     def __init__(self, name: str = "peer@host") -> None:
         self.peer = PeerInfo(name, 7)
@@ -27,6 +28,10 @@ class FakeConnection:
     @property
     def closed(self) -> bool:
         return self.reason is not None
+
+    @property
+    def retained_bytes(self) -> int:
+        return 0 if self.closed else self.queued_bytes
 
     def send(self, message: Message, sender: int | None = None) -> None:
         if not self.closed:

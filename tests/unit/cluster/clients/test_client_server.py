@@ -13,9 +13,11 @@ import trio
 from trio.testing import wait_all_tasks_blocked
 
 from meshrt.cluster.clients.gateway import server as client_server
+from meshrt.cluster.clients.gateway.budget import BUDGET, charge_for
 from meshrt.cluster.clients.gateway.operations import OPERATIONS
-from meshrt.cluster.clients.gateway.server import MAX_TOTAL_UNREAD, MAX_UNREAD, ClientServer
+from meshrt.cluster.clients.gateway.server import ClientServer
 from meshrt.cluster.clients.gateway.window import INITIAL_CREDIT, MAX_CREDIT, TICK, Window
+from meshrt.cluster.terms.stored import encode_term
 from meshrt.cluster.wire.messages import (
     ClientAcknowledgement,
     ClientCancel,
@@ -23,6 +25,7 @@ from meshrt.cluster.wire.messages import (
     Goodbye,
     Incarnation,
     Message,
+    Pong,
     Send,
 )
 from meshrt.cluster.wire.statuses import (
@@ -43,6 +46,9 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.program.startup import run
 from tests.unit.cluster.clients.fake_connection import FakeConnection
+
+WEB = Claims("web", (), 0, 2**33)
+MEGABYTE = bytes(1 << 20)
 
 
 def request(number: int, operation: str = "hello", *arguments: object) -> ClientRequest:
@@ -66,10 +72,33 @@ async def statuses(connection: FakeConnection, *messages: Message) -> list[int]:
     return [reply.status for reply in connection.sent]
 
 
+async def start(function: Callable[..., Awaitable[None]], *arguments: object) -> trio.Event:
+    """Run a function until it waits. Return an event that is set when it returns."""
+
+    async def run_function() -> None:
+        await function(*arguments)
+        returned.set()
+
+    returned = trio.Event()
+    scheduler.nursery.start_soon(run_function)
+    await wait_all_tasks_blocked()
+    return returned
+
+
+async def is_read(connection: Any) -> bool:
+    """Return whether the server would handle the next bytes of a connection without a wait."""
+    with trio.CancelScope() as scope:
+        scope.cancel()
+        await connection.pace(connection)
+    return not scope.cancelled_caught
+
+
 def with_server(test: Callable[[ClientServer, pytest.MonkeyPatch], Awaitable[None]]) -> Any:
     def run_test(monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.setitem(OPERATIONS, "wait", lambda me, *_: me.receive())
         monkeypatch.setitem(OPERATIONS, "crash", lambda *_: [][0])
+        monkeypatch.setattr(client_server, "FOR_TOKENS", {"hello", "hold"})
+        monkeypatch.setitem(OPERATIONS, "hold", OPERATIONS["wait"])
         monkeypatch.setattr(TEST_MODE, "is_active", True)
 
         def main(me: Process) -> Generator[Any, Any, None]:
@@ -98,28 +127,82 @@ async def test_bad_request_fails_alone(server: ClientServer, _: pytest.MonkeyPat
 @with_server
 async def test_open_requests_are_limited(server: ClientServer, patch: pytest.MonkeyPatch) -> None:
     patch.setattr(client_server, "MAX_REQUESTS", 2)
-    patch.setattr(client_server, "MAX_REQUEST_BYTES", 10)
-    many, large = await connect(server), await connect(server)
+    many, _other = await connect(server), await connect(server)
     assert await statuses(many, request(1, "wait"), request(2, "wait"), request(3)) == [OVERLOADED]
-    assert await statuses(large, request(1, "wait", bytes(10)), request(2)) == [OVERLOADED]
-    assert await statuses(large, ClientCancel(1), request(3)) == [OK]
+    assert await statuses(many, ClientCancel(1), request(3)) == [OK]
     many.abort("reset")
     await wait_all_tasks_blocked()
     assert len(PROCESSES) == 1 and len(server.statuses()) == 1
 
 
+def test_charge_covers_texts_and_the_expansion_of_values() -> None:
+    text, base = "x" * 10_000, charge_for(request(1))
+    for large in (
+        request(1, text),
+        request(1, "hello", (text,)),
+        request(1, "hello", ((),) * 1000),
+        request(1, "hello", b"\x90" * 200),
+        request(1, "service.call", b"\xdc\x00\xc8" + b"\x90" * 200),
+        replace(request(1), trace=text),
+        replace(request(1), lost_nodes=(Incarnation(text, 1),)),
+    ):
+        assert charge_for(large) > base + 9000
+    assert charge_for(request(1, "service.call", encode_term((text,)))) < base + 60_000
+
+
 @with_server
-async def test_texts_count_towards_the_size_of_requests(
+async def test_connections_of_a_token_wait_for_one_budget(
+    server: ClientServer, _: pytest.MonkeyPatch
+) -> None:
+    first, second = await connect(server, claims=WEB), await connect(server, claims=WEB)
+    others = await connect(server), await connect(server, claims=WEB._replace(name="jobs"))
+    assert not await statuses(first, *(request(number, "hold", MEGABYTE) for number in range(4)))
+    resumed = await start(second.pace, second)
+    assert not resumed.is_set() and all([await is_read(other) for other in others])
+    server.check(trio.current_time())
+    assert second.sent == [Pong(0)] and not others[1].sent
+    first.receive(ClientCancel(0))
+    await resumed.wait()
+    # Small requests pass a large one, which needs half of the budget.
+    first.partial_bytes = 1 << 20
+    assert await is_read(second) and not await is_read(first)
+    second.partial_bytes = 1 << 20
+    first.abort("reset")
+    await wait_all_tasks_blocked()
+    assert await is_read(second)
+
+
+@with_server
+async def test_few_large_messages_arrive_at_once(
+    server: ClientServer, _: pytest.MonkeyPatch
+) -> None:
+    clients = [await connect(server, claims=WEB) for _ in range(5)]
+    for client in clients:
+        client.partial_bytes = 1 << 20
+    assert [await is_read(client) for client in clients] == [True] * 4 + [False]
+    clients[0].partial_bytes = 0
+    assert await is_read(clients[4])
+
+
+@with_server
+async def test_large_replies_are_produced_as_they_are_read(
     server: ClientServer, patch: pytest.MonkeyPatch
 ) -> None:
-    patch.setattr(client_server, "MAX_REQUEST_BYTES", 10)
-    for large in (
-        request(1, "wait", ("x" * 10,)),
-        request(1, "wait", ((),)),
-        replace(request(1, "wait"), trace="x" * 10),
-        replace(request(1, "wait"), lost_nodes=(Incarnation("x" * 10, 1),)),
-    ):
-        assert await statuses(await connect(server), large, request(2)) == [OVERLOADED]
+    produced = trio.Semaphore(0)
+
+    def read(me: Process, connection: Any, _request: object) -> Generator[Any, Any, None]:
+        yield from server.reserve(me, connection, 17 << 20)
+        produced.release()
+
+    patch.setitem(OPERATIONS, "read", read)
+    client = await connect(server, 17 << 20)
+    client.receive(*(request(number, "read") for number in range(4)))
+    for _ in range(2):
+        await produced.acquire()
+        await produced.acquire()
+        await wait_all_tasks_blocked()
+        assert produced.value == 0 and not client.closed
+        client.queued_bytes = 0
 
 
 @with_server
@@ -148,7 +231,7 @@ async def test_unknown_entity_type_leaves_nothing_in_memory(
 
 
 @with_server
-async def test_schemas_are_numbered_and_limited(
+async def test_schemas_are_numbered_and_charged(
     server: ClientServer, patch: pytest.MonkeyPatch
 ) -> None:
     def echo(_me: Process, _connection: object, request: ClientRequest) -> Generator[Any, Any, str]:
@@ -159,23 +242,29 @@ async def test_schemas_are_numbered_and_limited(
         return replace(request(number, "echo"), schema_number=schema_number, schema=text)
 
     patch.setitem(OPERATIONS, "echo", echo)
-    patch.setattr(client_server, "MAX_SCHEMA_BYTES", 1000)
     client, other = await connect(server), await connect(server)
     await statuses(client, with_schema(1, 1, "first"), with_schema(2, 0), with_schema(3, 1))
     assert {reply.request: reply.value for reply in client.sent} == {1: "first", 2: "", 3: "first"}
     await statuses(other, with_schema(1, 1))
-    await statuses(client, with_schema(4, 2, "x" * 1000))
-    assert client.closed and other.closed
+    assert other.closed
+    web, sibling = await connect(server, claims=WEB), await connect(server, claims=WEB)
+    text = "x" * (BUDGET // 64)
+    await statuses(web, *(with_schema(number, number, text) for number in range(1, 65)))
+    assert not await is_read(sibling)
+    web.abort("reset")
+    await wait_all_tasks_blocked()
+    assert await is_read(sibling)
 
 
 @with_server
 async def test_unread_replies_are_limited(server: ClientServer, _: pytest.MonkeyPatch) -> None:
-    reader, stuck = await connect(server), await connect(server, MAX_UNREAD // 2)
+    reader, stuck = await connect(server), await connect(server, BUDGET // 4)
     assert len(await statuses(stuck, *map(request, range(1, 10)))) == 3 and stuck.closed
-    crowd = [await connect(server, MAX_TOTAL_UNREAD // 8) for _ in range(9)]
-    for client in crowd:
-        await statuses(client, request(1))
-    assert 0 < sum(client.queued_bytes for client in crowd if not client.closed) <= MAX_TOTAL_UNREAD
+    for claims, limit in (WEB, BUDGET // 2), (None, BUDGET):
+        crowd = [await connect(server, BUDGET // 8, claims) for _ in range(9)]
+        for client in crowd:
+            await statuses(client, request(1))
+        assert 0 < sum(client.retained_bytes for client in crowd) <= limit
     assert await statuses(reader, request(1)) == [OK]
 
 
@@ -185,7 +274,7 @@ async def test_silent_and_stalled_clients_are_dropped(
 ) -> None:
     clients = silent, stalled, slow = [await connect(server) for _ in range(3)]
     now = trio.current_time() + 100
-    stalled.full = slow.full = True
+    stalled.queued_bytes = slow.queued_bytes = 2 << 20
     stalled.last_received = slow.last_received = slow.last_sent = now
     server.check(now)
     assert [client.closed for client in clients] == [True, True, False]

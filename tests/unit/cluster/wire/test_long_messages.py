@@ -46,7 +46,7 @@ def test_each_side_allocates_one_buffer_for_a_long_message(message: Message) -> 
     assert tracemalloc.get_traced_memory()[1] - at_start < 2.5 * SIZE
     received: list[Message] = []
     # If the fragments were freed, the peak would not show a copy of them.
-    _fragments = reader._pieces
+    _fragments = reader.pieces
     while not received:
         data = writer.next_write()
         before = reset_peak()

@@ -1,0 +1,122 @@
+"""The memory budget for everything that the clients of one token name have in progress.
+
+A request is charged on arrival with the most memory that it can need, and a reply until it has been
+sent. Without room, the node does not read from these clients, so further requests wait in their
+sockets. A client with the cookie has a budget of its own.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Generator
+from sys import getsizeof
+from typing import TYPE_CHECKING, Any, Final
+
+import trio
+
+from meshrt.cluster.clients.gateway.window import TICK
+from meshrt.cluster.terms.size import MAX_ELEMENTS, count_elements
+
+if TYPE_CHECKING:
+    from meshrt.cluster.wire.messages import ClientRequest
+    from meshrt.cluster.wire.transport import TlsConnection
+    from meshrt.process.core.process import Process
+
+BUDGET: Final = 256 << 20
+"""The bytes of a budget. The largest request takes a little over half of them."""
+
+# The bytes of a request's process, and of a decoded element.
+_REQUEST_SIZE: Final = 12 << 10
+_ELEMENT_SIZE: Final = 64
+
+# A message is large once this many of its bytes have arrived. Only a few may arrive at once.
+_LARGE_MESSAGE: Final = 32 << 10
+_MAX_RECEIVING: Final = 4
+
+
+class Budget:
+    """The bytes that `connections` take.
+
+    Attributes:
+        held: The charges for open requests and for call schemas.
+        unread: The bytes that were queued at the last count, plus those queued since.
+    """
+
+    def __init__(self) -> None:
+        self.connections: dict[TlsConnection, None] = {}
+        self.held = self.unread = self._reserved = 0
+        self._receiving: list[TlsConnection] = []
+        self._queues: defaultdict[str, trio.Lock] = defaultdict(trio.Lock)
+
+    @property
+    def is_congested(self) -> bool:
+        """Whether anything waits for room."""
+        return any(queue.locked() for queue in self._queues.values())
+
+    def exceeds(self, limit: int, other: int = 0) -> bool:
+        """Return whether the unread replies and `other` bytes exceed `limit`."""
+        if other + self.unread > limit:
+            self.unread = sum(each.retained_bytes for each in self.connections)
+        return other + self.unread > limit
+
+    async def pace(self, connection: TlsConnection) -> None:
+        """Wait until the next bytes from a connection may be handled."""
+        if connection.partial_bytes < _LARGE_MESSAGE:
+            if connection in self._receiving:
+                self._receiving.remove(connection)
+            await self._wait("small", lambda: self.exceeds(BUDGET, self.held))
+            return
+        # Unfinished messages could otherwise fill the budget, and none of them would ever finish.
+        if connection not in self._receiving:
+            await self._wait("receiving", self._receives_enough)
+            self._receiving.append(connection)
+        await self._wait("large", lambda: self.exceeds(BUDGET // 2, self.held))
+
+    def _receives_enough(self) -> bool:
+        self._receiving = [each for each in self._receiving if each.partial_bytes >= _LARGE_MESSAGE]
+        return len(self._receiving) >= _MAX_RECEIVING
+
+    def reserve(self, me: Process, size: int) -> Generator[Any, Any, None]:
+        """Wait until a reply of `size` bytes may be produced, and charge it until `me` exits.
+
+        A reply waits only for other replies, because it is what makes room for requests.
+        """
+
+        def charge(amount: int) -> None:
+            self._reserved += amount
+            self.held += amount
+
+        async def take() -> None:
+            await self._wait("reply", lambda: self.exceeds(BUDGET // 8, self._reserved))
+            charge(size)
+            me.at_exit(lambda _me: charge(-size))
+
+        yield from me.trio(take)
+
+    async def _wait(self, name: str, is_full: Callable[[], bool]) -> None:
+        # A socket does not report its progress, so the first waiter of a queue checks at intervals.
+        if (queue := self._queues[name]).locked() or is_full():
+            async with queue:
+                while is_full():
+                    await trio.sleep(TICK)
+
+
+def decoded_size(data: bytes, elements: int) -> int:
+    """Return the most bytes that a value takes once it is decoded. A character can take four."""
+    return 4 * len(data) + _ELEMENT_SIZE * min(elements, MAX_ELEMENTS)
+
+
+def charge_for(request: ClientRequest) -> int:
+    """Return the most bytes that a request takes until its reply."""
+    size = _REQUEST_SIZE
+    terms = [request.operation, request.trace, *request.args]
+    terms += [node.name for node in request.lost_nodes]
+    for term in terms:
+        size += getsizeof(term)
+        if term.__class__ is tuple:
+            terms += term
+        elif term.__class__ is bytes:
+            # Only a service keeps a call open for long, so only there a lower charge is of use.
+            elements = count_elements(term) if request.operation == "service.call" else len(term)
+            size += decoded_size(term, elements)
+    return size
