@@ -256,7 +256,7 @@ EXECUTED = {
     "python": {
         "README.md",
         *("docs/internals/generated-code.md", "docs/internals/scheduler.md"),
-        "docs/guide/18-workflows.md",
+        *("docs/guide/18-workflows.md", "docs/reference/command-line.md"),
         *("docs/guide/from-python.md", "docs/how-to/views.md", "docs/how-to/clients.md"),
         *("docs/how-to/python.md", "docs/how-to/mesh-in-python.md", "docs/how-to/chat.md"),
         *("docs/how-to/django.md", "docs/how-to/python-steps.md"),

@@ -257,3 +257,9 @@ def test_node_needs_only_the_packages_of_its_roles(
     create(tmp_path, main, **modules | {missing: "import absent_package"})
     result = python(tmp_path, MESH_NODE_ROLES=roles, MESH_NODE_ROLES_ONLY=is_restricted)
     assert (result.stdout == "started\n", "absent_package" in result.stderr) == (starts, not starts)
+
+
+def test_node_calls_the_setup_without_any_python_call(tmp_path: Path) -> None:
+    settings = "def configure(): print('configured', flush=True)"
+    create(tmp_path, 'fn main() = println("started")', "settings.configure", settings=settings)
+    assert python(tmp_path).stdout == "configured\nstarted\n"

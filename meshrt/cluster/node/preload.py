@@ -41,6 +41,7 @@ _ALWAYS: Final = (
     # Logging and crash reports. `traceback` imports the other three on first use.
     "meshrt.system.log",
     "meshrt.process.observe.crash_context",
+    "meshrt.system.crash.portable_exceptions",
     "meshrt.system.secret_patterns",
     "traceback",
     "ast",

@@ -24,7 +24,6 @@ _MAX_PART: Final = 1000
 _CUT: Final = "… (the start is omitted)\n"
 
 _RUNTIME: Final = meshrt.__path__[0] + os.sep
-# The packages through which the runtime calls Python code.
 _CALLERS: Final = r"(python[\d.t]+|-packages)/(asyncio|concurrent|importlib|outcome|trio)/"
 
 
@@ -65,8 +64,8 @@ def _format(summary: TracebackException) -> str:
     parts = [summary]
     for part in parts:
         parts += filter(None, (part.__cause__, part.__context__, *(part.exceptions or ())))
-        frames = (frame for frame in part.stack if not _is_internal(frame.filename))
-        part.stack = _Stack(dropwhile(lambda frame: re.search(_CALLERS, frame.filename), frames))
+        frames = (frame for frame in part.stack if not is_internal(frame.filename))
+        part.stack = _Stack(dropwhile(lambda frame: is_caller(frame.filename), frames))
         stacks.append(part.stack)
         for frame in part.stack:
             # Column markers take room, and redaction would misalign them.
@@ -83,7 +82,13 @@ def _format(summary: TracebackException) -> str:
     return _CUT + data[len(_CUT.encode()) - MAX_BYTES :].split(b"\n", 1)[-1].decode(errors="ignore")
 
 
-def _is_internal(file: str) -> bool:
+def is_caller(file: str) -> bool:
+    """Return whether `file` belongs to a package through which the runtime calls Python code."""
+    return re.search(_CALLERS, file) is not None
+
+
+def is_internal(file: str) -> bool:
+    """Return whether `file` has Mesh code or the runtime's own code."""
     return file.startswith((_RUNTIME, "<frozen importlib")) or file.endswith(".mpl")
 
 

@@ -34,6 +34,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from types import CodeType, FrameType, TracebackType
 
+    from meshrt.system.crash.portable_exceptions import PortableException
+
 _T = TypeVar("_T")
 
 EXAMINE: list[Callable[[BaseException], object]] = []
@@ -73,12 +75,18 @@ class WorkerPanic(Panic):
     """A panic in a worker OS process, with the position and the stack trace that it reported."""
 
     def __init__(
-        self, message: str, position: tuple[str, int], details: list[str], traceback: str = ""
+        self,
+        message: str,
+        position: tuple[str, int],
+        details: list[str],
+        traceback: str,
+        portable: PortableException,
     ) -> None:
         super().__init__(message)
         self.position = position
         self.details = details
         self.python_traceback = traceback
+        self.portable = portable
 
 
 class ExportedException(Exception):
@@ -86,17 +94,24 @@ class ExportedException(Exception):
 
     Attributes:
         advised_text: The text for a panic. `str` returns that for an `Err`.
-        frames, traceback, python_traceback: The result of `export_traceback`.
+        frames, traceback, python_traceback, portable: The result of `export_traceback`.
     """
 
     def __init__(
-        self, text: str, advised_text: str, frames: list[str], traceback: list[str], stored: str
+        self,
+        text: str,
+        advised_text: str,
+        frames: list[str],
+        traceback: list[str],
+        stored: str,
+        portable: PortableException,
     ) -> None:
         super().__init__(text)
         self.advised_text = advised_text
         self.frames = frames
         self.traceback = traceback
         self.python_traceback = stored
+        self.portable = portable
 
 
 class Context(NamedTuple):
@@ -131,12 +146,35 @@ class Hooks:
 hooks: Final = Hooks()
 
 
-def export_panic(failure: BaseException) -> tuple[str, tuple[str, int], list[str], str]:
+def export_panic(failure: BaseException) -> tuple[Any, ...]:
     """Return the arguments for a `WorkerPanic` that represents `failure`."""
     from meshrt.system.crash.python_traceback import python_traceback
 
-    traceback = python_traceback(failure)
-    return message_of(failure), position_of(failure), _stack_trace(failure), traceback
+    traces = _stack_trace(failure), python_traceback(failure), _portable(failure)
+    return message_of(failure), position_of(failure), *traces
+
+
+def _portable(failure: BaseException) -> PortableException:
+    """Describe a failure, or else the exception that has caused it, below its Mesh frames."""
+    from meshrt.system.crash.portable_exceptions import MAX_FRAMES, to_portable
+    from meshrt.system.redaction import redact
+
+    source = failure
+    while isinstance(source, Panic) and source.__cause__ not in (None, source):
+        source = source.__cause__ or source
+    if isinstance(source, WorkerPanic | ExportedException):
+        portable = source.portable.copy()
+    else:
+        portable = to_portable(source, set())
+        if source is failure:
+            portable["message"] = redact(message_of(failure))
+    stack = reversed(_stack(failure)[:MAX_FRAMES])
+    frames = [("", title(code, at), code.co_filename, line) for code, at, line in stack]
+    if not (frames or isinstance(failure, WorkerPanic)) and (position := position_of(failure))[1]:
+        # For example, the step is itself a `@python` declaration.
+        frames = [("", "", *position)]
+    portable["frames"] = frames + portable["frames"]
+    return portable
 
 
 @preemptible_in_callback
@@ -163,7 +201,7 @@ def report(failure: BaseException, *, title: str = "Mesh panic", limited: bool =
     file, line = position_of(failure)
     if not limited or HISTORY.admit(f"{file}:{line}"):
         if isinstance(failure, UnhandledErr) and failure.of_main:
-            _write(f"Error: {message}", [], {}, is_exit_message=True)
+            _write(f"Error: {message}", [], {}, failure, is_exit_message=True)
         else:
             _report(failure, f"{title} at {file}:{line}: {message}", file, line)
     if hooks.note_failure is not None:
@@ -194,7 +232,7 @@ def _report(failure: BaseException, summary: str, file: str, line: int) -> None:
     HISTORY.add(f"{file}:{line}", history_entry | {"summary": text.partition("\n")[0]})
     fields: dict[str, Any] = {"file": file, "line": line, **getattr(failure, "mesh_log_fields", {})}
     if mode == "short":
-        _write(summary, [], fields)
+        _write(summary, [], fields, failure)
         return
     fields |= {"stack": [report_line.strip() for report_line in stack], "caused_by": cause}
     fields |= {
@@ -202,7 +240,8 @@ def _report(failure: BaseException, summary: str, file: str, line: int) -> None:
         "state": full_context.state,
         "supervisor": full_context.supervisor,
     }
-    _write(summary, details, fields | {"process": full_context.definition.split(" ", 1)[-1]})
+    fields["process"] = full_context.definition.split(" ", 1)[-1]
+    _write(summary, details, fields, failure)
 
 
 def _details(context: Context, stack: list[str], cause: str) -> list[str]:
@@ -226,6 +265,7 @@ def _write(
     summary: str,
     details: list[str],
     fields: dict[str, Any],
+    failure: BaseException | None = None,
     *,
     level: str = "error",
     is_exit_message: bool = False,
@@ -236,15 +276,24 @@ def _write(
         # A program without processes loads the module now, and may have no descriptor left.
         write_error("".join(f"{safe_line(line)}\n" for line in (summary, *details)))
     else:
-        fields = {name: value for name, value in fields.items() if value}
         log.report(
             level,
             "mesh.crash",
             summary,
             details=details,
-            fields=fields,
+            fields={name: value for name, value in fields.items() if value},
+            error=None if failure is None else _for_handlers(failure),
             is_exit_message=is_exit_message,
         )
+
+
+def _for_handlers(failure: BaseException) -> BaseException | None:
+    # The attributes of an exception can run arbitrary code, and an import needs a descriptor.
+    with suppress(Exception):
+        from meshrt.system.crash.portable_exceptions import from_portable
+
+        return from_portable(_portable(failure))
+    return None
 
 
 def _report_suppressed(position: str, count: int) -> None:
@@ -435,11 +484,13 @@ def _stack_trace(failure: BaseException) -> list[str]:
     return lines
 
 
-def export_traceback(exception: BaseException) -> tuple[list[str], list[str], str]:
-    """Return the lines of the application's frames and of the traceback, and its stored form."""
+def export_traceback(exception: BaseException) -> tuple[Any, ...]:
+    """Return the application's frames, and the traceback as lines, as stored and as data."""
+    from meshrt.system.crash.portable_exceptions import to_portable
     from meshrt.system.crash.python_traceback import python_traceback
 
-    return _application_frames(exception), _traceback_lines(exception), python_traceback(exception)
+    lines = _application_frames(exception), _traceback_lines(exception)
+    return *lines, python_traceback(exception), to_portable(exception, set())
 
 
 def _application_frames(exception: BaseException) -> list[str]:

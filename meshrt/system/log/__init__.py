@@ -15,6 +15,7 @@ from typing import Any, Final
 from meshrt.system.log.formats import TEXT_CONTEXT, json_line, text_line, without_reserved_names
 from meshrt.system.log.handler import (
     CONTEXT,
+    FALLBACK,
     HANDLER,
     configure,
     context,
@@ -89,6 +90,7 @@ def report(
     prefix: str = "",
     details: Sequence[str] = (),
     fields: Mapping[str, Any] | None = None,
+    error: BaseException | None = None,
     is_exit_message: bool = False,
 ) -> None:
     """Log a message of the runtime.
@@ -97,7 +99,8 @@ def report(
     shows `text` and `fields`, whose values are strings, integers or lists of strings. They replace
     context fields of the same name. All strings may be untrusted: they are redacted and escaped.
 
-    An exit message belongs to the program's output, so its text has no time or level.
+    `error` becomes the record's `exc_info`, which only other handlers use. An exit message belongs
+    to the program's output, so its text has no time or level.
     """
     if not is_enabled(get_logger(logger), LEVELS[level]):
         return
@@ -109,7 +112,7 @@ def report(
     else:
         first = escape_controls(text) if is_exit_message else text_line(level, prefix + text, {})
         line = "\n".join([first, *map(safe_line, details)])
-    _emit(level, logger, escape_controls(text), members, line)
+    _emit(level, logger, escape_controls(text), members, line, error)
 
 
 def report_exit(message: object) -> None:
@@ -125,17 +128,22 @@ def _redact_value(value: Any) -> Any:
     return redact(value) if isinstance(value, str) else value
 
 
-def _emit(level: str, name: str, text: str, fields: dict[str, Any], line: str) -> None:
+def _emit(
+    level: str,
+    name: str,
+    text: str,
+    fields: dict[str, Any],
+    line: str,
+    error: BaseException | None = None,
+) -> None:
     logger = get_logger(name)
     file, number = fields.get("file", ""), fields.get("line", 0)
-    record = logger.makeRecord(name, LEVELS[level], file, number, text, (), None)
+    exc_info = None if error is None else (type(error), error, error.__traceback__)
+    record = logger.makeRecord(name, LEVELS[level], file, number, text, (), exc_info)
     record.fields = _with_floats(fields)
     record.mesh_line = line
-    if not logger.hasHandlers():
-        HANDLER.handle(record)
-        return
     try:
-        logger.handle(record)
+        (logger if logger.hasHandlers() else FALLBACK).handle(record)
     except Exception:
         # A faulty handler of the host must not lose the record or crash the code that reports.
         HANDLER.handle(record)

@@ -22,6 +22,7 @@ TEXT_CONTEXT: Final = ("workflow", "workflow_run", "workflow_step")
 _RESERVED: Final = frozenset(
     {"time", "level", "message", "logger", "node", "pid", "process", "file", "line"}
     | {"trace_id", "span_id", "stack", "last_message", "state", "process_key", *TEXT_CONTEXT}
+    | {"workflow_attempt"}
 )
 
 # A value that needs no quotes after `name=`.

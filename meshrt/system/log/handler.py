@@ -49,6 +49,10 @@ class StderrHandler(logging.Handler):
 
 HANDLER: Final = StderrHandler()
 
+FALLBACK: Final = logging.Logger("mesh")
+"""The logger of the records that have no handler. Error trackers see only what passes a logger."""
+FALLBACK.addHandler(HANDLER)
+
 
 def _format_python_record(record: logging.LogRecord) -> str:
     try:

@@ -171,6 +171,7 @@ class Attempt:
         self._reached = 0
         self._failures = _NO_FAILURES
         self._traceback = ""
+        self.has_step_crashed = False
         self._was_interrupted = False
         self._started_steps = 0
         self._has_children = assignment.record.has_children
@@ -485,7 +486,7 @@ class Attempt:
             launch = partial(instrument.step_started, me, step, context.attempt, launch)
         if (process := launch()) is None:
             return None
-        logs.label(process, self._address, step.name)
+        logs.label(process, self._address, step.name, context.attempt)
         self.step_process = process
         live = LiveStep(
             (self.record.uid, self._position), step, context, process, is_isolated=self._is_isolated
@@ -529,6 +530,7 @@ class Attempt:
             logs.write_failure("warning", "timeouts of steps", self._address, line)
         label, error = _describe(process, outcome, is_late)
         self._report_step(me, step, monotonic() - live.started_at, label, error)
+        self.has_step_crashed = label == "crashed"
         if label not in ("returned", "cancelled"):
             self._traceback = context.tracebacks.explain(error)
         self.step_process = None
@@ -773,14 +775,17 @@ class Attempt:
         self.is_compensating = True
         self._has_failure = False
 
-    def fail(self, me: Process, error: str) -> Generator[Any, Any, None]:
-        """Block the run. This returns only if a cancellation takes the place of a panic."""
+    def fail(self, me: Process, error: str, is_logged: bool = False) -> Generator[Any, Any, None]:
+        """Block the run. This returns only if a cancellation takes the place of a panic.
+
+        `is_logged` means that the log already has an error for the cause.
+        """
         traceback = self._traceback if self._has_failure else ""
         if self._has_failure:
             # The body has not handled the failure, so the operation runs again after a resumption.
             self._discard_progress()
             self._emitter.discard()
-        yield from self._advance(me, commands.Fail(_storable(error), traceback))
+        yield from self._advance(me, commands.Fail(_storable(error), traceback, is_logged))
         self._conclude(Operation(journal.PANIC), journal.CANCELLED)
 
     def note(self, me: Process, error: str) -> Generator[Any, Any, None]:

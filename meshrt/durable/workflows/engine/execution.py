@@ -229,7 +229,8 @@ class Execution:
         # A result that is too large has no stack to report, because the body has returned.
         has_no_stack = isinstance(failure, Panic) and not position_of(failure)[1]
         text = message_of(failure) if is_reported or has_no_stack else report(failure)
-        yield from attempt.fail(me, located(text, failure, self._workflow))
+        is_logged = attempt.has_step_crashed if is_reported else not has_no_stack
+        yield from attempt.fail(me, located(text, failure, self._workflow), is_logged)
 
     @preemptible_in_callback
     def _compensate(self, me: Process) -> Generator[Any, Any, None]:

@@ -24,8 +24,8 @@ from meshrt.system.redaction import abbreviate
 
 _MAX_ID_LENGTH: Final = 200
 
-# The run of each executor and of each step's process, and the name of the step or "".
-_labels: Final[dict[object, tuple[Address, str]]] = per_run({})
+# The run of each executor and of each step's process, the name of the step or "", and its attempt.
+_labels: Final[dict[object, tuple[Address, str, int]]] = per_run({})
 
 # Each kind of failure has its own limit, so that timeouts cannot hide a blocked run.
 _failure_logs: Final[dict[str, failure_log.FailureLog]] = per_run({})
@@ -37,10 +37,10 @@ def title(address: Address, step: str = "") -> str:
     return f"the step `{source_name(step)}` in {run}" if step else run
 
 
-def label(process: Process, address: Address, step: str = "") -> None:
+def label(process: Process, address: Address, step: str = "", attempt: int = 0) -> None:
     """Record that a process works for a run until it exits. So do the jobs that it starts."""
     if not is_clustered_work(address.type):
-        _labels[process] = address, step
+        _labels[process] = address, step, attempt
         process.at_exit(_labels.pop)
 
 
@@ -49,8 +49,8 @@ def write_failure(level: str, kind: str, address: Address, text: str) -> None:
 
     `kind` names the failures in the line that reports their number, such as `blocked runs`.
     """
-    write = partial(log.write, level, logger="mesh.workflows")
     if kind not in _failure_logs:
+        write = partial(log.write, level, logger="mesh.workflows")
         _failure_logs[kind] = failure_log.FailureLog(write, kind, "meshc workflows list")
     failures = _failure_logs[kind]
     name = source_name(address.type)
@@ -59,25 +59,29 @@ def write_failure(level: str, kind: str, address: Address, text: str) -> None:
         due = now + failure_log.INTERVAL
         scheduler.timers.start(due, lambda _timer: failures.flush(due))
     if count <= failure_log.LINES:
-        write(text)
+        log.report(level, "mesh.workflows", text, fields=_fields_of(address))
 
 
-def _label_of(process: Any) -> tuple[Address, str] | None:
+def _label_of(process: Any) -> tuple[Address, str, int] | None:
     return next((_labels[p] for p in (process, *owners(process)) if p in _labels), None)
 
 
 def _title_of(process: Process | None) -> str:
     labels = _label_of(process)
-    return "" if labels is None else title(*labels)
+    return "" if labels is None else title(*labels[:2])
+
+
+def _fields_of(address: Address) -> dict[str, Any]:
+    return {"workflow": short_name(address.type), "workflow_run": address.id}
 
 
 def _log_fields() -> dict[str, Any]:
     # Another thread has nothing to do with the process that happens to be running.
     if get_ident() != scheduler.thread or (labels := _label_of(scheduler.running)) is None:
         return {}
-    (type_, id_), step = labels
-    fields = {"workflow": short_name(type_), "workflow_run": id_}
-    return fields | {"workflow_step": short_name(step)} if step else fields
+    address, step, attempt = labels
+    step_fields = {"workflow_step": short_name(step), "workflow_attempt": attempt} if step else {}
+    return _fields_of(address) | step_fields
 
 
 log.CONTEXT["workflow"] = _log_fields

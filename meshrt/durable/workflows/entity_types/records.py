@@ -29,7 +29,7 @@ from meshrt.durable.workflows.entity_types.expiry import current_expiry
 from meshrt.durable.workflows.monitoring import census
 from meshrt.durable.workflows.registry import WORKFLOWS, Workflow
 from meshrt.durable.workflows.rules import lifecycle, limits, requests
-from meshrt.durable.workflows.rules.commands import STOPPED, Advance, AdvanceReply, Emit
+from meshrt.durable.workflows.rules.commands import STOPPED, Advance, AdvanceReply, Emit, Fail
 from meshrt.durable.workflows.rules.journal import STEP
 from meshrt.durable.workflows.rules.lifecycle import NOT_FOUND, Lifecycle
 from meshrt.durable.workflows.rules.options import without_options
@@ -99,9 +99,11 @@ class _Turn:
 
     Attributes:
         record: The run, or None if it does not exist.
+        is_cause_logged: Whether the log has an error for the failure that blocks the run.
     """
 
     def __init__(self, state: Term) -> None:
+        self.is_cause_logged = False
         self._state = state
         self._turn = turn = current_turn("Workflow")
         self._dispatcher = current_dispatcher()
@@ -263,7 +265,9 @@ class _Turn:
                 f"{logs.title(address)} is blocked: {record.error}. {remedy}, or run "
                 f"`meshc workflows cancel {name} ID{' --force' if record.is_committed else ''}`"
             )
-            logs.write_failure("error", "blocked runs", address, text)
+            # An error tracker should get one event for one failure.
+            level = "warning" if self.is_cause_logged else "error"
+            logs.write_failure(level, "blocked runs", address, text)
 
 
 def _place_of(record: Record) -> tuple[str, int, str]:
@@ -406,6 +410,7 @@ def _advance(turn: _Turn, request: Advance) -> Term:
     if (record := turn.record) is None:
         return AdvanceReply(STOPPED).to_term()
     base = record.base
+    turn.is_cause_logged = isinstance(request.command, Fail) and request.command.is_logged
     verdict = Lifecycle(record, turn).advance(request.progress, request.command)
     if record.base != base:
         for instrument in INSTRUMENTS:

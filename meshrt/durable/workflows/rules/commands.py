@@ -106,6 +106,7 @@ class Fail(Positional, tag="fail", required=1):
 
     error: str
     traceback: str = ""
+    is_logged: bool = False
 
 
 class Refuse(Positional, tag="refuse"):
