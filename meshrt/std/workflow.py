@@ -357,12 +357,12 @@ def deprecate_patch(me: Process, name: str) -> Generator[Any, Any, None]:
 
 @mesh("Workflow.accept_arguments", "(() -> T) -> T", suspends=True)
 def accept_arguments(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
-    """Call a function whose steps had other arguments in an earlier build.
+    """Call a function whose steps had other arguments or parameters in an earlier build.
 
     A run that has finished such a step keeps its result. A step that is unfinished continues with
-    the new arguments and the same idempotency key. Use a patch instead if any operation was added,
-    removed or moved. Around `Workflow.on_failure`, it accepts a changed compensation. Only the body
-    of a workflow can call this function.
+    the new arguments and the same idempotency key. Use a patch instead if a result type has
+    changed, or any operation was added, removed or moved. Around `Workflow.on_failure`, it accepts
+    a changed compensation. Only the body of a workflow can call this function.
 
     Example: Workflow.accept_arguments(fn -> charge(450) end) == "paid 450"
     """

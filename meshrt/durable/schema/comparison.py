@@ -42,6 +42,7 @@ from meshrt.durable.schema.model import (
 )
 from meshrt.durable.schema.renames import Rename, as_annotation
 from meshrt.durable.schema.report import Report, Use
+from meshrt.durable.schema.versions import result_type_of
 
 _NOT_STORED = Use()
 _AFTER_ROLLOUT = "use it only after all nodes run the new build"
@@ -385,7 +386,11 @@ class _Comparison:
             advice = (
                 "keep the step for unfinished runs, and call a new one under `Workflow.patched`"
             )
-            if report.compare_endpoints(subject, before, after, advice, stranded=calls):
+            keeps_result = result_type_of(before.signature) == result_type_of(after.signature)
+            if keeps_result and self._renames.align(before.signature, after.signature) is None:
+                # Other parameters count as other arguments, which a body may accept.
+                self._follow_result(before, after, self._journals)
+            elif report.compare_endpoints(subject, before, after, advice, stranded=calls):
                 report.follow(before, after, _NOT_STORED, self._journals)
         for name, after in new.items():
             if name not in old and name not in successors.values():

@@ -53,7 +53,7 @@ class Version(NamedTuple):
     Attributes:
         digest: The hash of that code, which identifies the version.
         structure: A hash of its operations and of the control flow around them, without the
-            arguments of steps and the durations of waits. Most refactorings keep it.
+            arguments and parameters of steps and the durations of waits. Most refactorings keep it.
         arguments: Two hashes of each call of a step and of each wait, with those values. The second
             does not distinguish between the results of equal operations.
         result: A hash of the expression for the body's result.
@@ -148,6 +148,11 @@ class Version(NamedTuple):
         """
         changes = sum(map(ne, old.arguments, self.arguments))
         return self.has_same_operations(old) and not (may_compensate and changes > 1)
+
+
+def result_type_of(signature: str) -> str:
+    """Return the result type in a printed signature. A stored type never contains an arrow."""
+    return signature.rpartition(" -> ")[2]
 
 
 def _hash(*parts: str) -> str:

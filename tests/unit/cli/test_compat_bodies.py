@@ -285,3 +285,20 @@ def test_options_of_a_child_do_not_change_the_outline(tmp_path: Path) -> None:
     )
     assert [*body_differences(old, new)] == []
     assert [*body_differences(old, with_step)]
+
+
+@pytest.mark.parametrize(
+    ("step", "body", "expected"),
+    [
+        ("count(_n :: Int) = 3", "count(1)", "accept_arguments"),
+        ("count(_n :: Int) = 3", "Workflow.accept_arguments(fn -> count(1) end)", "safe"),
+        ("count() = 0.5", "Workflow.accept_arguments(fn -> count() end)", CHANGED),
+    ],
+)
+def test_parameters_of_a_step_count_as_its_arguments(
+    tmp_path: Path, step: str, body: str, expected: str
+) -> None:
+    old = build(tmp_path, f"count(); {A}")
+    new = build(tmp_path, f"{body}; {A}", PRELUDE.replace("count() = 3", step))
+    (change,) = body_differences(old, new)
+    assert expected in f"{change.severity}: {change.text}: {change.advice}"

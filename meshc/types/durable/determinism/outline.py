@@ -31,7 +31,7 @@ from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import ClientRef, FunctionRef, GlobalRef, LocalRef, library_name
 from meshc.types.terms.term import UNIT, TFun, built_in_name
 from meshc.types.typed import TypedModule
-from meshrt.durable.schema.versions import Version
+from meshrt.durable.schema.versions import Version, result_type_of
 from meshrt.library.determinism import Determinism, determinism_of
 
 # Inlining can take exponential time. After this many nodes, each function is evaluated only once.
@@ -572,6 +572,11 @@ class _Evaluator(Writer):
             self.registered[arguments[0].digest] = is_accepted
         if kind := self._kind(ref):
             function = yield self._part(ref)
+            if kind == "step" and isinstance(ref, FunctionRef):
+                # The parameters count as an argument, because a body can accept their change.
+                step, types = map(str, self._stored_form(ref))
+                arguments.append(_combine(types))
+                function = _combine(step, result_type_of(types), effect=function.effect)
             return self._operation(node, "wait" if name in _WAITS else kind, function, arguments)
         passed = [*self._passed(module, node), *self._passed(module, node.callee)]
         if isinstance(ref, FunctionRef) and not passed:

@@ -16,7 +16,7 @@ import msgpack
 from meshrt.cluster.terms.digest import has_replaced_fields, is_same_content
 from meshrt.cluster.terms.stored import UnreadableState, encode_term
 from meshrt.durable.schema import versions
-from meshrt.durable.schema.versions import PatchHistory, is_among
+from meshrt.durable.schema.versions import PatchHistory, is_among, result_type_of
 
 MAX_VALUE: Final = 1_024_000
 """The size limit of arguments, a result or a signal, in bytes. A request has room for one."""
@@ -60,7 +60,7 @@ DEPRECATED: Final = "deprecated"
 """The `types` of the entry that `Workflow.deprecate_patch` writes."""
 
 ANY_ARGUMENTS: Final = b""
-"""The item of `Replay.accepted` for the arguments of steps."""
+"""The item of `Replay.accepted` for the arguments and the parameters of steps."""
 
 CORRECT_PANIC: Final = "correct the panic"
 _RESTORE_TYPES: Final = "keep the old types for such runs. `meshc compat` names the change"
@@ -281,7 +281,11 @@ class Replay:
             raise self._mismatch(recorded, f"has `{requested}` there")
         if recorded.types != requested.types:
             difference = f"has the types {requested.types} instead of {recorded.types}"
-            raise self._mismatch(recorded, difference)
+            has_same_result = result_type_of(recorded.types) == result_type_of(requested.types)
+            if recorded.kind != STEP or not has_same_result:
+                raise self._mismatch(recorded, difference)
+            if recorded.digest and ANY_ARGUMENTS not in self.accepted:
+                raise self._mismatch(recorded, difference, versions.ACCEPT_ARGUMENTS)
         if recorded.kind in WAITS:
             if recorded.duration not in self.accepted:
                 old, new = (wait.digest.decode(errors="replace") for wait in (recorded, requested))

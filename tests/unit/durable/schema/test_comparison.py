@@ -119,6 +119,12 @@ def test_breaking_change_describes_the_data_that_it_endangers(
     assert (change.severity, change.is_silent) == ("breaking", is_silent)
 
 
+def test_result_of_a_step_with_other_parameters_is_still_compared() -> None:
+    old = "struct Parcel do code :: Int end\n@step fn ship() -> Parcel? = None\n" + job("a", "b")
+    change = only_change(old, "ship()", "ship(_n :: Int)", "code :: Int", "code :: Float")
+    assert "Parcel" in change.text and change.evidence
+
+
 def test_changed_default_also_changes_the_defaults_that_omit_the_field() -> None:
     assert compare(SHOP, edited(SHOP, "Int = 1", "Int = 2")) == [
         "breaking: default of field Main.Item.count changed from 1 to 2",
