@@ -122,7 +122,9 @@ class DryRun:
         history = lineage.patch_history(record.version)
         self._execution = Execution(workflow, id, record, entries, None, history)
         self._is_edited = history.is_edited
-        self._has_compensations = record.has_compensations
+        # A run that has done nothing has nothing to undo.
+        has_past = record.position > 1 or record.binding_operation is not None
+        self._has_compensations = record.has_compensations and has_past
         self.old_paths: list[str] = []
         self.is_at_risk = False
         self.id = id

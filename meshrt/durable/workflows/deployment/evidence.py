@@ -73,7 +73,8 @@ def _record_of(row: StateRow) -> Record | None:
 def _read_record(row: StateRow) -> Contents:
     if (record := _record_of(row)) is None:
         return [], []
-    facts = [_run(record.start.parameters, record.start.result_type), *_facts_of(record.operation)]
+    facts = [_run(record.start.parameters, record.start.result_type)]
+    facts += _facts_of(record.binding_operation)
     facts += [(STREAM, stream.text, stream.type) for stream in record.stream_counts]
     return facts + [_signal(name) for name, _ in record.signal_counts], []
 

@@ -112,7 +112,9 @@ class Execution:
         self._arguments = entries[0].data
         if record.belated:
             history = history._replace(belated=history.belated.union(record.belated))
-        self._replay = Replay(entries[1:], record.operation, history)
+        self._replay = Replay(entries[1:], record.binding_operation, history)
+        # Only the same version has already run the code before an untried operation.
+        self._is_before_untried = record.is_untried and record.version == workflow.version.digest
         self._path = journal.Path()
         self._attempt = attempt
         # Each has the changes that were accepted at its registration.
@@ -129,7 +131,7 @@ class Execution:
     @property
     def is_replaying(self) -> bool:
         """Whether an earlier attempt has already run the code that runs now."""
-        return self._attempt is None or self._replay.is_active
+        return self._attempt is None or self._replay.is_active or self._is_before_untried
 
     @property
     def _live(self) -> Attempt:
@@ -139,6 +141,7 @@ class Execution:
             raise Mismatch(text, ADD_PATCH)
         if self._attempt is None:
             raise Stopped
+        self._is_before_untried = False
         self._attempt.version = self._workflow.version.digest
         self._attempt.belated = self._replay.belated
         return self._attempt

@@ -113,6 +113,9 @@ _CULPRIT: Final = (
 # The commands that carry out a forced cancellation.
 _FORCED_COMMANDS: Final = (commands.CancelChildren, commands.Finish)
 
+# The commands that keep an untried operation. Any other shows that the build has replaced it.
+_QUEUEING_COMMANDS: Final = (commands.Begin, commands.Postpone, commands.Refuse)
+
 
 class Context(Protocol):
     """The surroundings of a record's turn. Its effects are committed with the record.
@@ -401,6 +404,8 @@ class Lifecycle:
                 context.append(record.uid, record.position, entry)
                 record.position += 1
             self._pass_operation()
+        elif record.is_untried and not isinstance(command, _QUEUEING_COMMANDS):
+            self._pass_operation()
         if signal := progress.signal:
             context.trim(record.signal_stream(signal.name), signal.position + 1)
             self._count_signal(signal.name, -1)
@@ -466,7 +471,7 @@ class Lifecycle:
         record = self._record
         record.operation = None
         record.reached = record.due = 0
-        record.is_protected = record.is_notified = False
+        record.is_protected = record.is_notified = record.is_untried = False
         record.input = b""
         if record.permits:
             self._return_permits()
@@ -481,7 +486,7 @@ class Lifecycle:
         """Make `operation` the pending one, and return whether it is new."""
         record = self._record
         if record.operation is not None:
-            # The digest may be new. The fields of a later release stay.
+            # The replay has allowed any difference. The fields of a later release stay.
             record.operation = record.operation._replace(**operation._asdict())
             return False
         record.operation = operation
@@ -491,7 +496,8 @@ class Lifecycle:
 
     def _begin(self, command: commands.Begin) -> Verdict:
         record = self._record
-        self._reach(command.operation)
+        if self._reach(command.operation):
+            record.is_untried = True
         if record.must_cancel:
             return CANCEL
         if command.limits or command.role:
@@ -505,6 +511,8 @@ class Lifecycle:
             self._use_permits(record.permits)
         if record.streams:
             self._streams.reset_step()
+        # An attempt begins only after the commit of this verdict, so no crash can hide one.
+        record.is_untried = False
         record.is_protected = not command.is_interruptible
         if command.operation.kind == journal.START:
             self._children.may_exist = True

@@ -338,6 +338,7 @@ class Record(Positional, required=17):
         is_notified: Whether an `await` must read the other run, or a signal has arrived in time.
         result: The outcome. It is None unless the state is one of `FINISHED`.
         belated: The patches of `version` whose new path the run took before they were added.
+        is_untried: Whether the pending operation waits for permission to begin its first attempt.
     """
 
     uid: str
@@ -374,6 +375,7 @@ class Record(Positional, required=17):
     children: Children | None = None
     watchers: Watchers | None = None
     belated: tuple[str, ...] = ()
+    is_untried: bool = False
 
     @staticmethod
     def from_stored(state: object) -> Record:
@@ -465,13 +467,18 @@ class Record(Positional, required=17):
         parent = start.parent.uid if start.parent and self.state not in FINISHED else ""
         # The row is not written for each step, so a run that executes has no cohort.
         if self.version and self.state not in (RUNNING, *SETTLED):
-            cohort = f"{self.version} {self.path:x}"
+            cohort = f"{self.version} {self.path:x}{' untried' if self.is_untried else ''}"
         else:
             cohort = STRANDED if self.failures and self.is_stranded else ""
         failed, expiry = (int(self.result.is_failed), self.result.expiry) if self.result else (0, 0)
         ticket = self.sequence if self.state == QUEUED or self.state in LANES else 0
         details = cohort, self.queue, start.priority, failed, expiry, ticket
         return self.state, self.since, member, parent, *details
+
+    @property
+    def binding_operation(self) -> Operation | None:
+        """The pending operation if a replay must reach it. An untried one has had no effect."""
+        return None if self.is_untried else self.operation
 
     @property
     def queue(self) -> str:

@@ -20,7 +20,15 @@ from meshrt.durable.workflows.scheduling.dispatcher import current_dispatcher
 from meshrt.process.core.quiescence import begin_work, end_work
 from meshrt.process.core.suspending import Suspending
 from meshrt.values import Ok
-from tests.unit.durable.workflows.program import CANCELLED, HOUR, Program, RunHandle, start, status
+from tests.unit.durable.workflows.program import (
+    CANCELLED,
+    HOUR,
+    Program,
+    RunHandle,
+    now,
+    start,
+    status,
+)
 
 
 def start_with(program: Program, workflow: Workflow, id: str, **options: Any) -> RunHandle:
@@ -211,7 +219,7 @@ def test_node_without_the_role_still_answers_an_offer(
     program: Program, monkeypatch: pytest.MonkeyPatch, is_changed: bool, state: str
 ) -> None:
     monkeypatch.setenv("MESH_NODE_ROLES", "web")
-    run = program.run(program.step("embed", on="gpu"))
+    run = program.run(now, program.step("embed", on="gpu"))
     if is_changed:
         program.workflow(program.step("train", on="gpu"))
     # The only node with the role has refused the run.
