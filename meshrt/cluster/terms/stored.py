@@ -25,6 +25,9 @@ from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_passthrough
 from meshrt.values.unknown_fields import EXTENDED_CLASSES
 
+TOO_LARGE_REMEDY: Final = "Keep large data in a file or an object store, and pass on only its name"
+"""The end of each error about the size of a stored value."""
+
 _MAX_REASON_LENGTH = 400
 _PID_TAG = msgpack.packb(PID)
 
@@ -119,7 +122,8 @@ def serialize(value: object, description: str, limit: int) -> bytes:
     except Unsendable as error:
         raise Panic(f"{description} cannot be serialized: found {error.kind}") from None
     if len(data) > limit:
-        raise Panic(f"{description} would take {len(data)} bytes, but the limit is {limit}")
+        text = f"{description} would take {len(data)} bytes, but the limit is {limit}"
+        raise Panic(f"{text}. {TOO_LARGE_REMEDY}")
     return data
 
 

@@ -317,6 +317,7 @@ class Driver:
             call.is_read_only = not call.is_repeatable
         if (turn := enclosing_turn(me)) is not None:
             call.is_read_only = not call.is_repeatable
+            call.is_nested = True
             if not (yield from self._await_earlier_turns(me, turn, call.deadline)):
                 call.status = protocol.UNAVAILABLE
                 call.value = "the caller's earlier turns were not committed in time"

@@ -2,6 +2,7 @@
 
 host            combines the client, the owner and the inbox of one member
 caller          routing, retries and timeouts of calls
+window          flow control for large requests
 owner           the shards of a member, and the order of the turns of their entities
 activation      the record of an entity in memory
 cache           passivation, and the queue of the rows to load

@@ -12,14 +12,14 @@ A long poll is exempt from all of this. It has no effect, and is open whenever i
 
 from __future__ import annotations
 
-from collections import Counter, deque
+from collections import deque
 from collections.abc import Callable
 from typing import Any, Final, NamedTuple
 
 from meshrt.durable.entities.rules.membership import Membership
 from meshrt.durable.entities.rules.protocol import (
     INCOMPATIBLE,
-    NODE_IS_FULL,
+    LARGE_REQUEST,
     OK,
     OVERLOADED,
     REDIRECTED,
@@ -30,6 +30,7 @@ from meshrt.durable.entities.rules.protocol import (
     CallFields,
     Request,
 )
+from meshrt.durable.entities.rules.window import Route, Windows
 from meshrt.durable.store.interface import Address
 from meshrt.durable.store.shards import shard_of
 from meshrt.process.behaviours.call_failure import with_crash_site
@@ -37,17 +38,8 @@ from meshrt.process.behaviours.call_failure import with_crash_site
 MAX_LOST_OWNERS: Final = 2
 """The number of members that may fail while they have a call, before the call fails."""
 
-MAX_WAITING_FOR_ROOM: Final = 100
-"""The number of a client's calls that are sent again after a full member has rejected them."""
-
-# The seconds before its deadline from which such a call fails instead, and so reports the cause.
-_LAST_ATTEMPT: Final = 1.0
-
 # The seconds after which twice as many calls are sent again at once, because they may be slow.
 _DOUBLING_TIME: Final = 0.2
-
-Route = tuple[str | None, int, float]
-"""The owner's node or None for this member, the owner's id, and the connection's start time."""
 
 
 class ClientOrigin(NamedTuple):
@@ -74,6 +66,7 @@ class Call:
         is_repeatable: Whether making the call again is harmless, as it is with an `id:`.
         is_read_only, is_retained, holder: As in `Request`.
         is_long_poll: Whether its handler has a guard, so that it may stay open for a long time.
+        is_nested: Whether the caller is a handler, or one of its jobs.
         default_timeout: Its timeout in seconds if the caller has not chosen one, and otherwise 0.
         route: The route of the attempt in flight, or None.
         doubt_since: The time of the first attempt that will never be answered, or None.
@@ -88,7 +81,7 @@ class Call:
         *("address", "arguments", "attempt", "data", "deadline", "doubt_since", "fields", "number"),
         *("has_crashed_owners", "is_read_only", "route", "sent_at", "silent_owners", "status"),
         *("default_timeout", "is_long_poll", "is_repeatable", "is_retained", "value", "waiter"),
-        *("holder", "origin"),
+        *("holder", "is_nested", "origin"),
     )
 
     def __init__(
@@ -109,7 +102,7 @@ class Call:
         self.doubt_since: float | None = None
         self.silent_owners: tuple[int, ...] = ()
         self.is_repeatable = self.is_read_only = self.has_crashed_owners = False
-        self.is_long_poll = self.is_retained = False
+        self.is_long_poll = self.is_nested = self.is_retained = False
         self.holder = ""
         self.status: int | None = None
         self.data: bytes | None = None
@@ -152,8 +145,10 @@ class Caller:
         # The numbers of the suspects in flight, and the time at which the first was sent.
         self._resent: set[int] = set()
         self._resending_since: float | None = None
-        # The number of calls of each client that `reroute` will send to a full member again.
-        self._waiting_for_room: Counter[int] = Counter()
+        self._windows = Windows()
+        # The calls whose windows were full, and whether an owner has answered a large one since.
+        self._waiting_for_room: dict[Call, None] = {}
+        self._has_new_room = False
 
     @property
     def has_only_long_polls(self) -> bool:
@@ -172,7 +167,7 @@ class Caller:
             self._attempt(call, now)
         else:
             self._retry(call, now)
-            self.resend_suspects(now)
+            self.send_postponed(now)
 
     def _route(self, member: int | None) -> Route | None:
         membership = self._membership
@@ -193,6 +188,12 @@ class Caller:
         route = call.route = claim and self._route(claim.owner)
         if claim is None or route is None:
             self.is_waiting = True
+            return
+        if len(call.fields.data) >= LARGE_REQUEST and not self._windows.reserve(
+            (call.number, call.attempt + 1), call.fields, route, is_nested=call.is_nested
+        ):
+            call.route = None
+            self._waiting_for_room[call] = None
             return
         call.attempt += 1
         call.sent_at = now
@@ -224,6 +225,7 @@ class Caller:
         self.is_waiting = False
         self.suspects.clear()
         self._waiting_for_room.clear()
+        self._windows.release_lost(lambda route: route == self._route(route[1]))
         for call in list(self.calls.values()):
             if call.route is not None:
                 # A member answers each attempt, even after it has released the shard.
@@ -241,7 +243,7 @@ class Caller:
                 if call.doubt_since is None:
                     call.doubt_since = call.sent_at
             self._retry(call, now)
-        self.resend_suspects(now)
+        self.send_postponed(now)
 
     def _retry(self, call: Call, now: float) -> None:
         """Send a call that has no route, unless its history makes it a suspect or fails it."""
@@ -258,8 +260,13 @@ class Caller:
         else:
             self._attempt(call, now)
 
-    def resend_suspects(self, now: float) -> None:
-        """Send as many of the `suspects` as may be in flight."""
+    def send_postponed(self, now: float) -> None:
+        """Send the large calls that now have room, and as many `suspects` as may be in flight."""
+        if self._has_new_room:
+            self._has_new_room = False
+            for call in list(self._waiting_for_room):
+                del self._waiting_for_room[call]
+                self._retry(call, now)
         while self.suspects:
             since = now if self._resending_since is None else self._resending_since
             if len(self._resent) >= 2 ** min(int((now - since) / _DOUBLING_TIME), 32):
@@ -276,6 +283,8 @@ class Caller:
         self, number: int, attempt: int, status: int, data: bytes | None, value: Any = None
     ) -> None:
         """Handle a reply. If `data` is None, `value` is the reply as a value."""
+        if self._windows.in_flight:
+            self._has_new_room |= self._windows.release((number, attempt))
         call = self.calls.get(number)
         if call is None or call.attempt != attempt or call.route is None:
             return
@@ -283,7 +292,7 @@ class Caller:
             call.data = data
             call.value = value
             self._complete(call, OK)
-        elif status == REDIRECTED or (status == OVERLOADED and self._wait_for_room(call, data)):
+        elif status == REDIRECTED:
             call.route = None
             self._resent.discard(number)
             self.is_waiting = True
@@ -292,19 +301,6 @@ class Caller:
             text, _, site = (data or b"").partition(SITE_SEPARATOR)
             reason = with_crash_site(text.decode(errors="replace"), site.decode(errors="replace"))
             self.fail(call, status, reason)
-
-    def _wait_for_room(self, call: Call, text: bytes | None) -> bool:
-        """Count a rejected call as waiting, if it may wait. Return whether it does.
-
-        One client's burst of large replies fills a member until they are committed. That must not
-        fail the calls of the other clients.
-        """
-        if call.origin is None or not (text or b"").endswith(NODE_IS_FULL.encode()):
-            return False
-        if call.deadline - call.sent_at < _LAST_ATTEMPT:
-            return False
-        self._waiting_for_room[call.origin.client] += 1
-        return self._waiting_for_room[call.origin.client] <= MAX_WAITING_FOR_ROOM
 
     def restart_default_timeouts(self, now: float) -> None:
         """Restart the timeouts of the calls that were never sent, unless a caller has chosen it."""
@@ -317,6 +313,8 @@ class Caller:
         overdue = [call for call in self.calls.values() if now >= call.deadline]
         for call in overdue:
             text = "no owner could be reached in time" if call.route is None else "it timed out"
+            if call in self._waiting_for_room:
+                text = "it timed out behind other large requests to its node"
             self.fail(call, UNAVAILABLE, f"{text} ({cause})" if cause else text)
         return overdue
 
@@ -332,6 +330,7 @@ class Caller:
 
     def on_membership_lost(self, text: str) -> None:
         """Fail the calls in doubt and the retained ones. The others are sent after the join."""
+        self._windows = Windows()
         for call in list(self.calls.values()):
             # The owners forget this member's replies, so its calls cannot be repeated safely.
             if self.is_in_doubt(call):
@@ -352,6 +351,7 @@ class Caller:
         """Stop waiting for a call. It may still take effect, at most once."""
         if self.calls.pop(call.number, None) is not None and not call.is_long_poll:
             self._resent.discard(call.number)
+            self._waiting_for_room.pop(call, None)
             numbers = self._by_address[call.address]
             del numbers[call.number]
             if not numbers:

@@ -239,7 +239,7 @@ class Host:
             elif isinstance(item, protocol.Hint) and store_id == self.store_id:
                 for listener in self.on_hint:
                     listener(node, item.data)
-        self.caller.resend_suspects(now)
+        self.caller.send_postponed(now)
 
     def hint(self, node: str, data: bytes) -> None:
         """Send a hint of a higher layer."""
@@ -487,7 +487,7 @@ class Host:
             text = f"{_describe(message)} {'failed' if retry.due == NEVER else text}"
             self.failures.write(message.address, f"{text}: {retry.error}", now)
         self.owner.cache.passivate(now)
-        self.caller.resend_suspects(now)
+        self.caller.send_postponed(now)
         for name in batch.release:
             if name in self.held:
                 del self.held[name]

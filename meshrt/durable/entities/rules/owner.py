@@ -20,14 +20,7 @@ from meshrt.durable.entities.rules.instrument import INSTRUMENTS
 from meshrt.durable.entities.rules.long_polls import LongPolls
 from meshrt.durable.entities.rules.membership import Membership
 from meshrt.durable.entities.rules.placement import is_pinned, pin_of
-from meshrt.durable.entities.rules.protocol import (
-    NODE_IS_FULL,
-    OK,
-    OVERLOADED,
-    PARKED,
-    REDIRECTED,
-    REFUSED,
-)
+from meshrt.durable.entities.rules.protocol import OK, OVERLOADED, PARKED, REDIRECTED, REFUSED
 from meshrt.durable.entities.rules.quarantine import Quarantine
 from meshrt.durable.entities.rules.turn import Turn
 from meshrt.durable.store.interface import Address, Loaded, Message
@@ -37,11 +30,11 @@ from meshrt.values.panic import Panic
 MAX_QUEUE: Final = 1000
 """The number of waiting requests at which an entity is overloaded. Long polls do not count."""
 
-MAX_UNCOMMITTED: Final = 16 << 20
-"""The bytes of uncommitted data at which a member is overloaded.
+MAX_UNANSWERED: Final = 16 << 20
+"""The bytes of unanswered small requests at which a member is overloaded."""
 
-One entity's waiting requests may take half of them, so that it cannot overload the other entities.
-"""
+MAX_UNCOMMITTED: Final = 32 << 20
+"""The bytes of uncommitted data at which further turns wait for the next commit."""
 
 BATCH_BYTES: Final = 2 << 20
 """The bytes after which further entities wait for the next commit.
@@ -63,7 +56,7 @@ class Owner:
         ready: The turns that the driver must run, as long as `has_room()` is true.
         abandoned: The turns that the driver must stop. Their results are ignored.
         running: The entity of each turn that is ready or running.
-        uncommitted: The bytes that the unanswered turns take, without their stored messages.
+        unanswered, uncommitted: The sums of `Turn.request_size` and of `Turn.size`.
         changed: The entities that have something for the next commit, except in `bisection`.
         departing: The entities that still have turns although their shards are closed.
     """
@@ -81,7 +74,7 @@ class Owner:
         self.ready: deque[Turn] = deque()
         self.abandoned: list[Turn] = []
         self.running: dict[Turn, Activation] = {}
-        self.uncommitted = 0
+        self.unanswered = self.uncommitted = 0
         self.changed: dict[Activation, None] = {}
         self.departing: dict[Activation, None] = {}
         # The entities whose next message is a suspect: those that wait for the quarantine, and
@@ -101,7 +94,7 @@ class Owner:
 
         Requests for many entities are small when they are admitted, but their results may be large.
         """
-        return self.uncommitted < 2 * MAX_UNCOMMITTED or not self.changed
+        return self.uncommitted < MAX_UNCOMMITTED or not self.changed
 
     def admit(self, turn: Turn, now: float) -> None:
         """Queue a call, or reject it at once."""
@@ -110,12 +103,10 @@ class Owner:
         shard = shard_of(request.type, request.key) if entity is None else entity.shard
         if self.epochs.get(shard) != request.epoch:
             turn.fail("", REDIRECTED)
-        elif self.uncommitted >= MAX_UNCOMMITTED:
-            turn.fail(f"its node has {MAX_UNCOMMITTED >> 20} {NODE_IS_FULL}", OVERLOADED)
+        elif self.unanswered >= MAX_UNANSWERED:
+            turn.fail(f"its node has {MAX_UNANSWERED >> 20} MiB of unanswered requests", OVERLOADED)
         elif entity is not None and entity.queue and _is_full(entity.queue, turn):
             turn.fail(f"{MAX_QUEUE} requests are waiting for the entity", OVERLOADED)
-        elif self.uncommitted >= (half := MAX_UNCOMMITTED // 2) and _queued_bytes(entity) >= half:
-            turn.fail(f"{half >> 20} MiB of requests are waiting for the entity", OVERLOADED)
         else:
             self.enqueue(turn, now)
             return
@@ -145,6 +136,7 @@ class Owner:
         """Take the resources that `_forget` releases."""
         request = turn.request
         entity.pending += 1
+        self.unanswered += turn.request_size
         self.uncommitted += turn.size
         if request.id is not None:
             if entity.ids is None:
@@ -175,9 +167,7 @@ class Owner:
                 request.id is not None and entity.ids and not entity.ids[request.id].is_loaded
             ):
                 break
-            elif entity.finished and (
-                entity.is_bisected or self.uncommitted >= 2 * MAX_UNCOMMITTED
-            ):
+            elif entity.finished and (entity.is_bisected or self.uncommitted >= MAX_UNCOMMITTED):
                 # The turn might be rolled back, or produce large replies and casts. The end of the
                 # entity's next commit continues.
                 break
@@ -285,16 +275,22 @@ class Owner:
                 entity.queue.append(turn)
 
     def drop_expired(self, now: float) -> None:
-        """Drop the expired long polls, and if room is short, the expired requests in the queues."""
+        """Drop the expired long polls, and the expired requests behind running turns.
+
+        If room is short, also examine the queues of all other entities.
+        """
         self._redirect_parked(self.long_polls.take_expired(now))
-        if self.uncommitted >= MAX_UNCOMMITTED // 2 and now >= self._expire_at:
+        if now >= self._expire_at:
             self._expire_at = now + _EXPIRY_INTERVAL
-            for entity in [activation for activation in self.entities.values() if activation.queue]:
+            is_short = self.unanswered >= MAX_UNANSWERED // 2
+            entities = self.entities.values() if is_short else self.running.values()
+            for entity in [activation for activation in entities if activation.queue]:
                 self._drop(entity, lambda turn: now >= turn.deadline)
                 self._advance(entity, now)
 
     def _forget(self, entity: Activation, turn: Turn) -> None:
         entity.pending -= 1
+        self.unanswered -= turn.request_size
         self.uncommitted -= turn.size
         if turn.message is not None:
             self.quarantine.release(turn.message, turn.status != REDIRECTED)
@@ -532,7 +528,3 @@ def _is_full(queue: deque[Turn], turn: Turn) -> bool:
     if not any(handler.guard for handler in turn.behaviour.handlers.values()):
         return True
     return sum(not queued.is_long_poll for queued in queue) >= MAX_QUEUE
-
-
-def _queued_bytes(entity: Activation | None) -> int:
-    return 0 if entity is None else sum(turn.size for turn in entity.queue or ())

@@ -12,7 +12,9 @@ from itertools import product
 from types import NoneType
 from typing import Any, Final, NamedTuple
 
+from meshrt.cluster.terms.size import MAX_VALUE_BYTES
 from meshrt.cluster.wire import statuses
+from meshrt.durable.store.shards import WORKFLOW_PREFIX
 
 MAX_NAME: Final = 512
 """The maximum size of a key, an `id:` or a timer name, in bytes."""
@@ -20,14 +22,17 @@ MAX_STATE: Final = 1 << 20
 MAX_ARGUMENTS: Final = 1 << 20
 MAX_REPLY: Final = 4 << 20
 
+# A request to a run has one value, with room for its types and for the error of an earlier attempt.
+_MAX_RUN_REQUEST: Final = MAX_VALUE_BYTES + (64 << 10)
+
+LARGE_REQUEST: Final = 1024
+"""The bytes of arguments from which a request waits for room in its `window`."""
+
 RETRY_WINDOW: Final = 300.0
 """The seconds after an unanswered attempt during which the call may be sent again."""
 
 REPLY_LIFETIME: Final = 2 * RETRY_WINDOW
 """The seconds for which the kept replies of a client, and those of a deleted entity, last."""
-
-NODE_IS_FULL: Final = "MiB of uncommitted data"
-"""The end of the text of `OVERLOADED` if the limit is that of the whole member."""
 
 # The statuses of a reply. After `REDIRECTED`, the caller looks up the owner again and retries.
 OK: Final = statuses.OK
@@ -213,7 +218,8 @@ def is_too_large(request: CallFields | Request) -> bool:
     """Return whether a request exceeds a limit that its sender should have enforced."""
     # An encoded key starts with a byte for its type.
     names = max(len(request.key) - 1, len(request.id or b""))
-    return names > MAX_NAME or len(request.data) > MAX_ARGUMENTS
+    limit = _MAX_RUN_REQUEST if request.type.startswith(WORKFLOW_PREFIX) else MAX_ARGUMENTS
+    return names > MAX_NAME or len(request.data) > limit
 
 
 def batches(

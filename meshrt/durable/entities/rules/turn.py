@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.cluster.terms.codec import Unsendable, without_unknown_fields
 from meshrt.cluster.terms.stored import (
+    TOO_LARGE_REMEDY,
     UnreadableState,
     decode_state,
     decode_term,
@@ -20,6 +21,7 @@ from meshrt.cluster.terms.stored import (
 from meshrt.cluster.wire.statuses import MATCH_BUILDS
 from meshrt.durable.entities.rules.protocol import (
     INCOMPATIBLE,
+    LARGE_REQUEST,
     MAX_NAME,
     MAX_REPLY,
     MAX_STATE,
@@ -205,7 +207,8 @@ class State:
         except Unsendable as error:
             raise Panic(f"the state cannot be stored: it contains {error.kind}") from None
         if len(data) > MAX_STATE:
-            raise Panic(f"the state has {len(data)} bytes, but the limit is {MAX_STATE}")
+            text = f"the state has {len(data)} bytes, but the limit is {MAX_STATE}"
+            raise Panic(f"{text}. {TOO_LARGE_REMEDY}")
         return data
 
 
@@ -238,7 +241,8 @@ class Turn:
         message: The stored message that the request delivers, or None.
         arguments: The decoded arguments, or None if they have not been decoded yet.
         deadline: The monotonic time after which the turn no longer starts.
-        size: The bytes that count towards the owner's limit of uncommitted data.
+        request_size: The bytes that count towards the owner's limit of unanswered requests.
+        size: Those and the bytes of its results, which count as uncommitted data.
         before, after: The entity's state.
         status, data: The outcome, as in a `Reply`.
         crash_site: The position and node of the handler's panic, or "".
@@ -258,7 +262,7 @@ class Turn:
         *("after", "arguments", "before", "behaviour", "casts", "changes_row", "data", "deadline"),
         *("deletes", "effects", "handler", "has_value", "keeps_reply", "message", "origin"),
         *("crash_site", "crashes", "request", "rows", "size", "status", "timers", "value"),
-        *("before_cast", "may_be_repeated", "write_bytes"),
+        *("before_cast", "may_be_repeated", "request_size", "write_bytes"),
     )
 
     handler: Handler
@@ -279,8 +283,9 @@ class Turn:
         self.may_be_repeated = origin is not None or request.client != 0
         self.arguments = arguments
         self.message = message
-        # The inbox limits the stored messages.
-        self.size = len(request.data) + _OVERHEAD if message is None else 0
+        # The inbox limits the stored messages, and the caller's window limits large requests.
+        size = len(request.data) if len(request.data) < LARGE_REQUEST else 0
+        self.size = self.request_size = size + _OVERHEAD if message is None else 0
         self.before = self.after = ABSENT
         self.status = OK
         self.write_bytes = 0

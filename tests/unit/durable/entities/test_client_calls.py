@@ -186,18 +186,3 @@ def test_only_a_client_learns_that_the_owner_is_incompatible(pair: tuple[Node, N
     for node in pair:
         assert ask(node, "missing", origin=first())[0] == INCOMPATIBLE
         assert ask(node, "missing")[0] == REFUSED
-
-
-def test_some_calls_of_each_client_wait_while_their_owner_is_full(
-    cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr("meshrt.durable.entities.rules.caller.MAX_WAITING_FOR_ROOM", 2)
-    with monkeypatch.context() as patch:
-        patch.setattr("meshrt.durable.entities.rules.owner.MAX_UNCOMMITTED", 0)
-        assert ask(node, "add", "x", origin=first(client=CLIENT + 2), timeout=1.2)[0] == OVERLOADED
-        origins = [first()._replace(number=number) for number in (1, 2, 3)]
-        origins.append(first(client=CLIENT + 1))
-        calls = [node.call(BOX, "add", "x", origin=origin) for origin in origins]
-        cluster.run(0.1)
-        assert [call.status for call in calls] == [None, None, OVERLOADED, None]
-    assert [cluster.outcome(call)[0] for call in calls] == [OK, OK, OVERLOADED, OK]

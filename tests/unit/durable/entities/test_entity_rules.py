@@ -118,10 +118,23 @@ def test_full_queue_is_overloaded_and_other_keys_are_answered(
     assert cluster.stored(BOX) == (0, 1, 2)
 
 
-def test_too_much_uncommitted_data_is_overloaded(node: Node) -> None:
-    item = bytes(owner.MAX_UNCOMMITTED // 32)
-    calls = [node.call(("Box", str(key)), "add", item) for key in range(33)]
+def test_too_many_small_requests_are_overloaded(
+    node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(owner, "MAX_UNANSWERED", 32_000)
+    calls = [node.call(("Box", str(key)), "add", bytes(940)) for key in range(33)]
     assert [call.status for call in calls] == [None] * 32 + [OVERLOADED]
+
+
+def test_uncommitted_replies_overload_no_caller(
+    cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(owner, "MAX_UNANSWERED", 5000)
+    monkeypatch.setattr(owner, "MAX_UNCOMMITTED", 5000)
+    calls = [node.call(("Box", str(key)), "fill") for key in range(40)]
+    cluster.until(lambda: node.host.owner.uncommitted > 5000)
+    calls.append(node.call(OTHER, "get"))
+    assert {cluster.outcome(call)[0] for call in calls} == {OK}
 
 
 def test_large_replies_of_many_entities_wait_for_room(
@@ -130,7 +143,7 @@ def test_large_replies_of_many_entities_wait_for_room(
     node.holds = lambda _turn: True
     calls = [node.call(("Box", str(key)), "fill") for key in range(40)]
     cluster.until(lambda: len(node.host.owner.running) == 40)
-    monkeypatch.setattr(owner, "MAX_UNCOMMITTED", node.host.owner.uncommitted // 2 + 2000)
+    monkeypatch.setattr(owner, "MAX_UNCOMMITTED", node.host.owner.uncommitted + 4000)
     sizes, commit = [], cluster.store.commit
     monkeypatch.setattr(cluster.store, "commit", lambda c: sizes.append(len(c.states)) or commit(c))
     node.holds = lambda _turn: False
@@ -168,18 +181,13 @@ def test_commit_has_at_most_the_entities_that_the_store_allows(
     assert [size for size in sizes if size] == [2, 2, 1]
 
 
-def test_large_requests_for_one_entity_leave_room_for_others(cluster: Cluster, node: Node) -> None:
-    node.holds = lambda turn: turn.key == "a"
-    calls = [node.call(BOX, "drop", LARGE) for _ in range(40)]
-    assert calls[-1].status == OVERLOADED
-    assert cluster.outcome(node.call(OTHER, "post", "b", 1, b"")) == (OK, None)
-    cluster.until(lambda: cluster.stored(OTHER))
-
-
-def test_expired_requests_behind_stuck_turns_free_their_room(cluster: Cluster, node: Node) -> None:
+def test_expired_requests_behind_stuck_turns_free_their_room(
+    cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(owner, "MAX_UNANSWERED", 30_000)
     node.holds = lambda turn: turn.key != "a"
     for key in "bcd" * 12:
-        node.call(("Box", key), "drop", LARGE, timeout=0.2)
+        node.call(("Box", key), "drop", bytes(900), timeout=0.2)
     assert ask(node, "get")[0] == OVERLOADED
     cluster.run(0.6)
     assert ask(node, "get") == (OK, ())
@@ -203,7 +211,7 @@ def test_large_casts_are_spread_over_several_commits(
     node.holds = lambda _turn: True
     calls = [node.call(("Box", key), "post", "z", 10, bytes(100)) for key in keys]
     cluster.until(lambda: len(node.host.owner.running) == len(set(keys)))
-    monkeypatch.setattr(owner, "MAX_UNCOMMITTED", 2000)
+    monkeypatch.setattr(owner, "MAX_UNCOMMITTED", 4000)
     monkeypatch.setattr(owner, "BATCH_BYTES", 2000)
     sizes, commit = [], cluster.store.commit
     monkeypatch.setattr(
@@ -270,7 +278,7 @@ def test_burst_of_large_replies_does_not_inflate_the_row(
     cluster: Cluster, pair: tuple[Node, Node], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(replies, "MAX_RETAINED_BYTES", 5000)
-    monkeypatch.setattr(owner, "MAX_UNCOMMITTED", 6000)
+    monkeypatch.setattr(owner, "MAX_UNCOMMITTED", 12_000)
     calls = [pair[1].call(BOX, "fill") for _ in range(40)]
     statuses = [cluster.outcome(call)[0] for call in calls]
     assert set(statuses) == {OK, OVERLOADED} and len(rows(cluster)[0].replies) < 20_000

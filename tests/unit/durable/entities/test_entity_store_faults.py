@@ -350,7 +350,7 @@ def test_turn_behind_an_expired_one_starts(
     cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     ask(node, "add", 1)
-    monkeypatch.setattr(owner, "MAX_UNCOMMITTED", 250)
+    monkeypatch.setattr(owner, "MAX_UNANSWERED", 250)
     node.store.reject("load", lambda *_: True)
     node.call(BOX, "add", 2, id=b"x", timeout=0.1)
     assert ask(node, "get", timeout=2) == (OK, (1,))
