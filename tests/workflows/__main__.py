@@ -13,7 +13,7 @@ from collections.abc import Callable
 
 from tests.cluster.acceptance import run_command, running, say
 from tests.support.postgres.server import temporary_server
-from tests.workflows import costs, faults, pipeline, queues, transactions
+from tests.workflows import costs, faults, large_values, pipeline, queues, transactions
 from tests.workflows.cluster import Shop
 
 Scenario = Callable[[Shop, float], str]
@@ -72,6 +72,9 @@ def _run(store: str, names: list[str], scale: float) -> None:
             with running(transactions.Postings, store, temporary_server) as postings:
                 rounds = max(round(10 * scale), 2)
                 text = transactions.out_of_order(postings, max(round(2000 * scale), 48), rounds)
+        elif name == "large-values":
+            with running(large_values.Archive, store, temporary_server) as archive:
+                text = large_values.through_a_kill(archive, max(round(20 * scale), 4), 10_000_000)
         else:
             with running(Shop, store, temporary_server) as shop:
                 text = _SCENARIOS[name](shop, scale)
@@ -81,7 +84,7 @@ def _run(store: str, names: list[str], scale: float) -> None:
 
 def main(arguments: list[str]) -> int:
     """Run the scenarios. Return the exit status: 0 if no guarantee was violated."""
-    names = [*_SCENARIOS, *_PIPELINES, "transactions"]
+    names = [*_SCENARIOS, *_PIPELINES, "transactions", "large-values"]
     need_postgres = "outage", "outage-alone", "scale-out-20ms", "transactions"
     return run_command("workflows", names, need_postgres, _run, arguments)
 

@@ -10,7 +10,7 @@ import pytest
 from tests.support.conda_forge import Missing
 from tests.support.postgres.replication import replicated_pair
 from tests.support.postgres.server import temporary_server
-from tests.workflows import faults, queues
+from tests.workflows import faults, large_values, queues
 from tests.workflows.cluster import Shop
 
 _LEASE = 1.5
@@ -40,6 +40,19 @@ def test_failover_to_a_synchronous_replica_loses_no_run(tmp_path: Path) -> None:
         shop = resources.enter_context(Shop.running(tmp_path, pair, _LEASE))
         faults.fail_over(shop, 4)
         shop.assert_no_crashes()
+
+
+@pytest.mark.external
+def test_runs_with_large_values_outlast_a_kill(tmp_path: Path) -> None:
+    pytest.importorskip("psycopg")
+    with ExitStack() as resources:
+        try:
+            server = resources.enter_context(temporary_server())
+        except Missing as reason:
+            pytest.skip(f"no PostgreSQL: {reason}")
+        # A busy machine must not evict a live node.
+        archive = resources.enter_context(large_values.Archive.running(tmp_path, server, 15))
+        large_values.through_a_kill(archive, 4, 10_000_000)
 
 
 @pytest.mark.slow

@@ -39,6 +39,7 @@ from meshrt.system.redaction import hide_passwords
 
 # The characters of a value that a table shows, because its column is as wide as the longest one.
 _CELL_WIDTH: Final = 100
+_FIELD_LENGTH: Final = 4000
 
 _DAMAGED: Final = "<damaged>"
 _CANCELLATIONS: Final = {REQUESTED: "requested", ABANDONED: "requested", FORCED: "forced"}
@@ -107,6 +108,9 @@ async def show(store: SqlStore, options: argparse.Namespace) -> Report:
     else:
         reason = queues.waits_for(workflow, record, await queues.paused_names(store))
         report |= _summary(stored, record) | {"waits_for": reason or None} | _tables(stored, record)
+        if record.state == COMPLETED:
+            result = await details.result_data(store, address, record)
+            report["result"] = _typed(result, record.start.result_type)
         report |= await _unhosted(store, [stored.run])
     report["requests"] = [
         {name: row[name] for name in ("id", "message", "status", "error")}
@@ -118,7 +122,6 @@ async def show(store: SqlStore, options: argparse.Namespace) -> Report:
 def _summary(stored: details.Details, record: Record) -> Report:
     start = record.start
     pending, parent = record.shown_operation, start.parent
-    result = record.result if record.state == COMPLETED else None
     has_due = record.state in (WAITING, RETRYING)
     return {
         "status": stored.run.status,
@@ -130,7 +133,7 @@ def _summary(stored: details.Details, record: Record) -> Report:
         "parent_workflow": parent.type.removeprefix(TYPE_PREFIX) if parent else None,
         "parent_id": parent.id if parent else None,
         "arguments": _typed(stored.input and stored.input.data, start.parameters),
-        "result": _typed(result.data, start.result_type) if result else None,
+        "result": None,
         "operation": pending and str(pending),
         "operation_type": (pending and pending.types) or None,
         "reached": pending and instant_text(record.reached),
@@ -205,10 +208,12 @@ def _for_terminal(report: Report) -> Report:
         notes.append(f"The run has {count} unread signals.")
     if report.pop("more_children", False):
         notes.append("The run has further unfinished children.")
-    long_rows = [row for row in (*entries, *signals) if len(row["value"] or "") > _CELL_WIDTH]
-    for row in long_rows:
-        row["value"] = row["value"][: _CELL_WIDTH - 1] + "…"
-    if long_rows:
+    values = [(row, "value", _CELL_WIDTH) for row in (*entries, *signals)]
+    values += [(report, name, _FIELD_LENGTH) for name in ("arguments", "result")]
+    cuts = [(row, name, most) for row, name, most in values if len(row.get(name) or "") > most]
+    for row, name, most in cuts:
+        row[name] = row[name][: most - 1] + "…"
+    if cuts:
         notes.append("Pass --json to see the values in full.")
     report["traceback"] = Block(report.get("traceback") or "")
     for row in entries:

@@ -12,7 +12,6 @@ from meshc.cli.workflows.selection import named_run
 from meshc.discovery import project_root
 from meshc.tools.values.json_values import UnknownType, value_of
 from meshc.tools.values.term_text import term_text
-from meshrt.cluster.terms.stored import serialize
 from meshrt.durable.entities.rules.turn import encode_name
 from meshrt.durable.store.tables import SqlStore
 from meshrt.durable.workflows.admin import runs
@@ -98,7 +97,7 @@ def _serialize(options: argparse.Namespace, type: str, project: Project | None) 
     try:
         encode_name(options.name, "name of the signal")
         value = value_of(text, type, project.types if project else {})
-        return serialize(value, "the signal", journal.MAX_VALUE)
+        return journal.serialize_value(value, "the signal")
     except JsonSyntaxError as error:
         advice = "A string needs its quotes, as in '\"text\"'"
         raise Rejected(f"VALUE is not JSON: {error}. {advice}") from None

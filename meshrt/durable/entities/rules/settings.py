@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from meshrt.cluster.terms.size import MAX_VALUE_BYTES
 from meshrt.system.settings import ENTITIES_MAX, ENTITIES_MAX_MB, LEASE_MS, TURN_TIMEOUT_MS
 
 
@@ -16,6 +17,7 @@ class Settings(NamedTuple):
         max_bytes: The same limit for the stored size of the active entities.
         turn_timeout: The time after which a running turn fails.
         commit_entities: The maximum number of entities in a commit, or None for no limit.
+        max_value: The bytes of the largest value of a run that the store accepts.
     """
 
     lease: float = LEASE_MS.default / 1000
@@ -23,6 +25,7 @@ class Settings(NamedTuple):
     max_bytes: int = ENTITIES_MAX_MB.default << 20
     turn_timeout: float = TURN_TIMEOUT_MS.default / 1000
     commit_entities: int | None = None
+    max_value: int = MAX_VALUE_BYTES
 
     @property
     def heartbeat(self) -> float:

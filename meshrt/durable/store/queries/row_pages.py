@@ -104,6 +104,11 @@ def stream_rows() -> RowSet:
     return RowSet(_JOURNAL, "replace(stream, '/stream ', '') <> stream")
 
 
+def result_rows() -> RowSet:
+    """Return the `JournalRow`s with the large results of runs."""
+    return RowSet(_JOURNAL, "substr(stream, 33) = '/result'")
+
+
 def messages_except(*handlers: str) -> list[RowSet]:
     """Return the casts and the timers of all other handlers. The name of a row is its handler."""
     condition = f"handler NOT IN ({literals(handlers)})"

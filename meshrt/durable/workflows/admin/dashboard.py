@@ -32,6 +32,7 @@ from meshrt.durable.workflows.rules.record import (
     WAITING,
     Address,
     Record,
+    Result,
     short_name,
 )
 from meshrt.durable.workflows.rules.requests import CancelRun, ResumeRun
@@ -238,7 +239,7 @@ def _describe(stored: details.Details, record: Record, show: _Show) -> Reply:
         "tags": [{"name": name, "value": value} for name, value in stored.tags],
         "parent": _link(parent.type, parent.id) if parent else None,
         "arguments": _arguments(stored.input, show),
-        "result": _value(result.data, show) if result else None,
+        "result": _result(result, show) if result else None,
         "restarted": stored.input.started if record.base and stored.input else None,
         "is_cancelled": bool(record.cancellation),
         "first_compensation": (
@@ -269,6 +270,10 @@ def _arguments(input: Entry | None, show: _Show) -> str:
     if input is None:
         return "(damaged)"
     return _value(input.data, lambda values: f"({', '.join(map(show, values))})")
+
+
+def _result(result: Result, show: _Show) -> str:
+    return f"({result.row_size:,} bytes)" if result.row_size else _value(result.data, show)
 
 
 def _entry(number: int, entry: Entry | None, show: _Show) -> Reply:

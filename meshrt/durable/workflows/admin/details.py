@@ -103,6 +103,15 @@ async def unread_signals(
     return [UnreadSignal(name, _data(row)) for row, name in rows]
 
 
+async def result_data(store: SqlStore, address: Address, record: Record) -> bytes | None:
+    """Return the serialized result of a completed run, or None if it is damaged."""
+    assert record.result is not None
+    if not record.result.row_size:
+        return record.result.data
+    rows = await _rows(store, address, record.result_stream, 0, 1)
+    return _data(rows[0]) if rows else None
+
+
 async def casts(store: SqlStore, address: Address, limit: int = 100) -> list[Pending]:
     """Return the first stored requests that a program or an operator has sent to a run."""
     handlers = "start", "signal", "cancel", "resume"

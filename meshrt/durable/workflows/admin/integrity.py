@@ -77,9 +77,9 @@ class RunVerifier(Verifier):
             reason = "the timer is missing, so the run does not continue at its deadline"
             yield Finding(MESSAGES.name, address, "", reason)
         result = record.result if is_hosted and record.state == COMPLETED else None
-        if result and (reason := term_problem(result.data, "the result")):
+        if result and not result.row_size and (reason := term_problem(result.data, "the result")):
             yield Finding(STATES.name, address, "", reason)
-        yield from _check_streams(entity, record, is_hosted and record.state not in FINISHED)
+        yield from _check_streams(entity, record, is_hosted)
 
 
 def _check_limiter(state: object) -> None:
@@ -89,13 +89,15 @@ def _check_limiter(state: object) -> None:
         raise UnreadableState("it is not the state of a limiter") from None
 
 
-def _check_streams(entity: StoredEntity, record: Record, decodes: bool) -> Iterator[Finding]:
-    """Check the streams of a run. `decodes` includes the program's values."""
+def _check_streams(entity: StoredEntity, record: Record, is_hosted: bool) -> Iterator[Finding]:
+    """Check the streams of a run. `is_hosted` includes the values that the build may read."""
     address = entity.address
+    decodes = is_hosted and record.state not in FINISHED
+    results = range(1 if record.result and record.result.row_size else 0)
     positions = range(record.base, record.position)
     signals = {record.signal_stream(name): (name, count) for name, count in record.signal_counts}
     logs = {rows_of(record.uid, log.text): log for log in record.stream_counts}
-    has_journal = has_pages = False
+    has_journal = has_pages = has_result = False
     tag_count = 0
     for stream, rows in groupby(entity.journal, attrgetter("stream")):
         if stream == record.uid:
@@ -105,6 +107,10 @@ def _check_streams(entity: StoredEntity, record: Record, decodes: bool) -> Itera
         elif stream == record.watcher_stream:
             has_pages = True
             yield from _check_positions(address, stream, record.stored_pages, rows)
+        elif stream == record.result_stream:
+            has_result = True
+            check = _result_problem if is_hosted else None
+            yield from _check_positions(address, stream, results, rows, check)
         elif stream.startswith(TAG_PREFIX):
             tag_count += 1
             yield from _check_positions(address, stream, range(1), rows)
@@ -122,6 +128,8 @@ def _check_streams(entity: StoredEntity, record: Record, decodes: bool) -> Itera
         yield from _check_positions(address, record.uid, positions, ())
     if not has_pages:
         yield from _check_positions(address, record.watcher_stream, record.stored_pages, ())
+    if not has_result:
+        yield from _check_positions(address, record.result_stream, results, ())
     for stream, log in logs.items():
         yield from _check_events(address, stream, log.length, (), decodes)
     for stream, (name, count) in signals.items():
@@ -155,6 +163,10 @@ def _check_positions(
             yield _finding(address, stream, reason, row.position)
     if expected < positions.stop:
         yield missing(positions.stop)
+
+
+def _result_problem(row: JournalRow) -> str:
+    return term_problem(row.data, "the result")
 
 
 def _entry_problem(row: JournalRow, decodes: bool) -> str:

@@ -90,7 +90,9 @@ def _read_journal(row: JournalRow) -> Contents:
     return _facts_of(entry.operation), [entry.data]
 
 
-def _read_result(row: StateRow) -> Contents:
+def _read_result(row: StateRow | JournalRow) -> Contents:
+    if isinstance(row, JournalRow):
+        return [], [row.data]
     record = _record_of(row)
     return [], [record.result.data] if record and record.result else []
 
@@ -108,14 +110,16 @@ async def _continuing(
 
 
 async def _awaited_results(
-    store: SqlStore, build: Schema, rows: Sequence[StateRow]
-) -> list[StateRow]:
-    """Return the runs that the current journal of an unfinished run has started."""
-    parents = {
-        row: (parent.uid, parent.base)
-        for row in rows
-        if (record := _record_of(row)) and (parent := record.start.parent or record.start.starter)
-    }
+    store: SqlStore, build: Schema, rows: Sequence[StateRow | JournalRow]
+) -> list[StateRow | JournalRow]:
+    """Return the results of the runs that the current journal of an unfinished run has started."""
+    parents = {}
+    for row in rows:
+        # A page has only a few large results, so each can load its record.
+        states = [row] if isinstance(row, StateRow) else (await store.load([row[:2]], [])).states
+        record = _record_of(states[0]) if states else None
+        if record and (parent := record.start.parent or record.start.starter):
+            parents[row] = parent.uid, parent.base
     spans = await _continuing(store, build, {uid for uid, _ in parents.values()})
     journals = {(span.stream, span.base) for span in spans}
     return [row for row, parent in parents.items() if parent in journals]
@@ -155,6 +159,7 @@ def _facts_of(operation: Operation | None) -> list[Fact]:
 
 
 _RECORDS, _JOURNALS = row_pages.runs_except(FINISHED)
+_RESULTS: Final = row_pages.states(), row_pages.result_rows()
 _source: Final = partial(Source, has_runs=True)
 _SOURCES: Final = (
     *(
@@ -167,10 +172,11 @@ _SOURCES: Final = (
     ),
     _source(_RECORDS, frozenset({RUN, STEP, SIGNAL, STREAM}), _read_record),
     _source(_JOURNALS, VALUE_KINDS | {STEP, SIGNAL}, _read_journal),
-    _source(row_pages.states(), VALUE_KINDS, _read_result, scopes=(READABLE,)),
+    *(_source(rows, VALUE_KINDS, _read_result, scopes=(READABLE,)) for rows in _RESULTS),
     _source(row_pages.stream_rows(), VALUE_KINDS, _read_journal, scopes=(READABLE,)),
-    _source(
-        row_pages.states(), VALUE_KINDS, _read_result, scopes=(AWAITED,), select=_awaited_results
+    *(
+        _source(rows, VALUE_KINDS, _read_result, scopes=(AWAITED,), select=_awaited_results)
+        for rows in _RESULTS
     ),
     Source(
         row_pages.request_rows(with_expired=True),

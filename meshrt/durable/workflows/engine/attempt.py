@@ -13,7 +13,7 @@ from math import inf
 from time import monotonic
 from typing import Any, Final, NamedTuple
 
-from meshrt.cluster.terms.stored import UnreadableState, decode_term, encode_term, serialize
+from meshrt.cluster.terms.stored import UnreadableState, decode_term, encode_term
 from meshrt.cluster.wire import statuses
 from meshrt.durable.entities.interface.leases import (
     LOSSES,
@@ -23,7 +23,6 @@ from meshrt.durable.entities.interface.leases import (
     start_while_member,
 )
 from meshrt.durable.entities.interface.runtime import Call, CallFields, Driver, EntityCallFailed
-from meshrt.durable.schema.source_names import handler_title
 from meshrt.durable.store.interface import BODY_ID_PREFIX, JournalRange, decode_key, encode_key
 from meshrt.durable.store.queries import run_index
 from meshrt.durable.workflows import client, hosts
@@ -50,7 +49,7 @@ from meshrt.durable.workflows.rules.commands import (
     Verdict,
 )
 from meshrt.durable.workflows.rules.controls import PAUSE, control_name
-from meshrt.durable.workflows.rules.journal import MAX_VALUE, Entry, Operation, Outcome
+from meshrt.durable.workflows.rules.journal import Entry, Operation, Outcome, serialize_value
 from meshrt.durable.workflows.rules.lifecycle import REUSED_CHILD_ID
 from meshrt.durable.workflows.rules.record import (
     CANCELLED,
@@ -72,6 +71,7 @@ from meshrt.durable.workflows.rules.requests import (
 )
 from meshrt.durable.workflows.rules.slots import Slot, lane_of
 from meshrt.durable.workflows.storage import journals
+from meshrt.durable.workflows.storage.results import with_result
 from meshrt.process.behaviours import job
 from meshrt.process.behaviours.step_key import StepKey
 from meshrt.process.core.process import Process
@@ -139,6 +139,7 @@ class Attempt:
     Attributes:
         record: The record at the start of the attempt. Only `base` and `trace` are updated.
         has_compensations, is_compensating, version, path, belated: The body's part of `Progress`.
+        max_value: The bytes of the largest value that the store accepts.
         last_step: The step that the attempt has reached last, or None.
         step_process: The process of the running step, or None.
         is_over: Whether the record no longer counts on this attempt.
@@ -155,6 +156,7 @@ class Attempt:
         self._driver = driver
         self._address = address
         self._on_suspended = on_suspended
+        self.max_value = driver.settings.max_value
         self.has_compensations = self.is_compensating = False
         self.version = ""
         self.path = 0
@@ -342,7 +344,7 @@ class Attempt:
 
     def _make_room(self, me: Process, size: int) -> Generator[Any, Any, None]:
         """Commit the entries now, unless they fit into a request with `size` further bytes."""
-        if self._size and self._size + size > MAX_VALUE:
+        if self._size and self._size + size > self.max_value:
             yield from self._advance(me, commands.Note())
 
     # Operations.
@@ -359,7 +361,7 @@ class Attempt:
         self, me: Process, stream: Stream, data: bytes, *, is_replacement: bool
     ) -> Generator[Any, Any, None]:
         """Add a serialized value of the body to the next advance."""
-        if self._size + len(data) > MAX_VALUE:
+        if self._size + len(data) > journal.MAX_SMALL_VALUE:
             yield from self._share_slot(me)
             yield from self._make_room(me, len(data))
         self._emitter.add(stream, data, self.next_position, is_replacement=is_replacement)
@@ -429,7 +431,9 @@ class Attempt:
                 continue
             if outcome.__class__ is Ok:
                 try:
-                    data = serialize(outcome._0, f"the result of `{operation}`", MAX_VALUE)
+                    data = serialize_value(
+                        outcome._0, f"the result of `{operation}`", self.max_value
+                    )
                 except Panic as failure:
                     raise Blocked(failure.message) from None
                 return self._conclude(operation, journal.RETURNED, data)
@@ -655,13 +659,7 @@ class Attempt:
             failure = client.call_failure(fields.type, fields.handler, call.status, call.value)
             # Each retry of such a call would crash more nodes.
             raise Blocked(failure.message) if call.has_crashed_owners else failure
-        reply = encode_term(call.value) if call.data is None else call.data
-        if len(reply) > MAX_VALUE:
-            target = handler_title(fields.type, fields.handler)
-            raise Blocked(
-                f"the reply of `{target}` has {len(reply)} bytes, but the limit is {MAX_VALUE}"
-            )
-        return reply
+        return encode_term(call.value) if call.data is None else call.data
 
     def status(self, me: Process, operation: Operation, run: Run) -> Operating:
         """Read the status of another run."""
@@ -731,8 +729,11 @@ class Attempt:
                 continue
             if record is None or record.has_outcome:
                 try:
+                    record = yield from with_result(me, self._driver, address, record)
                     result = outcomes.result_of(run, record)
                 except Panic as failure:
+                    if isinstance(failure, EntityCallFailed) and not failure.is_permanent:
+                        continue
                     raise journal.Mismatch(failure.message) from None
                 is_final = record is None or record.state in FINISHED
                 break

@@ -20,7 +20,7 @@ from meshrt.durable.entities.interface.runtime import Driver, encode_name
 from meshrt.durable.workflows import client
 from meshrt.durable.workflows.client import Stopped
 from meshrt.durable.workflows.rules.commands import Chunk, Emit
-from meshrt.durable.workflows.rules.journal import MAX_VALUE
+from meshrt.durable.workflows.rules.journal import MAX_SMALL_VALUE
 from meshrt.durable.workflows.rules.record import Address, Record
 from meshrt.durable.workflows.rules.streams import MAX_NAMES_SIZE, name_size
 from meshrt.process.core.process import Process
@@ -48,12 +48,12 @@ _array_header: Final = msgpack.Packer().pack_array_header
 def check_name(stream: Stream) -> None:
     """Panic unless a record can store the text of a stream."""
     encode_name(stream.text, "name of the stream")
-    serialize(stream.text, "the name of the stream", MAX_VALUE)
+    serialize(stream.text, "the name of the stream", MAX_SMALL_VALUE)
 
 
-def serialize_value(value: object) -> bytes:
+def serialize_event(value: object) -> bytes:
     """Serialize a value of a stream. Panics if it is too large."""
-    return serialize(value, "the emitted value", MAX_VALUE)
+    return serialize(value, "the emitted value", MAX_SMALL_VALUE)
 
 
 class _Values:

@@ -12,6 +12,7 @@ from typing import Any, Final, NamedTuple, TypeVarTuple
 
 from meshrt.cluster.terms.codec import without_unknown_fields
 from meshrt.cluster.terms.digest import MIN_DIGEST_SIZE, content_digest, field_hashes
+from meshrt.cluster.terms.size import MAX_VALUE_BYTES
 from meshrt.cluster.terms.stored import UnreadableState, decode_term, serialize
 from meshrt.durable.entities.interface.runtime import RECORDED_CALLERS, CallFields
 from meshrt.durable.schema.versions import ADD_PATCH, PatchHistory
@@ -20,17 +21,17 @@ from meshrt.durable.workflows import client
 from meshrt.durable.workflows.client import Stopped
 from meshrt.durable.workflows.engine import logs
 from meshrt.durable.workflows.engine.attempt import Attempt, Blocked, Operating
-from meshrt.durable.workflows.engine.emitter import serialize_value
+from meshrt.durable.workflows.engine.emitter import serialize_event
 from meshrt.durable.workflows.engine.instrument import INSTRUMENTS
 from meshrt.durable.workflows.registry import Step, TailCall, Workflow
 from meshrt.durable.workflows.rules import journal
 from meshrt.durable.workflows.rules.journal import (
-    MAX_VALUE,
     Entry,
     Mismatch,
     Operation,
     Replay,
     encode_duration,
+    serialize_value,
 )
 from meshrt.durable.workflows.rules.lifecycle import REUSED_CHILD_ID
 from meshrt.durable.workflows.rules.named_schedule import RemoveSchedule, SetSchedule
@@ -190,15 +191,16 @@ class Execution:
     @preemptible_in_callback
     def _run_body(self, me: Process) -> Generator[Any, Any, _Result | None]:
         """Return whether the result is an `Err`, and its serialized form. None means cancelled."""
+        limit = MAX_VALUE_BYTES if self._attempt is None else self._attempt.max_value
         try:
             while True:
                 result = self._workflow.function(me, *_decode(self._arguments, "the arguments"))
                 if result.__class__ is GeneratorType:
                     result = yield from result
                 if result.__class__ is not TailCall:
-                    data = serialize(result, "the result", MAX_VALUE)
+                    data = serialize_value(result, "the result", limit)
                     return _Result(result.__class__ is Err, data)
-                self._arguments = serialize(result.arguments, "the arguments", MAX_VALUE)
+                self._arguments = serialize_value(result.arguments, "the arguments", limit)
                 if self._replay.take(Operation(journal.TAIL_CALL)) is not None:
                     return None
                 if not (yield from self._live.restart(me, self._arguments)):
@@ -429,7 +431,7 @@ class Execution:
         # Another version may have emitted other values here.
         attempt.version = self._workflow.version.digest
         attempt.belated = self._replay.belated
-        yield from attempt.emit(me, stream, serialize_value(value), is_replacement=count > 0)
+        yield from attempt.emit(me, stream, serialize_event(value), is_replacement=count > 0)
 
     # Changes of the code.
 

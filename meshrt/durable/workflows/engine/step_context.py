@@ -10,7 +10,7 @@ from typing import Any, Final, cast
 
 from meshrt.durable.entities.interface.runtime import current_driver
 from meshrt.durable.store.queries.run_index import journal_spans
-from meshrt.durable.workflows.engine.emitter import Emitter, serialize_value
+from meshrt.durable.workflows.engine.emitter import Emitter, serialize_event
 from meshrt.durable.workflows.engine.step_tracebacks import StepTracebacks
 from meshrt.durable.workflows.registry import Step
 from meshrt.durable.workflows.rules.record import Address, Parent, source_name
@@ -93,7 +93,7 @@ class StepContext(RunningStep):
         if self.emitter is None:
             raise Panic(MISPLACED_EMIT)
         (self.outermost or self).key.check_emit()
-        return self.emitter.emit(me, stream, serialize_value(value))
+        return self.emitter.emit(me, stream, serialize_event(value))
 
     def pending_keys(
         self, me: Process, keys: Sequence[str]
@@ -108,7 +108,7 @@ class StepContext(RunningStep):
     def offer(self, stream: Stream, value: object) -> bool:
         try:
             (self.outermost or self).key.check_emit()
-            data = serialize_value(value)
+            data = serialize_event(value)
         except Panic:
             return False
         return self.emitter is not None and self.emitter.offer(

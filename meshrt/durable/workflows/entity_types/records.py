@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, Final, TypeVar
 
-from meshrt.cluster.terms.stored import UnreadableState, decode_term
+from meshrt.cluster.terms.stored import TOO_LARGE_REMEDY, UnreadableState, decode_term
 from meshrt.durable.entities.interface.runtime import EntityType
 from meshrt.durable.entities.interface.turns import (
     Incompatible,
@@ -154,11 +154,14 @@ class _Turn:
         """The transitions of the run. Raises `Refusal` if it does not exist."""
         return Lifecycle(self.existing, self)
 
-    def check_client(self, data: bytes, types: tuple[str, str] | None = None) -> None:
-        """Raise `Incompatible` for a client's value or start with which the run would block.
+    def check_value(self, data: bytes, types: tuple[str, str] | None = None) -> None:
+        """Raise `Refusal` for a value that is too large for the store, or would block the run.
 
-        A member's request is stored anyway, because a node with its build can continue the run.
+        A member's value of another type is stored, because a node with its build can read it.
         """
+        if len(data) > (limit := self._dispatcher.driver.settings.max_value):
+            text = f"the value has {len(data)} bytes, but the limit of this store is {limit}"
+            raise Refusal(f"{text}. {TOO_LARGE_REMEDY}", max_attempts=1)
         if self._turn.is_for_client:
             check_values(WORKFLOWS[self.address.type], data, types)
 
@@ -303,7 +306,7 @@ def _handles(cls: type[Q]) -> Callable[[Callable[[_Turn, Q], _Reply]], None]:
 def _start(turn: _Turn, request: requests.StartRun) -> None:
     trace = ""
     if turn.record is None:
-        turn.check_client(request.arguments, (request.parameters, request.result_type))
+        turn.check_value(request.arguments, (request.parameters, request.result_type))
         for instrument in INSTRUMENTS:
             trace = instrument.run_started(turn.address, trace)
     turn.record = lifecycle.start(turn, turn.record, request, trace)
@@ -312,7 +315,7 @@ def _start(turn: _Turn, request: requests.StartRun) -> None:
 
 @_handles(requests.SignalRun)
 def _signal(turn: _Turn, request: requests.SignalRun) -> str | None:
-    turn.check_client(request.data)
+    turn.check_value(request.data)
     turn.rules.signal(request.name, request.data)
     return turn.existing.state if turn.existing.state in FINISHED else None
 

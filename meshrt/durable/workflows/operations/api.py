@@ -14,7 +14,6 @@ from typing import Any, NoReturn
 
 from meshrt.cluster.clients.client.current import Client, current_client
 from meshrt.cluster.terms.digest import is_same_content
-from meshrt.cluster.terms.stored import serialize
 from meshrt.cluster.wire.statuses import INCOMPATIBLE, MATCH_BUILDS, REFUSED, REUSED_RUN_ID
 from meshrt.durable.entities.interface.runtime import EntityCallFailed, current_driver, encode_name
 from meshrt.durable.entities.interface.turns import turn_of
@@ -24,7 +23,7 @@ from meshrt.durable.workflows.engine import outcomes, steps
 from meshrt.durable.workflows.engine.execution import EXECUTIONS, StepFailed, current_execution
 from meshrt.durable.workflows.operations import gateway
 from meshrt.durable.workflows.registry import Workflow
-from meshrt.durable.workflows.rules.journal import ANY_ARGUMENTS, MAX_VALUE, encode_duration
+from meshrt.durable.workflows.rules.journal import ANY_ARGUMENTS, encode_duration, serialize_value
 from meshrt.durable.workflows.rules.options import set_options
 from meshrt.durable.workflows.rules.record import RETRYING, WAITING, Address, Record, signal_name
 from meshrt.durable.workflows.rules.requests import (
@@ -35,6 +34,7 @@ from meshrt.durable.workflows.rules.requests import (
     SignalRun,
     StartRun,
 )
+from meshrt.durable.workflows.storage.results import with_result
 from meshrt.library.run_options import number_problem
 from meshrt.process.behaviours.call_failure import catch_failed_call
 from meshrt.process.behaviours.step_key import KeyRefused
@@ -74,7 +74,7 @@ def start(
     """Implement `Workflow.start`. With `keep`, pass it the start as a cast, and send nothing."""
     run = handle(id, workflow)
     address = _address(run)
-    data = serialize(arguments, "the arguments", MAX_VALUE)
+    data = serialize_value(arguments, "the arguments")
     request = StartRun(workflow.parameters, run.type, data)
     set_options(request, priority, delay, () if tags is None else tags.pairs())
     if (execution := EXECUTIONS.get(me)) is not None:
@@ -119,7 +119,7 @@ def _signal(
 ) -> Later:
     _check_name(signal.text, "name of the signal")
     name = signal_name(signal.text, signal.type)
-    data = serialize(value, "the signal", MAX_VALUE)
+    data = serialize_value(value, "the signal")
     request_id = None if id is None else encode_name(id, "id")
     if (execution := EXECUTIONS.get(me)) is not None:
         return execution.signal(me, _address(run), name, data, request_id)
@@ -209,12 +209,19 @@ def await_run(me: Process, run: Run, ms: int, on_timeout: OnTimeout = _timed_out
     if (cluster := current_client()) is not None:
         return (yield from _await_as_client(me, cluster, run, ms, on_timeout))
     _reject_uncommitted(me, address)
+    driver = current_driver()
     try:
-        record = yield from client.await_record(me, current_driver(), address, ms)
+        record = yield from client.await_record(me, driver, address, ms)
     except TimeoutError:
         if TEST_MODE.is_active:
             yield from _explain_timeout(me, run, ms)
         return outcomes.TIMED_OUT
+    try:
+        record = yield from with_result(me, driver, address, record)
+    except EntityCallFailed as failure:
+        if failure.is_permanent:
+            raise
+        return on_timeout(failure)
     return outcomes.result_of(run, record)
 
 
@@ -274,7 +281,7 @@ def _address(run: Run) -> Address:
 def _check_name(name: str, description: str) -> None:
     """Panic unless a record and a journal can store `name`."""
     encode_name(name, description)
-    serialize(name, f"the {description}", MAX_VALUE)
+    serialize_value(name, f"the {description}")
 
 
 # The operations of a body.

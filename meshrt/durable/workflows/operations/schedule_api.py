@@ -31,7 +31,7 @@ from meshrt.durable.workflows import client
 from meshrt.durable.workflows.engine.execution import EXECUTIONS
 from meshrt.durable.workflows.operations import gateway
 from meshrt.durable.workflows.registry import Workflow
-from meshrt.durable.workflows.rules.journal import MAX_VALUE
+from meshrt.durable.workflows.rules.journal import MAX_SMALL_VALUE
 from meshrt.durable.workflows.rules.named_schedule import (
     TYPE,
     RemoveSchedule,
@@ -72,7 +72,7 @@ def schedule(
 ) -> Later:
     """Implement `Workflow.schedule`."""
     _refuse(SetSchedule.TAG, name_problem(name) or timing_problem(cron, zone))
-    data = serialize(arguments, "the arguments", MAX_VALUE)
+    data = serialize(arguments, "the arguments", MAX_SMALL_VALUE)
     start = StartRun(workflow.parameters, workflow.result_type, data)
     set_options(start, priority, 0, () if tags is None else tags.pairs())
     yield from _change(me, name, SetSchedule(workflow.name, cron, zone, start.to_term()))

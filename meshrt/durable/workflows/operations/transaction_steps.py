@@ -11,9 +11,9 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
-from meshrt.cluster.terms.stored import UnreadableState, decode_term, serialize
+from meshrt.cluster.terms.stored import UnreadableState, decode_term
 from meshrt.durable.workflows.engine.steps import current_context
-from meshrt.durable.workflows.rules.journal import MAX_VALUE
+from meshrt.durable.workflows.rules.journal import serialize_value
 from meshrt.process.behaviours.step_key import KeyRefused
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending, call
@@ -133,7 +133,7 @@ def transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Steps[
             raise RetryRequested(f"the step's transaction has failed: {failure}") from None
         finally:
             connection.detach()
-        return b64encode(serialize(outcome, "the result of the transaction", MAX_VALUE)).decode()
+        return b64encode(serialize_value(outcome, "the result of the transaction")).decode()
 
     try:
         result = yield from run_once(database, context.key, body, partial(context.pending_keys, me))

@@ -14,12 +14,14 @@ from typing import Final, Literal, NamedTuple
 import msgpack
 
 from meshrt.cluster.terms.digest import has_replaced_fields, is_same_content
-from meshrt.cluster.terms.stored import UnreadableState, encode_term
+from meshrt.cluster.terms.size import MAX_VALUE_BYTES, excess
+from meshrt.cluster.terms.stored import UnreadableState, encode_term, serialize
 from meshrt.durable.schema import versions
 from meshrt.durable.schema.versions import PatchHistory, is_among, result_type_of
+from meshrt.values.panic import Panic
 
-MAX_VALUE: Final = 1_024_000
-"""The size limit of arguments, a result or a signal, in bytes. A request has room for one."""
+MAX_SMALL_VALUE: Final = 1_024_000
+"""The bytes of a value that shares its row with others, as in a stream or a named schedule."""
 
 _RequestKind = Literal["call", "start", "signal", "cancel", "status", "schedule", "unschedule"]
 _WaitKind = Literal["await", "sleep", "receive"]
@@ -109,6 +111,15 @@ class Operation(NamedTuple):
 
     def __str__(self) -> str:
         return f"{self.kind} {self.name.removeprefix('Main.')}".rstrip()
+
+
+def serialize_value(value: object, description: str, limit: int = MAX_VALUE_BYTES) -> bytes:
+    """Serialize arguments, a result or a signal. `description` names the value in a `Panic`."""
+    data = serialize(value, description, limit)
+    if problem := excess(data):
+        remedy = "Pack the elements into `Bytes` or a `:data` value, such as a NumPy array"
+        raise Panic(f"the encoding of {description} {problem}. {remedy}")
+    return data
 
 
 def encode_duration(ms: int) -> bytes:

@@ -89,7 +89,7 @@ REUSED_CHILD_ID: Final = (
 # The characters that the names of the unread signals, and those of the watchers, may each take.
 _MAX_NAMES_SIZE: Final = 60_000
 
-# The bytes that the names of unread signals may take beside the largest result.
+# The bytes that the names of unread signals may take in a finished run.
 _MAX_FINAL_NAMES_SIZE: Final = 8000
 
 # The number of unread signals from which a finished run only counts further ones.
@@ -100,6 +100,12 @@ _PAGE_DELAY: Final = 1000
 
 # The bytes of a first entry up to which the record has a copy of it.
 _MAX_INPUT_COPY: Final = 512
+
+# The bytes of a result up to which it is in the record, which each request to the run loads.
+_MAX_INLINE_RESULT: Final = 16 << 10
+
+# The least milliseconds for which a larger result is kept. Its readers learn of it before the read.
+_READING_TIME: Final = 60_000
 
 # The losses at one operation that outages can excuse. A crash can itself cause an outage, for
 # example if a proxy of the database restarts with the node.
@@ -664,7 +670,11 @@ class Lifecycle:
     def _finish(self, result: bytes | None, *, is_failed: bool = False) -> Verdict:
         record = self._record
         self._pass_operation()
-        record.result = Result(result or b"", is_failed, self._next_expiry())
+        if result is None or len(result) <= _MAX_INLINE_RESULT:
+            record.result = Result(result or b"", is_failed, self._next_expiry())
+        else:
+            self._context.append(record.result_stream, 0, result)
+            record.result = Result(b"", is_failed, self._next_expiry(_READING_TIME), len(result))
         if record.failures:
             record.failures.refused = ()
         if (signals := record.signals) and (unread := signals.unread):

@@ -1,7 +1,8 @@
 """The stored record of a run.
 
 The record is the state of an entity, and is rewritten by each commit of the run. Everything that
-grows with the run is therefore in rows of its own: the arguments, the journal and the signals.
+grows with the run is therefore in rows of its own: the arguments, the journal, the signals and a
+large result.
 
 A run that only calls steps needs the fields of `Record`, its `Start` and its `Fence`. Each further
 feature has a *part* of its own, such as `Signals`, which is None while the run does not use it. A
@@ -179,18 +180,20 @@ class Fence(Positional):
     attempt: int
 
 
-class Result(Positional):
+class Result(Positional, required=3):
     """The outcome of a finished run.
 
     Attributes:
-        data: The serialized result. It is empty if the run was cancelled.
+        data: The serialized result. It is empty if the run was cancelled, or has a `row_size`.
         is_failed: Whether the body has returned `Err`.
         expiry: As in `RunRow`.
+        row_size: The bytes of a large result, which is the row of `Record.result_stream`, or 0.
     """
 
     data: bytes
     is_failed: bool
     expiry: int = 0
+    row_size: int = 0
 
 
 class Failures(Positional, required=0):
@@ -555,6 +558,11 @@ class Record(Positional, required=17):
         if self.signals is None:
             return 0
         return sum([signal.unread for signal in self.signals.unread]) + self.signals.omitted
+
+    @property
+    def result_stream(self) -> str:
+        """The stream whose only row is a large result. `row_pages.result_rows` selects these."""
+        return f"{self.uid}/result"
 
     @property
     def watcher_stream(self) -> str:

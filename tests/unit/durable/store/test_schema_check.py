@@ -494,22 +494,25 @@ def refusals_of_outcome(site: Site, status: str) -> list[bool]:
     return [*map(bool, refusals)]
 
 
-def write_result(site: Site, parent: Parent | None) -> None:
-    result = Result(cart("", "Paid", note="x").state, is_failed=False)
+def write_result(site: Site, parent: Parent | None, is_large: bool = False) -> None:
+    data = cart("", "Paid", note="x").state
+    result = Result(b"", False, row_size=len(data)) if is_large else Result(data, False)
     start = Start("()", "Main.Cart", b"", 0, parent=parent)
-    record = Record("c", start, state=COMPLETED, result=result)
+    record = Record("c" * 32, start, state=COMPLETED, result=result)
     row = state("@workflow Main.child", "c", "WorkflowRun", encode_term(record.to_term()))
-    site.write(states=[row], runs=[RunRow(*row[:3], COMPLETED, 0, 0, "")])
+    rows = [with_checksum(JournalRow(*row[:2], record.result_stream, 0, data))] if is_large else []
+    site.write(states=[row], runs=[RunRow(*row[:3], COMPLETED, 0, 0, "")], journal=rows)
 
 
+@pytest.mark.parametrize("is_large", [False, True])
 @pytest.mark.parametrize(
     ("status", "base", "is_awaited"),
     [(WAITING, 1, True), (WAITING, 0, False), (COMPLETED, 1, False)],
 )
 def test_result_stops_a_build_that_misreads_it_or_strands_its_parent(
-    site: Site, status: str, base: int, is_awaited: bool
+    site: Site, status: str, base: int, is_awaited: bool, is_large: bool
 ) -> None:
-    write_result(site, Parent(RUNS, "a", UID, base))
+    write_result(site, Parent(RUNS, "a", UID, base), is_large)
     assert refusals_of_outcome(site, status) == [True, is_awaited]
 
 

@@ -18,7 +18,6 @@ from meshrt.durable.workflows import client
 from meshrt.durable.workflows.definition import define_workflow
 from meshrt.durable.workflows.operations import api
 from meshrt.durable.workflows.rules import requests
-from meshrt.durable.workflows.rules.journal import MAX_VALUE
 from meshrt.process.core.suspending import Suspending
 from meshrt.values import NONE, Ok, Some, workflow_state
 from meshrt.values.structs.workflows import Run
@@ -87,9 +86,9 @@ def test_call_that_has_crashed_its_owners_is_not_retried(program: Program) -> No
     assert program.run(program.counter()).state == "blocked"
 
 
-def test_oversized_reply_blocks_the_run(program: Program) -> None:
-    run = program.run(program.counter(lambda _count: "x" * MAX_VALUE))
-    assert "the reply of `" in run.result._0._0
+def test_journal_has_room_for_the_largest_reply(program: Program) -> None:
+    reply = "x" * (protocol.MAX_REPLY - 10)
+    assert program.run(program.counter(lambda _count: reply)).result == Ok(reply)
 
 
 def test_delayed_cast_of_a_body_keeps_its_delay(program: Program) -> None:

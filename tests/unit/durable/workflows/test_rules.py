@@ -176,7 +176,7 @@ def test_verification_finds_a_missing_page_of_watchers(stored: list[int], findin
     record = replace(Owner().record, position=0, watchers=Watchers(pages=PageRange(0, 2)))
     rows = (JournalRow("type", b"", record.watcher_stream, page, b"page") for page in stored)
     entity = StoredEntity(("type", b""), b"", None, rows)
-    assert len(list(integrity._check_streams(entity, record, decodes=True))) == findings
+    assert len(list(integrity._check_streams(entity, record, is_hosted=True))) == findings
 
 
 def test_new_run_overtakes_only_a_workflow_with_more_slots() -> None:

@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 
+from meshrt.cluster.terms.size import MAX_VALUE_BYTES
 from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.workflows.admin import dashboard
 from meshrt.durable.workflows.entity_types import records
 from meshrt.durable.workflows.rules import lifecycle
-from meshrt.durable.workflows.rules.journal import MAX_VALUE
 from meshrt.values import Ok, Panic
 from meshrt.values.structs.workflows import Signal
 from tests.unit.durable.workflows.operating import in_trio
@@ -61,7 +61,7 @@ def test_unread_and_late_signals_are_logged_counted_and_shown(
 @pytest.mark.slow
 @pytest.mark.parametrize("is_late", [False, True])
 def test_largest_result_leaves_room_for_unread_signals(program: Program, is_late: bool) -> None:
-    run = program.run(receive, partial(bytes, MAX_VALUE - 10))
+    run = program.run(receive, partial(bytes, MAX_VALUE_BYTES - 10))
     if is_late:
         run.signal()
     for number in range(60):

@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
+from meshrt.cluster.terms.size import MAX_VALUE_BYTES
 from meshrt.durable.workflows.definition import define_step
 from meshrt.durable.workflows.operations import api
 from meshrt.durable.workflows.registry import TailCall, clustered_work
 from meshrt.durable.workflows.rules import limits
-from meshrt.durable.workflows.rules.journal import MAX_VALUE
 from meshrt.process.behaviours import job
 from meshrt.process.core.process import current
 from meshrt.process.core.quiescence import begin_work, end_work
@@ -116,7 +116,7 @@ def test_step_is_killed_at_its_timeout(program: Program) -> None:
 
 def test_oversized_result_of_a_step_blocks_without_a_retry(program: Program) -> None:
     run = program.run(
-        program.undo(), partial(attempt, program.step("read", lambda: "x" * MAX_VALUE))
+        program.undo(), partial(attempt, program.step("read", lambda: "x" * MAX_VALUE_BYTES))
     )
     assert "the result of `step read`" in run.result._0._0
     assert program.effects == ["read"]
@@ -124,7 +124,7 @@ def test_oversized_result_of_a_step_blocks_without_a_retry(program: Program) -> 
 
 @pytest.mark.parametrize("is_tail_call", [False, True])
 def test_large_result_follows_a_large_entry(program: Program, is_tail_call: bool) -> None:
-    text = "x" * (MAX_VALUE * 2 // 3)
+    text = "x" * (MAX_VALUE_BYTES * 2 // 3)
     read = program.step("read", lambda: text)
     run = program.run(lambda done="": done or (TailCall((read(),)) if is_tail_call else read()))
     assert (run.result == Ok(text), program.effects) == (True, ["read"])

@@ -16,7 +16,7 @@ from meshrt.durable.workflows.engine.steps import current_context
 from meshrt.durable.workflows.operations import api
 from meshrt.durable.workflows.registry import WORKFLOWS, TailCall
 from meshrt.durable.workflows.rules.commands import Chunk, Emit
-from meshrt.durable.workflows.rules.journal import MAX_VALUE
+from meshrt.durable.workflows.rules.journal import MAX_SMALL_VALUE
 from meshrt.process.behaviours import job
 from meshrt.process.core.process import current
 from meshrt.process.core.suspending import Suspending
@@ -138,7 +138,7 @@ def test_values_after_a_dropped_failure_are_dropped_too(program: Program) -> Non
 
 
 def test_body_commits_values_that_exceed_a_request(program: Program) -> None:
-    values = [letter * (MAX_VALUE - 10) for letter in "abc"]
+    values = [letter * (MAX_SMALL_VALUE - 10) for letter in "abc"]
     run = program.run(emit(*values), lambda: values[0])
     assert read(program, run) == values
 

@@ -200,7 +200,7 @@ def test_endless_loop_needs_constant_space() -> None:
 
 def test_oversized_result_has_no_crash_report(capfd: pytest.CaptureFixture[str]) -> None:
     def body(me: Process) -> Steps:
-        workflow = define_workflow("Main.flow", lambda _me: "x" * 2_000_000, "()", "()")
+        workflow = define_workflow("Main.flow", lambda _me: "x" * 17_000_000, "()", "()")
         yield from api.start(me, "a", workflow)
         return (yield from api.await_run(me, RUN, 10_000))
 
