@@ -71,6 +71,7 @@ class DiscoveryTask:
         self._port = port
         self._interval = interval
         self._discovery = Discovery()
+        self._has_joined = False
         self.on_change: Callable[[], object] = lambda: None
         self._report_success = Reporter(partial(log_line, level="info"))
 
@@ -100,12 +101,13 @@ class DiscoveryTask:
 
     async def resolve_and_dial(self) -> None:
         """Resolve the seed once and dial the addresses that are not connected."""
-        failures: list[str] = []
+        # Each failure, and whether it only means that no node is listening.
+        failures: dict[str, bool] = {}
         try:
             addresses = await _resolve(self._seed)
         except OSError as error:
             addresses = []
-            failures.append(error.strerror or str(error))
+            failures[error.strerror or str(error)] = False
         due = self._discovery.to_dial(addresses, self._connected_names())
         self.on_change()
         places = trio.Semaphore(MAX_DIALS)
@@ -114,17 +116,20 @@ class DiscoveryTask:
                 await places.acquire()
                 nursery.start_soon(self._try_and_leave, places, address, failures)
         line = self._discovery.status_change(self._seed, len(addresses), failures)
+        self._has_joined |= bool(self._connected_names())
         if line is not None:
+            # DNS lists nodes that have stopped or are starting. A lost node has its own warning.
+            is_routine = all(is_absent and self._has_joined for is_absent in failures.values())
             # The seed's DNS server controls how often this line changes, so use the rate limit for
             # unauthenticated peers.
             report = self._wire.report_unauthenticated or self._host.report
-            (report if failures else self._report_success)(line)
+            (self._report_success if is_routine else report)(line)
 
     def _connected_names(self) -> list[str]:
         return [session.name for session in self._host.cluster.sessions.all()]
 
     async def _try_and_leave(
-        self, places: trio.Semaphore, address: str, failures: list[str]
+        self, places: trio.Semaphore, address: str, failures: dict[str, bool]
     ) -> None:
         try:
             await self._try(address, failures)
@@ -132,7 +137,7 @@ class DiscoveryTask:
             places.release()
         self.on_change()
 
-    async def _try(self, address: str, failures: list[str]) -> None:
+    async def _try(self, address: str, failures: dict[str, bool]) -> None:
         from meshrt.cluster.wire.dialling import DialFailed, dial
         from meshrt.cluster.wire.handshake import Rejection
 
@@ -173,7 +178,7 @@ class DiscoveryTask:
                 return
             elif failure.rejection == Rejection.ALREADY_CONNECTING or failure.rejected_locally:
                 return
-            failures.append(str(failure))
+            failures[str(failure)] = failure.tcp
             return
         self._host.adopt_connection(connection)
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from math import inf
 
 from meshrt.cluster.state.session import Outcome
 from meshrt.cluster.wire import names
@@ -33,12 +34,13 @@ class StaticPeers:
 
     def __init__(self, peers: Iterable[str], due: float, report: Callable[[str], None]) -> None:
         self._logged_reasons = dict.fromkeys(peers, "")
-        self._due = due
+        self._due = dict.fromkeys(self._logged_reasons, due)
         self._report = report
 
     def on_dial_failed(self, name: str, outcome: Outcome, reason: str, now: float) -> None:
-        """Log the failure if its reason is new, unless the peer may still be starting."""
-        if outcome is Outcome.SUPERSEDED or (outcome is Outcome.NO_ANSWER and now < self._due):
+        """Log the failure if its reason is new, unless the peer has stopped or may be starting."""
+        is_expected = outcome is Outcome.NO_ANSWER and now < self._due.get(name, inf)
+        if outcome is Outcome.SUPERSEDED or is_expected:
             return
         if self._logged_reasons.get(name, reason) != reason:
             self._logged_reasons[name] = reason
@@ -48,3 +50,9 @@ class StaticPeers:
         """Arrange to log the next failure of a peer again."""
         if name in self._logged_reasons:
             self._logged_reasons[name] = ""
+            self._due[name] = 0.0
+
+    def on_stopped(self, name: str) -> None:
+        """Expect no answer from a peer until it has connected again."""
+        if name in self._due:
+            self._due[name] = inf

@@ -144,7 +144,7 @@ class Node:
         self._alarm = trio.CancelScope()
         self.alarm_at = math.inf
         self.started_at = 0.0
-        self._connections: set[Connection] = set()
+        self._connections: dict[Connection, Session | None] = {}
         # The connections with control messages queued since the last `push`.
         self._unpushed: dict[Connection, None] = {}
         self._all_closed = trio.Event()
@@ -527,10 +527,10 @@ class Node:
     def adopt_connection(self, connection: TlsConnection) -> None:
         """Adopt a connection that has completed the handshake."""
         self.cluster.connection_up(connection, self.now)
-        self._connections.add(connection)
+        self._connections[connection] = self.cluster.sessions.of(connection)
         self.flush()
         if (session := self.cluster.sessions.of(connection)) is None:
-            self._connections.discard(connection)
+            self._connections.pop(connection, None)
         else:
             self.nursery.start_soon(connection.run, self)
             self._static_peers.on_connected(connection.peer.name)
@@ -575,13 +575,14 @@ class Node:
         """Handle a closed connection. Its task calls this after delivering all messages."""
         for instrument in INSTRUMENTS:
             instrument.connection_lost(connection, reason)
-        self._connections.discard(connection)
+        session = self._connections.pop(connection, None)
         self._unpushed.pop(connection, None)
         self.cluster.connection_lost(connection, reason, self.now)
         self.flush()
         if ENTITIES.runtime is not None:
             ENTITIES.runtime.connections_changed()
-        report_gap(f"the node {connection.peer.name} has disconnected")
+        event = "has stopped" if session and session.has_stopped else "has disconnected"
+        report_gap(f"the node {connection.peer.name} {event}")
         if not self._connections:
             self._all_closed.set()
         scheduler.wake()
@@ -664,6 +665,8 @@ class Node:
     def _log_membership(self, effect: do.Announce) -> None:
         if not effect.is_routine:
             self._quiet_peers.discard(effect.peer)
+        elif self.cluster.sessions.find(effect.peer) is None:
+            self._static_peers.on_stopped(effect.peer)
         level = "debug" if effect.peer in self._quiet_peers else "info"
         log.report(level, "mesh.node", effect.text, prefix=PREFIX)
 

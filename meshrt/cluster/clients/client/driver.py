@@ -239,7 +239,8 @@ class ClientDriver:
     def _warn(self, text: str) -> None:
         if not self._has_warned:
             self._has_warned = True
-            self._write("warning", text)
+            # A node that has asked the client to leave is expected to be away.
+            self._write("info" if self._open.is_leaving else "warning", text)
 
     def _leave_if_done(self, now: float) -> None:
         """Close the connection of a client that moves or closes, once its requests allow that."""

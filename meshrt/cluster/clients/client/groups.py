@@ -13,6 +13,7 @@ from time import monotonic
 from typing import Any, Final
 
 from meshrt.cluster.clients.client.current import Client, wait_for
+from meshrt.cluster.clients.client.driver import write_log
 from meshrt.cluster.clients.client.event_buffer import EventBuffer, Gap
 from meshrt.cluster.clients.client.pids import (
     ask,
@@ -36,7 +37,6 @@ from meshrt.process.core.reason import KILLED
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
-from meshrt.system import log
 from meshrt.values.panic import NoStorePanic
 from meshrt.values.structs.typed_names import Group
 
@@ -46,6 +46,9 @@ _TIMEOUT: Final = CALL_TIMEOUT / 1000
 
 # The milliseconds between two checks of a member's full mailbox.
 _PAUSE: Final = 20
+
+# The gaps of a planned restart. After a failure, a warning has preceded them.
+_ROUTINE_GAPS: Final = ("has stopped", "was not connected until now", "has reconnected")
 
 # The process that feeds each member, by the member and the text and type of its group.
 _feeders: Final[dict[Process, dict[tuple[str, str], Process]]] = per_run({})
@@ -192,7 +195,8 @@ def _feed(me: Process, group: Group, buffer: EventBuffer, member: Process) -> St
             yield from wait_for(me, buffer.readable())
             continue
         if item.__class__ is Gap:
-            _warn(f"{member} has missed messages of {group}: {item.reason}")
+            level = "info" if item.reason.endswith(_ROUTINE_GAPS) else "warning"
+            write_log(level, f"{member} has missed messages of {group}: {item.reason}")
         else:
             member.send(item)
         if me.budget:
@@ -203,8 +207,4 @@ def _feed(me: Process, group: Group, buffer: EventBuffer, member: Process) -> St
     groups.leave(key, member)
     _feeders.get(member, {}).pop(key, None)
     reason = failure.text if isinstance(failure, CallFailed) else "the client was closed"
-    _warn(f"{member} is no longer a member of {group}: {reason}")
-
-
-def _warn(text: str) -> None:
-    log.write("warning", f"client: {text}", logger="mesh.client")
+    write_log("warning", f"{member} is no longer a member of {group}: {reason}")

@@ -459,7 +459,9 @@ class Dispatcher:
         running = partial(self._count_slots_except, lambda step: not step.policy.delays_shutdown)
         log_at = min(monotonic() + _LOG_DELAY, self._stop_at)
         if not await self._drained(running, log_at) and is_first:
-            self._log(f"waiting up to {self._drain_time:g} s for running steps ({running()})")
+            self._log(
+                f"waiting up to {self._drain_time:g} s for running steps ({running()})", "info"
+            )
         if not await self._drained(running, self._stop_at) and (
             count := sum([executor.stop_step() for executor in self._executors.values()])
         ):
@@ -479,8 +481,8 @@ class Dispatcher:
         return not count()
 
     @staticmethod
-    def _log(text: str) -> None:
-        log.write("warning", f"workflows: {text}", logger="mesh.workflows")
+    def _log(text: str, level: str = "warning") -> None:
+        log.write(level, f"workflows: {text}", logger="mesh.workflows")
 
 
 def _is_limited(type: str) -> bool:
