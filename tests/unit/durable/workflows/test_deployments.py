@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from contextlib import nullcontext
 from functools import partial
 from typing import Any
@@ -11,10 +10,8 @@ import pytest
 import trio
 
 from meshrt.cluster.terms.stored import encode_term
-from meshrt.durable.entities.admission import BuildRefused, Candidate
-from meshrt.durable.entities.schemas.start_up import admit
+from meshrt.durable.entities.admission import BuildRefused
 from meshrt.durable.entities.schemas.tasks import complete
-from meshrt.durable.schema.model import Schema
 from meshrt.durable.schema.versions import ADD_PATCH, Version
 from meshrt.durable.store.queries import run_index, run_lists
 from meshrt.durable.workflows.admin import build_check
@@ -27,8 +24,14 @@ from meshrt.durable.workflows.rules import commands
 from meshrt.durable.workflows.rules.journal import Operation
 from meshrt.durable.workflows.rules.requests import SignalRun
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.core.suspending import Suspending
 from meshrt.values import NONE, Err, Ok, Some
+from tests.unit.durable.workflows.deploying import (
+    Deployer,
+    accept_arguments,
+    accept_duration,
+    deprecate_patch,
+    remedies,
+)
 from tests.unit.durable.workflows.operating import in_trio, send
 from tests.unit.durable.workflows.program import (
     CANCELLED,
@@ -44,43 +47,6 @@ from tests.unit.durable.workflows.program import (
     sleep,
     start,
 )
-
-accept_arguments = Suspending(api.accept_arguments)
-accept_duration = Suspending(api.accept_duration)
-deprecate_patch = Suspending(api.deprecate_patch)
-
-
-class Deployer:
-    """Deployments of the workflow `flow`. `check` and `log` belong to the last one."""
-
-    check: ReplayCheck
-    log: list[str]
-
-    def __init__(self, program: Program) -> None:
-        self._program = program
-
-    def __call__(
-        self,
-        digest: str,
-        *parts: Callable[..., Any],
-        is_forced: bool = False,
-        cron: str = "",
-        **fields: Any,
-    ) -> Workflow:
-        """Check a body as a start would, and restart with it. Raises `BuildRefused`."""
-        program = self._program
-        version = Version(digest, digest)._replace(**fields)
-        workflow = program.workflow(*parts, version=version.to_json(), cron=cron)
-        member = program.member
-        program.wait(30)
-        self.log = []
-        self.check = ReplayCheck(program.store, self.log.append)
-        candidate = Candidate(member, "", {}, self.log.append)
-        options: Any = {"only_warns": is_forced, "code_checks": [self.check]}
-        program.call(in_trio, complete, admit(program.store, Schema(), candidate, **options))
-        program.restart()
-        program.wait(1000)
-        return workflow
 
 
 @pytest.fixture
@@ -315,12 +281,6 @@ async def obstacles(program: Program) -> list[int]:
     checker = Checker(program.store, {}, 60)
     assert not [verdict async for verdict in checker.verdicts() if verdict.problems]
     return [patch.runs for patch in checker.patches()]
-
-
-async def remedies(program: Program) -> list[str]:
-    """Return the advice that `meshc workflows check` prints for each problem."""
-    verdicts = Checker(program.store, {}, 60).verdicts()
-    return [problem.advice async for verdict in verdicts for problem in verdict.problems]
 
 
 def test_check_counts_the_runs_that_delay_each_stage(program: Program, deploy: Deployer) -> None:

@@ -15,6 +15,13 @@ from meshrt.durable.workflows.engine.execution import current_execution
 from meshrt.durable.workflows.rules.limits import LimiterState
 from meshrt.process.core.suspending import Suspending
 from meshrt.values import Ok, Some
+from tests.unit.durable.workflows.deploying import (
+    Deployer,
+    accept_arguments,
+    control,
+    deprecate_patch,
+    remedies,
+)
 from tests.unit.durable.workflows.operating import in_trio
 from tests.unit.durable.workflows.program import (
     CANCELLED,
@@ -25,13 +32,6 @@ from tests.unit.durable.workflows.program import (
     receive,
     sleep,
 )
-from tests.unit.durable.workflows.test_deployments import (
-    Deployer,
-    accept_arguments,
-    deprecate_patch,
-    remedies,
-)
-from tests.unit.durable.workflows.test_queues import control
 
 
 @pytest.fixture

@@ -8,7 +8,6 @@ from typing import Any
 import pytest
 
 from meshrt.cluster.terms.stored import encode_term
-from meshrt.durable.store.queries import controls
 from meshrt.durable.workflows import client
 from meshrt.durable.workflows.operations import api
 from meshrt.durable.workflows.registry import STEP_ROLES, Workflow
@@ -20,6 +19,7 @@ from meshrt.durable.workflows.scheduling.dispatcher import current_dispatcher
 from meshrt.process.core.quiescence import begin_work, end_work
 from meshrt.process.core.suspending import Suspending
 from meshrt.values import Ok
+from tests.unit.durable.workflows.deploying import control
 from tests.unit.durable.workflows.program import (
     CANCELLED,
     HOUR,
@@ -36,11 +36,6 @@ def start_with(program: Program, workflow: Workflow, id: str, **options: Any) ->
     request = StartRun("()", "()", encode_term((id,)), **options)
     program.do(Suspending(client.send), program.driver, run.address, request)
     return run
-
-
-def control(program: Program, name: str, value: int | None) -> None:
-    program.call(Suspending(lambda me: me.trio(controls.write, program.store, {name: value})))
-    program.wait(600)
 
 
 def error_of(program: Program, run: RunHandle) -> str:
