@@ -6,6 +6,7 @@ import hashlib
 import json
 import re
 import signal
+import sys
 import threading
 from collections.abc import Iterator
 from pathlib import Path
@@ -539,3 +540,18 @@ def test_page_shows_keys_their_moves_and_a_stalled_round(browser: Browser, tmp_p
             wait_for_text(page, "#banner", " for c.")
             wait_for_text(page, ".keys .badge.leaving", "leaving 0%")
             wait_for_text(page, ".keys .badge.down", "down")
+
+
+@pytest.mark.external
+@pytest.mark.skipif(sys.platform != "linux", reason="needs /proc")
+def test_page_lists_the_workers_and_counts_their_memory(browser: Browser) -> None:
+    with killing_programs():
+        node = Program(Path(__file__).parents[1] / "cluster" / "programs" / "busy_workers")
+        name = node.match("up (.*)")[1]
+        node.expect("holding")
+        with running_dashboard(name) as (_, url):
+            page = browser.open(url)
+            # The node itself has less than 200 MB.
+            page.wait("/Memory[2-9]\\d\\d MB/.test(document.querySelector('.tiles')?.textContent)")
+            click(page, "nav a", "Processes")
+            wait_for_text(page, "tbody tr:first-child", "Python process1")

@@ -89,7 +89,7 @@ def with_backlogs(
 
 
 def overview_lines(overview: dict[str, Any], target: str) -> list[str]:
-    """Format the process table, the entity table and the supervision trees."""
+    """Format the tables of processes, workers and entities, and the supervision trees."""
     lines = [f"{target}: {overview['total']} processes, {overview['runnable']} runnable"]
     if clients := overview.get("clients"):
         lines[0] += f", {clients} client{'' if clients == 1 else 's'}"
@@ -101,6 +101,9 @@ def overview_lines(overview: dict[str, Any], target: str) -> list[str]:
         cells = [("state size", "mailbox size"), *map(_sizes, sizes)]
         rows = [(*row[:-1], *more, row[-1]) for row, more in zip(rows, cells, strict=True)]
     lines += table(rows)
+    if workers := overview.get("workers"):
+        header = "OS process", "worker", "calls", "cpu", "memory"
+        lines += ["", *table([header, *map(_worker_row, workers)])]
     if overview.get("entities"):
         lines += ["", *_entity_lines(overview["entities"])]
     trees = [line for root in overview["supervisors"] for line in _tree(root)]
@@ -120,6 +123,17 @@ def _row(process: dict[str, Any]) -> tuple[str, ...]:
         "-" if used is None else f"{used:.0%}",
         str(process["restarts"]),
         f"{process['file']}:{process['line']}" if process["file"] else "",
+    )
+
+
+def _worker_row(worker: dict[str, Any]) -> tuple[str, ...]:
+    calls = "-" if worker["calls"] is None else str(worker["calls"])
+    return (
+        str(worker["pid"]),
+        worker["kind"],
+        calls,
+        f"{worker['cpu']:.0%}",
+        _size(worker["memory"]),
     )
 
 

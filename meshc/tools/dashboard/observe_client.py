@@ -47,6 +47,7 @@ _PROCESSES = {
     "unmeasured": (int,),
     "clients": (int,),
     "processes": [_ROW],
+    "workers": ([{"pid": int, "kind": str, "calls": (int,), "cpu": float, "memory": int}],),
     "entities": ([_ENTITY_TYPE],),
     "supervisors": [{"name": str, "pid": str, **_RULES}],
 }

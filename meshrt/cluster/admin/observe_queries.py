@@ -23,6 +23,7 @@ from meshrt.process.observe.overview import ORDERS, definitions, processes
 from meshrt.process.observe.process_info import information, stack
 from meshrt.process.observe.providers import PROVIDERS
 from meshrt.process.observe.timing import enable_timing
+from meshrt.process.observe.workers import workers
 from meshrt.system.crash.report import recent_reports
 from meshrt.values.structs.typed_names import has_text
 
@@ -62,7 +63,7 @@ async def handle_query(
             return json.dumps(await definitions())
         case "processes", str(order), int(limit) if order in ORDERS and limit > 0:
             overview = await processes(order, limit, names)
-            return json.dumps({**overview, "clients": clients.connected_count})
+            return json.dumps(overview | {"clients": clients.connected_count, "workers": workers()})
         case "clients", str(), int(limit) if limit > 0:
             return json.dumps(_list_clients(clients, limit))
         case "snapshot", str(), int():
@@ -144,12 +145,16 @@ async def _snapshot(clients: ClientServer, shows_values: bool) -> dict[str, Any]
 
 
 def _os_metrics() -> list[dict[str, Any]]:
-    """Return the two metrics for which a Prometheus scrape relies on `prometheus_client`."""
+    """Return the usage of this OS process, as `prometheus_client` names it, and of its workers."""
     cpu = Metric("counter", "process_cpu_seconds_total", "CPU time of the OS process.")
     cpu.set((), time.process_time())
     # Only Linux has the file, and a node can be out of file descriptors.
     with suppress(OSError), open("/proc/self/statm", "rb") as file:
         memory = Metric("gauge", "process_resident_memory_bytes", "Memory of the OS process.")
         memory.set((), int(file.read().split()[1]) * mmap.PAGESIZE)
-        return [cpu.snapshot(), memory.snapshot()]
+        totals = [cpu, memory]
+        for field, name in ("cpu", "process_workers_cores"), ("memory", "process_workers_bytes"):
+            totals.append(Metric("gauge", name, "Usage of the node's workers."))
+            totals[-1].set((), sum(worker[field] for worker in workers()))
+        return [metric.snapshot() for metric in totals]
     return [cpu.snapshot()]

@@ -178,6 +178,10 @@ class ForkServer:
         await self._connection.send(_program())
         await self._connection.receive()
 
+    def describe_workers(self) -> dict[int, dict[str, Any]]:
+        """Return the workers of jobs, for `PROVIDERS.workers`."""
+        return {pid: {"kind": "job"} for pid in descendants_of(self._process.pid)}
+
     @property
     def has_exited(self) -> bool:
         """Whether the fork server is gone."""

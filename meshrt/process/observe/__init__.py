@@ -11,6 +11,7 @@ health         readiness and its checks
 prometheus     the export of metrics
 extra          the loading of optional packages
 memory         the approximate size of a process's state and mailbox
+workers        the CPU usage and the memory of the OS processes that the node has started
 cpu_sampler    the CPU share of each process, by sampling
 interception   the replacement of `Process.send` for the next two modules
 message_trace  message tracing, and the recent messages of a process

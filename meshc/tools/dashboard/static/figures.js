@@ -25,6 +25,11 @@ const perSecond = total => (samples, at) => {
 
 const counter = name => perSecond(sample => sample.values[name])
 
+const withWorkers = (read, name) => (samples, at) => {
+  const own = read(samples, at)
+  return own === null ? null : own + (samples[at].values[name] ?? 0)
+}
+
 /** Estimate a quantile. It interpolates within a bucket, as `histogram_quantile` of Prometheus does. */
 export function quantile(fraction, {count: total, buckets}) {
   const rank = fraction * total
@@ -64,8 +69,8 @@ const requests = figure("HTTP requests", rate, perSecond(sample => sample.histog
 const errors = {...figure("5xx responses", rate, perSecond(sample => sample.server_errors)), hasClusterLine: true}
 
 export const FIGURES = {
-  cpu: figure("CPU", percent, counter("process_cpu_seconds_total"), max),
-  memory: figure("Memory", bytes, gauge("process_resident_memory_bytes")),
+  cpu: figure("CPU", percent, withWorkers(counter("process_cpu_seconds_total"), "process_workers_cores"), max),
+  memory: figure("Memory", bytes, withWorkers(gauge("process_resident_memory_bytes"), "process_workers_bytes")),
   lag: figure("Scheduler lag, p95", seconds, percentile95("mesh_scheduler_lag_seconds"), max),
   processes: figure("Processes", compact, gauge("mesh_processes")),
   mailbox: figure("Longest mailbox", compact, gauge("mesh_mailbox_longest"), max),

@@ -42,7 +42,8 @@ export function processes() {
     const note = `${rows.length} of ${number(data.total)} shown, ${measured ? "sizes are approximate" : `${number(data.runnable)} runnable`}`
     const incomplete = data.unmeasured > 0 && html("p.muted",
       `The measurement reached its time limit and skipped ${plural(data.unmeasured, "process", "processes")}.`)
-    return [data.entities?.length > 0 && entityMemory(data.entities), card("Processes", note, incomplete, table([
+    const tables = [data.workers?.length > 0 && workers(data.workers), data.entities?.length > 0 && entityMemory(data.entities)]
+    return [...tables, card("Processes", note, incomplete, table([
       ["Pid", ({pid}) => processLink(pid)],
       ["Process", ({definition, label, names}) => [
         definition ? html("b", definition.replace(/^Main\./, "")) : label ? "" : html("span.muted", "runtime"),
@@ -61,6 +62,14 @@ export function processes() {
     !rows.length && html("p.muted", "No listed process matches. Press Enter to look up a pid or a name on the node."))]
   })
 }
+
+const workers = all => card("Workers", "The node's CPU and memory include these OS processes", table([
+  ["OS process", ({pid}) => `${pid}`],
+  ["Kind", ({kind}) => html("b", printable(kind, 40)), "wrap"],
+  ["Calls", ({calls}) => number(calls), "number"],
+  ["CPU", ({cpu}) => percent(cpu), "number"],
+  ["Memory", ({memory}) => bytes(memory), "number"],
+], all, ({pid}) => pid))
 
 function entityMemory(types) {
   const entity = ({key, state: size}) => key !== "" &&
