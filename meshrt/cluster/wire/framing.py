@@ -191,6 +191,11 @@ class FrameWriter:
         for data, lane in waiting:
             self._arrange(data, lane)
 
+    def discard_long_messages(self) -> None:
+        """Free the memory of the long messages, because nothing more will be written."""
+        self._fragmenting = None
+        self._waiting.clear()
+
     def next_write(self) -> bytes:
         """Return up to 64 KiB of whole frames to write next, or b"" if nothing is queued."""
         if self._outbox_used:

@@ -215,6 +215,7 @@ class TlsConnection:
     def abort(self, reason: str = "aborted") -> None:
         """Close the connection immediately and discard queued data."""
         self._end(reason)
+        self._writer.discard_long_messages()
         if self._running:
             self._scope.cancel()
         else:

@@ -10,12 +10,14 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Generator
 from sys import getsizeof
+from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
-from meshrt.cluster.clients.gateway.window import TICK
+from meshrt.cluster.clients.gateway.operations import timeout_of
 from meshrt.cluster.terms.size import MAX_ELEMENTS, count_elements
+from meshrt.process.core.scheduler import scheduler
 
 if TYPE_CHECKING:
     from meshrt.cluster.wire.messages import ClientRequest
@@ -32,6 +34,13 @@ _ELEMENT_SIZE: Final = 64
 # A message is large once this many of its bytes have arrived. Only a few may arrive at once.
 _LARGE_MESSAGE: Final = 32 << 10
 _MAX_RECEIVING: Final = 4
+
+# The most bytes and seconds of the charge for a cancelled request. An owner limits large ones.
+_MAX_CANCELLED_SIZE: Final = 32 << 10
+_MAX_CANCELLED_TIME: Final = 60.0
+
+# The seconds between two checks for room. A socket does not report its progress.
+_POLL_INTERVAL: Final = 0.005
 
 
 class Budget:
@@ -52,6 +61,21 @@ class Budget:
     def is_congested(self) -> bool:
         """Whether anything waits for room."""
         return any(queue.locked() for queue in self._queues.values())
+
+    def charge(self, size: int) -> Callable[..., None]:
+        """Take `size` bytes, and return a function that releases them."""
+
+        def release(*_: object) -> None:
+            self.held -= size
+
+        self.held += size
+        return release
+
+    def charge_cancelled(self, request: ClientRequest) -> None:
+        """Charge for the part of a cancelled request that stays with the owner of its entity."""
+        size = min(charge_for(request) // 3, _MAX_CANCELLED_SIZE)
+        due = monotonic() + min(timeout_of(request), _MAX_CANCELLED_TIME)
+        scheduler.timers.start(due, self.charge(size))
 
     def exceeds(self, limit: int, other: int = 0) -> bool:
         """Return whether the unread replies and `other` bytes exceed `limit`."""
@@ -82,23 +106,21 @@ class Budget:
         A reply waits only for other replies, because it is what makes room for requests.
         """
 
-        def charge(amount: int) -> None:
-            self._reserved += amount
-            self.held += amount
+        def release(_me: Process) -> None:
+            self._reserved -= size
 
         async def take() -> None:
             await self._wait("reply", lambda: self.exceeds(BUDGET // 8, self._reserved))
-            charge(size)
-            me.at_exit(lambda _me: charge(-size))
+            self._reserved += size
+            me.at_exit(release)
 
         yield from me.trio(take)
 
     async def _wait(self, name: str, is_full: Callable[[], bool]) -> None:
-        # A socket does not report its progress, so the first waiter of a queue checks at intervals.
         if (queue := self._queues[name]).locked() or is_full():
             async with queue:
                 while is_full():
-                    await trio.sleep(TICK)
+                    await trio.sleep(_POLL_INTERVAL)
 
 
 def decoded_size(data: bytes, elements: int) -> int:

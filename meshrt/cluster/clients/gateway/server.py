@@ -90,6 +90,10 @@ _MAX_ACKNOWLEDGEMENTS: Final = 5
 _DRAIN_TIMEOUT: Final = 5.0
 _CHECK_INTERVAL: Final = 1.0
 
+# The further charge for a token's message until the scheduler has reached it. A flood would
+# otherwise fill the run queue, and delay all other processes.
+_QUEUED_CHARGE: Final = BUDGET // 256
+
 # The operation whose requests pass the client's window.
 _WINDOWED: Final = "entity.call"
 
@@ -258,9 +262,8 @@ class ClientServer:
 
     def _disconnect(self, client: _Client, reason: str) -> None:
         client.connection.abort(reason)
-        for process in [self._close(client, number) for number in [*client.open]]:
-            if process is not None:
-                process.interrupt(KILLED)
+        for number in [*client.open]:
+            self._cancel(client, number)
 
     def _drop(self, client: _Client, reason: str) -> None:
         connection = client.connection
@@ -345,8 +348,8 @@ class ClientServer:
                 if (request := self._with_schema(client, message)) is not None:
                     self._start(client, request)
             elif message.__class__ is ClientCancel:
-                if (process := self._close(client, message.request)) is not None:
-                    process.interrupt(KILLED)
+                if message.request in client.open:
+                    self._cancel(client, message.request)
             elif message.__class__ is ClientAcknowledgement:
                 client.acknowledgements += 1
                 if (
@@ -358,6 +361,8 @@ class ClientServer:
                 self.send(connection, Pong(message.token))
             else:
                 self._drop(client, f"unexpected message {message.__class__.__name__}")
+        if has_token:
+            scheduler.post(client.budget.charge(len(messages) * _QUEUED_CHARGE))
 
     def _with_schema(self, client: _Client, request: ClientRequest) -> ClientRequest | None:
         """Keep or restore the schema of a request. If it is invalid, disconnect and return None."""
@@ -455,13 +460,17 @@ class ClientServer:
                 client.window.on_reply(len(value))
                 self._release(client)
 
-    def _close(self, client: _Client, number: int) -> Process | None:
-        if number not in client.open:
-            return None
-        process, _ = client.open.pop(number)
+    def _cancel(self, client: _Client, number: int) -> None:
+        process, request = self._close(client, number)
+        if process is not None:
+            process.interrupt(KILLED)
+            if client.connection.peer.claims is not None:
+                client.budget.charge_cancelled(request)
+
+    def _close(self, client: _Client, number: int) -> tuple[Process | None, ClientRequest]:
         client.window.waiting.pop(number, None)
         client.budget.held -= client.charges.pop(number)
-        return process
+        return client.open.pop(number)
 
     def message_dropped(self, connection: Connection, message: Message, name: str) -> None:
         """Disconnect the client, because it must serialize the program's values separately."""

@@ -65,6 +65,7 @@ from meshrt.durable.workflows.rules.requests import (
 from meshrt.durable.workflows.rules.streams import MAX_NAMES_SIZE
 from meshrt.durable.workflows.storage import reader
 from meshrt.durable.workflows.storage.results import with_result
+from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.process import Process
 from meshrt.system.terminal import safe_line
 from meshrt.values.panic import Panic
@@ -328,6 +329,10 @@ def _read(me: Process, connection: Connection, request: ClientRequest) -> Steps:
             # A repetition has only the rest of the time.
             ms = round(min(ms, seconds * 1000))
             record = yield from client.await_record(me, driver, address, ms)
+            if record and record.result and (size := record.result.row_size):
+                # Thousands of runs can finish at once.
+                clients = CURRENT_NODE.value.clients  # type: ignore[union-attr]
+                yield from clients.reserve(me, connection, size)
             record = yield from with_result(me, driver, address, record)
     except TimeoutError:
         raise RequestFailed(statuses.UNAVAILABLE, TIMED_OUT) from None

@@ -173,6 +173,23 @@ async def test_connections_of_a_token_wait_for_one_budget(
 
 
 @with_server
+async def test_token_is_charged_for_queued_and_cancelled_requests(
+    server: ClientServer, patch: pytest.MonkeyPatch
+) -> None:
+    client = await connect(server, claims=WEB)
+    budget = server._budgets[WEB.name]
+    with patch.context() as busy:
+        busy.setattr(scheduler, "parked", None)
+        client.receive(*map(request, range(300)))
+        assert budget.exceeds(BUDGET, budget.held)
+    scheduler.wake()
+    await wait_all_tasks_blocked()
+    assert budget.held == 0
+    await statuses(client, request(1, "hold", MEGABYTE), ClientCancel(1))
+    assert 0 < budget.held < len(MEGABYTE)
+
+
+@with_server
 async def test_few_large_messages_arrive_at_once(
     server: ClientServer, _: pytest.MonkeyPatch
 ) -> None:

@@ -8,6 +8,7 @@ import pytest
 
 from meshrt.cluster.terms.size import MAX_ELEMENTS, MAX_VALUE_BYTES, count_elements, excess
 from meshrt.cluster.terms.stored import encode_term
+from meshrt.cluster.terms.type_check import IllTyped, check_term
 from meshrt.values.collections.list import List
 
 TOO_MANY = "has more than 1,048,576 elements"
@@ -54,3 +55,10 @@ def test_counting_does_not_build_the_value() -> None:
 )
 def test_long_malformed_data_is_refused(head: bytes) -> None:
     assert excess(head + bytes(MAX_ELEMENTS)) == TOO_MANY
+
+
+def test_value_of_a_token_is_measured_before_it_is_unpacked() -> None:
+    document = encode_term(f"[{'0,' * MAX_ELEMENTS}0]")
+    for data, type_ in (rows(512, b"\x01"), "Int"), (document, "Json"):
+        with pytest.raises(IllTyped, match=TOO_MANY):
+            list(check_term(data, type_, is_signature=False, other_fields={}))
