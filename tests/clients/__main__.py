@@ -19,7 +19,7 @@ from pathlib import Path
 
 from meshrt.cluster.wire import statuses
 from meshrt.durable.entities.definition import CALL_TIMEOUT
-from tests.clients import crowds, token_fuzzer, web_faults
+from tests.clients import crowds, memory_attacks, token_fuzzer, web_faults
 from tests.clients.journal_cluster import JournalCluster
 from tests.clients.web_load import WebLoad
 from tests.cluster.acceptance import beside_limit, run_command, running, say
@@ -44,6 +44,7 @@ _FAULTS: dict[str, tuple[web_faults.Fault, float]] = {
 
 _CONTROL = "no-deduplication"
 _FUZZER = "tokens"
+_MEMORY = "memory"
 
 
 def _latency(durations: list[float], limit: float | None = None) -> str:
@@ -126,6 +127,18 @@ def _fuzz_gateway(scale: float) -> str:
     )
 
 
+def _attack_memory(store: str, scale: float) -> None:
+    say(f"  {_MEMORY:20}the node's growth, and the longest call of another client")
+    seconds = max(3, 10 * scale)
+    for name, attack in memory_attacks.ATTACKS.items():
+        with running(JournalCluster, store, temporary_server) as cluster:
+            report = memory_attacks.check(cluster.folder, attack, seconds, MESH_STORE=cluster.url)
+        say(
+            f"    {name:24}{report.growth:4.0f} MB, {beside_limit(report.longest_call, _TIMEOUT)}; "
+            f"{report.replies[statuses.OK]:,} of {report.replies.total():,} replies were a success"
+        )
+
+
 def _run(store: str, names: list[str], scale: float) -> None:
     if shared := [name for name in names if name in (*_FAULTS, _CONTROL)]:
         _run_web_servers(store, shared, scale)
@@ -133,6 +146,8 @@ def _run(store: str, names: list[str], scale: float) -> None:
         if name in _CROWDS:
             with running(JournalCluster, store, temporary_server) as cluster:
                 say(f"  {name:20}" + f"\n{'':22}".join(_CROWDS[name](cluster, scale)))
+    if _MEMORY in names:
+        _attack_memory(store, scale)
     # The gateway's checks do not depend on the store.
     if _FUZZER in names and store == "sqlite":
         say(f"  {_FUZZER:20}{_fuzz_gateway(scale)}")
@@ -140,7 +155,8 @@ def _run(store: str, names: list[str], scale: float) -> None:
 
 def main(arguments: list[str]) -> int:
     """Run the scenarios. Return the exit status: 0 if no guarantee was violated."""
-    return run_command("clients", [*_FAULTS, _CONTROL, *_CROWDS, _FUZZER], (), _run, arguments)
+    scenarios = [*_FAULTS, _CONTROL, *_CROWDS, _MEMORY, _FUZZER]
+    return run_command("clients", scenarios, (), _run, arguments)
 
 
 if __name__ == "__main__":

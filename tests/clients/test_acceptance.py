@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.clients import crowds, web_faults
+from tests.clients import crowds, memory_attacks, web_faults
 from tests.clients.history import History
 from tests.clients.journal_cluster import JournalCluster
 from tests.clients.web_load import WebLoad
@@ -55,3 +55,10 @@ def test_calls_of_web_workers_take_effect_once_under_faults(tmp_path: Path) -> N
 def test_client_that_never_reads_harms_neither_the_others_nor_the_node(tmp_path: Path) -> None:
     with JournalCluster.running(tmp_path, None, _LEASE) as cluster:
         crowds.flood(cluster, clients=50, seconds=0.6, burst=600, limit=450)
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="it reads the node's memory from /proc")
+@pytest.mark.parametrize("name", ["starts-lists", "results-unread", "subscriptions"])
+def test_token_harms_neither_the_others_nor_the_node(tmp_path: Path, name: str) -> None:
+    memory_attacks.check(tmp_path, memory_attacks.ATTACKS[name], seconds=4)
