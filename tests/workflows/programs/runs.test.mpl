@@ -245,7 +245,7 @@ end
 
 @step(retries: 0, timeout: 1) fn hanging() = pass_gate()
 
-@step fn huge() -> String = "x".repeat(2000000)
+@step fn huge() -> String = "x".repeat(17000000)
 
 @workflow fn retrying(failures :: Int) -> String do
   Workflow.on_failure(fn -> record("undo") end)

@@ -85,13 +85,19 @@ def test_expired_requests_behind_stuck_turns_free_their_room(cluster: Cluster, n
     assert ask(node, "drop", VALUE, timeout=2)[0] == OK
 
 
-def test_lost_connection_frees_the_room(cluster: Cluster, pair: tuple[Node, Node]) -> None:
+@pytest.mark.parametrize("is_killed", [False, True])
+def test_lost_connection_frees_the_room(
+    cluster: Cluster, pair: tuple[Node, Node], is_killed: bool
+) -> None:
     host, caller = pair
     host.holds = lambda _turn: True
     calls = [caller.call(BOX, "add", VALUE) for _ in range(4)]
     cluster.run(0.1)
-    cluster.disconnect(host.name, caller.name)
-    cluster.connect(host.name, caller.name)
+    if is_killed:
+        host.kill()
+    else:
+        cluster.disconnect(host.name, caller.name)
+        cluster.connect(host.name, caller.name)
     host.holds = lambda _turn: False
     assert sorted(cluster.outcome(call) for call in calls) == [(OK, n) for n in range(1, 5)]
     assert not caller.host.caller._windows.in_flight
