@@ -120,10 +120,10 @@ class Replies:
         if not self.callers:
             return b""
         self._prune(membership)
-        data = _encode(self.callers)
-        if len(data) > 2 * MAX_RETAINED_BYTES:
+        sizes = [len(reply) for each in self.callers.values() for reply in each.replies.values()]
+        if sum(sizes) > MAX_RETAINED_BYTES:
             self._drop_oldest_replies()
-            data = _encode(self.callers)
+        data = _encode(self.callers)
         self._size = len(data)
         return data
 
