@@ -23,6 +23,7 @@ from meshrt.cluster.clients.client.target import Dialler, parse_target
 from meshrt.cluster.terms.codec import LIST
 from meshrt.cluster.wire import statuses
 from meshrt.cluster.wire.messages import ClientCancel, ClientReply, ClientRequest, Message
+from meshrt.durable.entities.definition import CALL_TIMEOUT
 from meshrt.durable.store.interface import encode_key
 from meshrt.durable.workflows.rules.record import TYPE_PREFIX
 from tests.clients.bank_nodes import BankNode
@@ -247,7 +248,8 @@ async def _attack(node: BankNode, attack: Attack, seconds: float) -> Report:
         fields = "Main.Account", encode_key("bob"), "deposit", "(Int) -> Int", pack([1]), None, None
         for number in count(1):
             started_at = time.monotonic()
-            replies = await other.exchange(request(number, "entity.call", *fields))
+            call = replace(request(number, "entity.call", *fields), timeout_ms=CALL_TIMEOUT)
+            replies = await other.exchange(call)
             if replies != [ClientReply(number, statuses.OK, pack(number))]:
                 raise AssertionError(f"the call of another client has failed: {replies}")
             longest = max(longest, time.monotonic() - started_at)

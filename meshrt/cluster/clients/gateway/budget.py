@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any, Final
 import trio
 
 from meshrt.cluster.clients.gateway.operations import timeout_of
+from meshrt.cluster.clients.gateway.window import Window
 from meshrt.cluster.terms.size import MAX_ELEMENTS, count_elements
 from meshrt.process.core.scheduler import scheduler
 
@@ -54,6 +55,7 @@ class Budget:
     def __init__(self) -> None:
         self.connections: dict[TlsConnection, None] = {}
         self.held = self.unread = self._reserved = 0
+        self.window = Window()
         self._receiving: list[TlsConnection] = []
         self._queues: defaultdict[str, trio.Lock] = defaultdict(trio.Lock)
 
@@ -83,6 +85,10 @@ class Budget:
             self.unread = sum(each.retained_bytes for each in self.connections)
         return other + self.unread > limit
 
+    def has_enough_replies(self) -> bool:
+        """Return whether further replies that may be large must wait."""
+        return self.exceeds(BUDGET // 8, self._reserved)
+
     async def pace(self, connection: TlsConnection) -> None:
         """Wait until the next bytes from a connection may be handled."""
         if connection.partial_bytes < _LARGE_MESSAGE:
@@ -110,7 +116,7 @@ class Budget:
             self._reserved -= size
 
         async def take() -> None:
-            await self._wait("reply", lambda: self.exceeds(BUDGET // 8, self._reserved))
+            await self._wait("reply", self.has_enough_replies)
             self._reserved += size
             me.at_exit(release)
 

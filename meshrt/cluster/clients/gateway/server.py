@@ -26,7 +26,7 @@ from meshrt.cluster.clients.gateway.operations import (
 )
 from meshrt.cluster.clients.gateway.permissions import Denied, needs_cookie
 from meshrt.cluster.clients.gateway.token_status import TokenStatus
-from meshrt.cluster.clients.gateway.window import TICK, Window
+from meshrt.cluster.clients.gateway.window import TICK
 from meshrt.cluster.remote.remote_pid import text_to_wire
 from meshrt.cluster.wire.messages import (
     ClientAcknowledgement,
@@ -117,21 +117,20 @@ class _Client:
     """The state of one connection.
 
     Attributes:
-        open: The process and the request for each number. A request in `window` has no process yet.
-        charges: The bytes that each open request takes of `budget`.
+        open: The process and the request for each number. A held request has no process yet.
+        charges: For each open request, the function that releases its charge to `budget`.
         claimed_id, id: For a client with a token, the id that it uses, and its id in the cluster.
     """
 
     def __init__(self, connection: TlsConnection, budget: Budget) -> None:
         self.connection = connection
         self.budget = budget
-        self.charges: dict[int, int] = {}
+        self.charges: dict[int, Callable[[], None]] = {}
         self.connected_at = trio.current_time()
         self.open: dict[int, tuple[Process | None, ClientRequest]] = {}
-        self.window = Window()
         self.schemas = [""]
         self.request_count = self.schema_bytes = self.acknowledgements = 0
-        self.is_dismissed = self.is_ticking = False
+        self.is_dismissed = False
         self.claimed_id = self.id = 0
 
     def id_for(self, claimed_id: int) -> int | None:
@@ -321,9 +320,9 @@ class ClientServer:
         connection.send(message)
         size = client.connection.retained_bytes - before
         # The size of most replies is unknown until they exist, and then they cannot wait.
-        for budget, limit in (client.budget, BUDGET // 2), (self._total, BUDGET):
+        for budget, limit in (client.budget, BUDGET // 4), (self._total, BUDGET):
             budget.unread += size
-            while budget.exceeds(limit):
+            while budget.exceeds(limit + size):
                 worst = max(budget.connections, key=lambda each: each.retained_bytes)
                 self._drop(self._clients[worst], f"{limit >> 20} MiB of replies are unread")
 
@@ -385,9 +384,9 @@ class ClientServer:
         elif client.is_dismissed:
             status, text = REDIRECTED, ""
         else:
-            client.charges[request.request] = charge = charge_for(request)
-            client.budget.held += charge
-            if request.operation != _WINDOWED or client.window.take(client.connection.full):
+            budget = client.budget
+            client.charges[request.request] = budget.charge(charge_for(request))
+            if request.operation != _WINDOWED or budget.window.take(budget.has_enough_replies()):
                 self._spawn(client, request)
             else:
                 self._hold(client, request)
@@ -401,22 +400,23 @@ class ClientServer:
 
     def _hold(self, client: _Client, request: ClientRequest) -> None:
         client.open[request.request] = None, request
-        client.window.waiting[request.request] = trio.current_time()
-        if not client.is_ticking:
-            client.is_ticking = True
-            scheduler.nursery.start_soon(self._tick_window, client, name="client window")
+        window = client.budget.window
+        window.waiting[client, request.request] = trio.current_time()
+        if not window.is_ticking:
+            window.is_ticking = True
+            scheduler.nursery.start_soon(self._tick_window, client.budget, name="client window")
 
-    async def _tick_window(self, client: _Client) -> None:
-        while client.window.waiting:
+    async def _tick_window(self, budget: Budget) -> None:
+        while budget.window.waiting:
             await trio.sleep(TICK)
-            client.window.tick()
-            self._release(client)
-        client.is_ticking = False
+            budget.window.tick(trio.current_time())
+            self._release(budget)
+        budget.window.is_ticking = False
 
-    def _release(self, client: _Client) -> None:
+    def _release(self, budget: Budget) -> None:
         """Start the waiting requests that have credit."""
-        if client.window.waiting and not client.connection.full:
-            for number, since in client.window.release():
+        if budget.window.waiting and not budget.has_enough_replies():
+            for (client, number), since in budget.window.release():
                 self._spawn(client, _aged(client.open[number][1], trio.current_time() - since))
 
     @preemptible_in_callback
@@ -457,8 +457,8 @@ class ClientServer:
             except TooLarge as error:
                 self.send(client.connection, ClientReply(number, UNKNOWN, f"the reply: {error}"))
             if request.operation == _WINDOWED:
-                client.window.on_reply(len(value))
-                self._release(client)
+                client.budget.window.on_reply(len(value), trio.current_time())
+                self._release(client.budget)
 
     def _cancel(self, client: _Client, number: int) -> None:
         process, request = self._close(client, number)
@@ -466,10 +466,13 @@ class ClientServer:
             process.interrupt(KILLED)
             if client.connection.peer.claims is not None:
                 client.budget.charge_cancelled(request)
+                if request.operation == _WINDOWED:
+                    # Its reply may be large.
+                    client.budget.window.pause(trio.current_time())
 
     def _close(self, client: _Client, number: int) -> tuple[Process | None, ClientRequest]:
-        client.window.waiting.pop(number, None)
-        client.budget.held -= client.charges.pop(number)
+        client.budget.window.waiting.pop((client, number), None)
+        client.charges.pop(number)()
         return client.open.pop(number)
 
     def message_dropped(self, connection: Connection, message: Message, name: str) -> None:

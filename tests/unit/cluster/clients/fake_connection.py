@@ -14,7 +14,6 @@ class FakeConnection:
     """A connection that records the messages in `sent`. Each adds `size` to `queued_bytes`."""
 
     address = "127.0.0.1"
-    full = False
     partial_bytes = 0
 
     def __init__(self, name: str = "peer@host") -> None:

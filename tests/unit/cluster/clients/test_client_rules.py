@@ -50,7 +50,7 @@ def test_few_large_events_fill_the_buffer() -> None:
 
 def test_call_waits_behind_earlier_calls_despite_credit() -> None:
     window = Window()
-    window.waiting[1] = 0.0
+    window.waiting["client", 1] = 0.0
     assert not window.take(is_full=False)
-    assert list(window.release()) == [(1, 0.0)]
+    assert list(window.release()) == [(("client", 1), 0.0)]
     assert window.take(is_full=False)

@@ -275,13 +275,13 @@ async def test_schemas_are_numbered_and_charged(
 
 @with_server
 async def test_unread_replies_are_limited(server: ClientServer, _: pytest.MonkeyPatch) -> None:
-    reader, stuck = await connect(server), await connect(server, BUDGET // 4)
-    assert len(await statuses(stuck, *map(request, range(1, 10)))) == 3 and stuck.closed
-    for claims, limit in (WEB, BUDGET // 2), (None, BUDGET):
-        crowd = [await connect(server, BUDGET // 8, claims) for _ in range(9)]
+    reader, stuck = await connect(server), await connect(server, BUDGET // 8)
+    assert len(await statuses(stuck, *map(request, range(1, 10)))) == 4 and stuck.closed
+    for claims, limit in (WEB, BUDGET // 4), (None, BUDGET):
+        crowd = [await connect(server, BUDGET // 8, claims) for _ in range(12)]
         for client in crowd:
             await statuses(client, request(1))
-        assert 0 < sum(client.retained_bytes for client in crowd) <= limit
+        assert 0 < sum(client.retained_bytes for client in crowd) <= limit + BUDGET // 8
     assert await statuses(reader, request(1)) == [OK]
 
 
@@ -332,17 +332,18 @@ async def test_calls_start_only_while_the_client_reads(
         started.append(request.request)
         if len(started) == 59:
             all_started.set()
-        client.full = len(started) == INITIAL_CREDIT
+        budget.unread = client.queued_bytes = BUDGET // 4 * (len(started) == INITIAL_CREDIT)
         return me.receive()
 
     patch.setitem(OPERATIONS, "entity.call", call)
     client = await connect(server)
+    budget = server._clients[client].budget
     calls = [request(number, "entity.call") for number in range(1, 61)]
     await statuses(client, *calls)
     assert await statuses(client, ClientCancel(40), request(61)) == [OK]
     await trio.sleep(2 * TICK)
     assert len(started) == INITIAL_CREDIT
-    client.full = False
+    client.queued_bytes = 0
     await all_started.wait()
     assert sorted([*started, 40]) == [*range(1, 61)]
 
@@ -351,11 +352,22 @@ def test_credit_grows_with_small_replies_and_shrinks_with_a_large_one() -> None:
     def burst(*sizes: int) -> int:
         window = Window()
         for size in sizes:
-            window.on_reply(size)
+            window.on_reply(size, now=0)
         return sum(window.take(is_full=False) for _ in range(1000))
 
     assert (burst(), burst(*[10] * 500)) == (INITIAL_CREDIT, MAX_CREDIT)
     assert burst(*[10] * 500, 1 << 20) == INITIAL_CREDIT
+
+
+def test_time_adds_no_credit_soon_after_a_large_reply() -> None:
+    window = Window()
+    window.on_reply(1 << 20, now=0)
+    while window.take(is_full=False):
+        pass
+    window.tick(now=1)
+    assert not window.take(is_full=False)
+    window.tick(now=10)
+    assert window.take(is_full=False)
 
 
 @with_server
