@@ -297,6 +297,66 @@ end
     assert (done.returncode, done.stderr) == (0, "")
 
 
+BURSTS = """
+import asyncio, gc, threading
+from django.db import connection
+from meshrt.python.calls import event_loop, thread
+from trio._core import _thread_cache
+
+event_loop.IDLE_TIMEOUT = thread.IDLE_TIMEOUT = _thread_cache.IDLE_TIMEOUT = 1
+gc.disable()
+BARRIER = threading.Barrier(4)
+
+
+def count():
+    query = "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'burst'"
+    return connection.cursor().execute(query).fetchone()[0]
+
+
+def burst():
+    connection.cursor().execute("SET application_name = 'burst'")
+    BARRIER.wait(60)
+    return count()
+
+
+def run(name, offloads):
+    return asyncio.to_thread(globals()[name]) if offloads else globals()[name]()
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("mode", ["always", "never"])
+def test_threads_of_a_burst_close_their_connections_under_a_trickle(
+    django_site: Path, postgres: str, mode: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    main = """
+@step @python("tasks.run") fn run(name :: String, offloads :: Bool) -> Int
+
+fn trickle(offloads :: Bool, left :: Int) -> Bool do
+  Timer.sleep(50)
+  run("count", offloads) <= 1 || (left > 0 && trickle(offloads, left - 1))
+end
+
+fn main() do
+  for offloads in [false, true] do
+    let counts = Job.map(List.repeat("burst", 4), fn name -> run(name, offloads) end)
+    println("${counts.any(fn count -> count.unwrap() >= 4 end)} ${trickle(offloads, 400)}")
+  end
+end
+"""
+    settings = POSTGRES_SETTINGS.format(url=postgres)
+    files = {
+        "flows/main.mpl": main,
+        "flows/steps.mpl": "",
+        "settings.py": f'{settings}DATABASES["default"]["CONN_MAX_AGE"] = None\n',
+        "tasks/__init__.py": BURSTS,
+    }
+    monkeypatch.setenv("MESH_WORKERS", mode)
+    monkeypatch.setenv("MESH_CORES", "1")
+    done = meshc("run", "flows", cwd=write_files(django_site, files))
+    assert done.stdout == "true true\n" * 2 and not done.stderr, done.stderr
+
+
 SETS_UP_ITSELF = """
 def wipe():
     import django

@@ -10,7 +10,7 @@ import os
 import sys
 from contextlib import suppress
 from importlib import import_module
-from threading import RLock
+from threading import RLock, local
 from typing import Any, Final
 
 from meshrt.python.calls.guest_code import is_guest_code
@@ -22,6 +22,7 @@ _ADDRESS_KEYS: Final = ("ENGINE", "NAME", "HOST", "PORT", "USER", "PASSWORD")
 _BACKEND_BASE: Final = "django.db.backends.base.base"
 
 _setting_up: Final = RLock()
+_thread: Final = local()
 # The aliases that this OS process has pointed at the databases of the test that started it.
 _redirected: Final[set[str]] = set()
 
@@ -120,14 +121,31 @@ def _reject_real_database(connection: Any, **_details: object) -> None:
         )
 
 
+class _ThreadConnections(list[Any]):
+    """The connections of a thread, whose exit closes them. Reference cycles would keep them."""
+
+    def __init__(self) -> None:
+        self._pid = os.getpid()
+
+    def __del__(self) -> None:
+        # A forked child shares the sockets of its parent.
+        for connection in self if self._pid == os.getpid() else ():
+            with suppress(Exception):
+                connection.close()
+
+
 def release_connections() -> None:
     """Close this thread's broken and expired connections, as Django does after each request.
 
-    A thread would otherwise keep a broken connection, and all its later calls would fail.
+    A thread would otherwise keep a broken connection, and all its later calls would fail. The other
+    connections close when the thread exits.
     """
-    # Django may not be configured, and no caller is left to receive an error.
-    with suppress(Exception):
-        sys.modules["django.db"].close_old_connections()
+    if (db := sys.modules.get("django.db")) is not None:
+        # Django may not be configured, and no caller is left to receive an error.
+        with suppress(Exception):
+            db.close_old_connections()
+            kept = vars(_thread).setdefault("connections", _ThreadConnections())
+            kept[:] = db.connections.all(initialized_only=True)
 
 
 def release_async_connections() -> None:

@@ -9,12 +9,13 @@ from __future__ import annotations
 import asyncio
 import threading
 from collections.abc import Awaitable, Callable
-from concurrent.futures import Future
+from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
 from typing import Any, Final
 
-from meshrt.python.calls.thread_state import THREAD, WAITING_THREAD
+from meshrt.python.calls.django_support import release_connections
+from meshrt.python.calls.thread_state import IDLE_TIMEOUT, THREAD, WAITING_THREAD
 from meshrt.system.forking import after_fork
 
 _THREAD_NAME: Final = "mesh-asyncio"
@@ -28,9 +29,43 @@ _tasks: Final[set[asyncio.Task[None]]] = set()
 _Request = tuple[Callable[[], Awaitable[Any]], Future[Any]]
 
 
-def loop(
-    create: Callable[[], asyncio.AbstractEventLoop] = asyncio.new_event_loop,
-) -> asyncio.AbstractEventLoop:
+class ExpiringExecutor(ThreadPoolExecutor):
+    """A default executor for `loop` that regularly replaces its pool of at most `size` threads.
+
+    The threads of a `ThreadPoolExecutor` never exit, and would keep their database connections.
+    """
+
+    def __init__(self, loop: asyncio.AbstractEventLoop, size: int | None = None) -> None:
+        super().__init__()
+        self._loop = loop
+        self._size = size
+        self._pool: ThreadPoolExecutor | None = None
+
+    def submit(self, function: Any, /, *arguments: Any, **options: Any) -> Future[Any]:
+        if self._pool is None:
+            self._pool = ThreadPoolExecutor(self._size, "asyncio")
+            self._loop.call_later(IDLE_TIMEOUT, self._expire, self._pool)
+        return self._pool.submit(_offloaded, partial(function, *arguments, **options))
+
+    def _expire(self, pool: ThreadPoolExecutor) -> None:
+        self._pool = None
+        pool.shutdown(wait=False)
+
+
+def _offloaded(function: Callable[[], Any]) -> Any:
+    try:
+        return function()
+    finally:
+        release_connections()
+
+
+def _new_loop() -> asyncio.AbstractEventLoop:
+    new = asyncio.new_event_loop()
+    new.set_default_executor(ExpiringExecutor(new))
+    return new
+
+
+def loop(create: Callable[[], asyncio.AbstractEventLoop] = _new_loop) -> asyncio.AbstractEventLoop:
     """Return the loop, which `create` makes on first use. Any thread may call this."""
     global _loop
     with _starting:

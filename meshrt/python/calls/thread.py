@@ -2,7 +2,8 @@
 
 Some results are tied to their thread, such as `sqlite3` connections and thread-local state. After
 the first call that may return such a result, the process is pinned to that thread until it exits.
-All other calls use any idle thread.
+All other calls use the idle thread that was busy last. Surplus threads therefore exit, which closes
+their database connections.
 
 A round trip through Trio's loop takes several times as long as a short call. If recent calls were
 short, the dispatcher therefore first blocks on the result, for at most 0.2 ms.
@@ -20,7 +21,7 @@ from collections.abc import Callable, Generator, Iterator
 from contextlib import suppress
 from contextvars import Context
 from functools import partial
-from queue import SimpleQueue
+from queue import Empty, SimpleQueue
 from typing import Any, Final
 
 import trio
@@ -36,7 +37,7 @@ from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.gc_pacer import pacer
 from meshrt.python.calls.callers import Caller, acting_for, caller_of
 from meshrt.python.calls.django_support import release_connections
-from meshrt.python.calls.thread_state import THREAD
+from meshrt.python.calls.thread_state import IDLE_TIMEOUT, THREAD
 from meshrt.python.errors import exception_to_raise
 from meshrt.python.exception_mapping import callback as callback_in_place
 from meshrt.python.exception_mapping import name_of, own_panic, panic_of
@@ -272,13 +273,22 @@ class Worker:
         _start(self._work)
 
     def _work(self) -> None:
-        while (make := self.calls.get()) is not None:
+        while (make := self._next()) is not None:
             if (context := self.context) is None:
                 make()
             else:
                 context.run(make)
             # Release the call's objects while the thread is idle.
             del make, context
+
+    def _next(self) -> Callable[[], object] | None:
+        while True:
+            with suppress(Empty):
+                return self.calls.get(timeout=IDLE_TIMEOUT)
+            # A thread that is not in the list is pinned, or has just been taken.
+            with suppress(ValueError):
+                _free.remove(self)
+                return None
 
     def leave(self) -> None:
         """Return the thread to the idle list, or stop it if it has an abandoned call."""
@@ -326,7 +336,10 @@ def worker_of(process: Process, *, pins: bool) -> tuple[Worker, bool]:
     worker = _pinned.get(process)
     if worker is not None:
         return worker, True
-    worker = _free.pop() if _free else Worker()
+    try:
+        worker = _free.pop()
+    except IndexError:
+        worker = Worker()
     worker.context = None
     if RUNNING_STEPS and (step := step_of(process)) is not None:
         # Two jobs of an attempt could not enter the same context at once.

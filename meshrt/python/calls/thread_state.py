@@ -17,3 +17,6 @@ THREAD: Final = _ThreadState()
 
 WAITING_THREAD: Final[ContextVar[Sequence[int]]] = ContextVar("mesh waiting thread", default=())
 """Empty, or the identifier of the thread that is blocking on the current asyncio task."""
+
+IDLE_TIMEOUT: Final = 10.0
+"""The seconds after which an unused thread exits, as in Trio's thread cache."""

@@ -9,11 +9,13 @@ from __future__ import annotations
 import asyncio
 import sys
 from collections.abc import Callable
-from concurrent.futures import Executor, ThreadPoolExecutor
+from concurrent.futures import Executor
 from contextlib import suppress
 from contextvars import ContextVar
 from traceback import walk_tb
 from typing import Any, Final
+
+from meshrt.python.calls.event_loop import ExpiringExecutor
 
 # All async calls share these threads, also for DNS. asyncio's default is 4 more than the cores.
 _EXECUTOR_THREADS: Final = 256
@@ -67,7 +69,7 @@ class TrackingLoop(asyncio.SelectorEventLoop):
 
     def __init__(self) -> None:
         super().__init__()
-        self.set_default_executor(ThreadPoolExecutor(_EXECUTOR_THREADS, "asyncio"))
+        self.set_default_executor(ExpiringExecutor(self, _EXECUTOR_THREADS))
 
     def set_default_executor(self, executor: Any) -> None:
         super().set_default_executor(executor)
