@@ -142,11 +142,9 @@ class Step(NamedTuple):
         is_controlled = any(control_name(setting, self.name) in controls for setting in settings)
         return (*own, total) if total.concurrency or total.rate or is_controlled else own
 
-    def is_exclusive(self, controls: Mapping[str, int]) -> bool:
-        """Return whether the code or an operator limits the number of attempts that run at once."""
-        settings: Sequence[Setting] = ("concurrency", "total_concurrency")
-        is_controlled = any(control_name(setting, self.name) in controls for setting in settings)
-        return bool(self.concurrency or self.total_concurrency) or is_controlled
+    def has_limit(self, own: Setting, total: Setting, controls: Mapping[str, int]) -> bool:
+        """Return whether the code or an operator sets one of the two forms of a limit."""
+        return any(getattr(self, s) or control_name(s, self.name) in controls for s in (own, total))
 
 
 class TailCall(NamedTuple):

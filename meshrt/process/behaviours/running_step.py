@@ -30,6 +30,8 @@ class WorkerUse:
         is_lost: Whether the exit or the obstruction of its worker has stopped the attempt.
         is_obstructed: Whether its worker is unresponsive, possibly because of another attempt.
         is_over: Whether the step has returned. Its jobs may still run.
+        is_waiting: Whether all its calls wait for a worker or for imports, and so have not begun.
+        on_change: A function to call once when `is_waiting` changes, or None.
         on_finish: A function to call when the attempt is over, or None.
         variables: The context variables of its last Python call in a thread of the node.
         cleanups: The functions that close its unfinished async generators.
@@ -42,6 +44,8 @@ class WorkerUse:
         self.is_lost = False
         self.is_obstructed = False
         self.is_over = False
+        self.is_waiting = False
+        self.on_change: Callable[[WorkerUse], object] | None = None
         self.on_finish: Callable[[WorkerUse], None] | None = None
         self.variables = Context()
         self.cleanups: dict[object, Cleanup] = {}
@@ -51,14 +55,17 @@ class WorkerUse:
 
     def charge(self, call: object, rate: float | None, now: float) -> None:
         """Set the share of the time in which `call` can execute, or None if it is over."""
-        if self.timeout == inf:
-            return
         self._delay = self.delay(now)
         self._charged_at = now
         if rate is None:
             self._rates.pop(call, None)
         else:
             self._rates[call] = rate
+        was_waiting = self.is_waiting
+        self.is_waiting = not (max(self._rates.values(), default=1) or self.is_obstructed)
+        if self.is_waiting != was_waiting and (notify := self.on_change):
+            self.on_change = None
+            notify(self)
 
     def delay(self, now: float) -> float:
         """Return the time that the attempt has waited for workers. It extends the timeout."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Callable, Generator, Iterable
+from contextlib import suppress
 from functools import partial
 from math import inf
 from time import monotonic
@@ -68,11 +69,13 @@ from meshrt.durable.workflows.rules.requests import (
     Excuse,
     ReadResult,
     ReadStatus,
+    ReportWait,
 )
 from meshrt.durable.workflows.rules.slots import Slot, lane_of
 from meshrt.durable.workflows.storage import journals
 from meshrt.durable.workflows.storage.results import with_result
 from meshrt.process.behaviours import job
+from meshrt.process.behaviours.running_step import WorkerUse
 from meshrt.process.behaviours.step_key import StepKey
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import await_quiescence, is_quiescent
@@ -104,6 +107,9 @@ _THREAD_GRACE: Final = 60.0
 
 # The seconds after which the work of a stopped step is reported as impossible to stop.
 _STOP_TIME: Final = 1.0
+
+# The milliseconds for which a step can wait for a Python worker, and still count as started.
+_START_TOLERANCE: Final = 100
 
 WATCH_DELAY: Final = 1.0
 """The seconds without an advance after which an attempt watches for a forced cancellation."""
@@ -497,10 +503,26 @@ class Attempt:
         )
         if policy.is_excusable:
             self._live = live
+        if step.has_limit("rate", "total_rate", self._driver.membership.controls):
+            report = ReportWait(member, self._fence.attempt, self._position, is_waiting=False)
+            context.workers.on_change = partial(spawn, self._report_waits, step, report)
         if step.interruptible:
             watcher = spawn(self._interrupt_on_cancel, process)
             process.at_exit(lambda _process: watcher.interrupt(KILLED))
         return process, live
+
+    def _report_waits(
+        self, me: Process, step: Step, report: ReportWait, workers: WorkerUse
+    ) -> Generator[Any, Any, None]:
+        """Tell the record when the step waits for a Python worker, and when its call begins."""
+        while workers.is_waiting != report.is_waiting:
+            if workers.is_waiting:
+                yield from me.sleep(min(_START_TOLERANCE, step.period // 4))
+            if workers.is_waiting != report.is_waiting:
+                report.is_waiting = workers.is_waiting
+                with suppress(Stopped):
+                    yield from client.deliver(me, self._driver, self._address, report)
+        workers.on_change = partial(spawn, self._report_waits, step, report)
 
     def _context_of(self, step: Step) -> StepContext:
         record = self.record
@@ -585,7 +607,8 @@ class Attempt:
             return
         line = f"{logs.title(self._address, step.name)}: {live.status}"
         logs.write_failure("warning", "steps that cannot be stopped", self._address, line)
-        if step.is_exclusive(self._driver.membership.controls) and not self.is_forced:
+        controls = self._driver.membership.controls
+        if step.has_limit("concurrency", "total_concurrency", controls) and not self.is_forced:
             yield from self.note(me, live.status)
             # An evicted member cannot keep a permit.
             if self._fence.member == self._driver.membership.me.id:

@@ -402,6 +402,12 @@ def _excuse(turn: _Turn, request: requests.Excuse) -> None:
         turn.rules.excuse(request.member, request.cause)
 
 
+@_handles(requests.ReportWait)
+def _report_wait(turn: _Turn, request: requests.ReportWait) -> None:
+    if turn.record is not None:
+        turn.rules.report_wait(request)
+
+
 @_handles(requests.Revisit)
 def _revisit(turn: _Turn, request: requests.Revisit) -> None:
     if turn.record is not None:

@@ -754,6 +754,22 @@ class Lifecycle:
                 self._tell_limiter(permit.limiter, limits.UsePermit(type_, permit.number, limit))
         permits.held = tuple([permit._replace(is_used=True) for permit in permits.held])
 
+    def report_wait(self, request: requests.ReportWait) -> None:
+        """Apply `ReportWait`."""
+        record = self._record
+        is_current = self._is_current(request.member, request.attempt)
+        if record.permits and is_current and request.position == record.position:
+            self._set_waiting(record.permits, request.is_waiting)
+
+    def _set_waiting(self, permits: Permits, is_waiting: bool) -> None:
+        if permits.is_waiting != is_waiting:
+            permits.is_waiting = is_waiting
+            type_ = self._context.address.type
+            revoked = self._record.since if is_waiting else 0
+            for permit, limit in zip(permits.held, permits.limits, strict=False):
+                request = limits.UsePermit(type_, permit.number, limit, revoked)
+                self._tell_limiter(permit.limiter, request)
+
     def _enqueue(self, permits: Permits, index: int) -> None:
         """Wait for the limit with this index, and return any permits from that one on."""
         record = self._record
@@ -782,6 +798,8 @@ class Lifecycle:
     def _return_permits(self, start: int = 0) -> None:
         if (permits := self._record.permits) is None:
             return
+        # The function may have begun, although the report has not arrived.
+        self._set_waiting(permits, is_waiting=False)
         for permit in permits.held[start:]:
             request = limits.ReturnPermit(self._context.address.type, permit.number, permit.is_used)
             self._tell_limiter(permit.limiter, request)

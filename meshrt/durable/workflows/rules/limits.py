@@ -6,7 +6,8 @@ overall limit and for a slot, and its backlog does not delay another value.
 
 A run holds its permit until the attempt is over. For the rate, a permit counts from its grant until
 one period after the step has started. A slow node therefore delays starts, but never lets them
-bunch up. Recent starts are counted in buckets, each of which expires with its last start.
+bunch up. A step that then has to wait for a Python worker revokes its start, and repeats it when
+its call begins. Recent starts are counted in buckets, each of which expires with its last start.
 
 The state has counts and the front of the queue, so its size is bounded. A run answers each grant
 with exactly one release. Only a deleted run cannot, so each holder also has a row, which is a named
@@ -123,12 +124,16 @@ class Enqueue(Request[None], tag="enqueue"):
     limit: Limit
 
 
-class UsePermit(Request[None], tag="use_permit"):
-    """Record that the step of a holder with this entity type has started under `limit`."""
+class UsePermit(Request[None], tag="use_permit", required=3):
+    """Record that the step of a holder with this entity type has started under `limit`.
+
+    If `revoked` is not 0, take back its start instead, which was at that time or later.
+    """
 
     type: str
     number: int
     limit: Limit
+    revoked: int = 0
 
 
 class ReturnPermit(Request[None], tag="return_permit"):
@@ -227,11 +232,16 @@ class Limiter:
     def use(self, request: UsePermit) -> None:
         """Apply `UsePermit`."""
         self._limit = request.limit
-        self._count(request.type, request.number, 0, -1)
-        if self._setting("rate", self._limit.rate):
-            period = self._limit.period
+        self._count(request.type, request.number, 0, 1 if request.revoked else -1)
+        period = self._limit.period
+        buckets = [*self._state.buckets]
+        if request.revoked:
+            # The first bucket that can have the start. An earlier one only delays a grant.
+            expiry = request.revoked + period
+            first = next((b for b in buckets if b.expiry >= expiry > self._now and b.starts), None)
+            self._state.buckets = tuple(Bucket(b.expiry, b.starts - (b is first)) for b in buckets)
+        elif self._setting("rate", self._limit.rate):
             width = max(period // _BUCKETS, 1)
-            buckets = [*self._state.buckets]
             expiry = self._now + period
             is_shared = buckets and buckets[-1].expiry // width == expiry // width
             starts = buckets.pop().starts if is_shared else 0

@@ -245,11 +245,13 @@ class Permits(Positional, required=0):
         limits: The limits of the step, in the order in which it needs their permits.
         held: The permits for the first of them.
         role: The role that the node must have, or "".
+        is_waiting: Whether the limiters count them as unused, because the step waits for a worker.
     """
 
     limits: tuple[Limit, ...] = ()
     held: tuple[Permit, ...] = ()
     role: str = ""
+    is_waiting: bool = False
 
 
 class Saga(Positional, required=0):

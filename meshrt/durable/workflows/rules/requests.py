@@ -126,6 +126,15 @@ class Excuse(Request[None], tag="excuse"):
     cause: str
 
 
+class ReportWait(Request[None], tag="report_wait"):
+    """Record whether the step at `position` waits for a Python worker, which delays its start."""
+
+    member: int
+    attempt: int
+    position: int
+    is_waiting: bool
+
+
 class Revisit(Request[None], tag="revisit"):
     """Replay the run if it is stranded, or if it waits under another version than `version`."""
 

@@ -151,6 +151,7 @@ MESSAGES = [
     requests.ForgetCrashes(),
     requests.NoteOutage(member=1),
     requests.Excuse(member=1, cause="e"),
+    requests.ReportWait(member=1, attempt=2, position=3, is_waiting=True),
     requests.Revisit(version="v"),
     limits.Enqueue(WAITER, LIMIT),
     limits.UsePermit("type", number=1, limit=LIMIT),

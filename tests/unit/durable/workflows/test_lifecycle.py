@@ -38,7 +38,7 @@ from meshrt.durable.workflows.rules.record import (
     Parent,
     Permit,
 )
-from meshrt.durable.workflows.rules.requests import Notify
+from meshrt.durable.workflows.rules.requests import Notify, ReportWait
 from tests.unit.durable.workflows.owner import Owner
 
 OTHER = Address("type", "other")
@@ -313,6 +313,22 @@ def test_run_takes_one_permit_for_each_request_and_rejects_any_other() -> None:
     assert owner.advance(LIMITED, b"entry") == SUSPENDED
     tags = [cast.TAG for cast in owner.casts]
     assert tags == ["enqueue", "use_permit", "return_permit", "enqueue"]
+
+
+def test_step_that_ends_while_it_waits_for_a_worker_counts_as_started() -> None:
+    owner = after(LIMITED)
+    owner.now += 1
+    owner.rules.grant(permit(1))
+    owner.advance(LIMITED)
+    fence = owner.record.fence
+    report = ReportWait(fence.member, fence.attempt, owner.record.position, is_waiting=True)
+    for stale in replace(report, attempt=99), replace(report, position=99):
+        owner.rules.report_wait(stale)
+    assert len(owner.casts) == 2
+    for _ in range(2):
+        owner.rules.report_wait(report)
+    owner.advance(STEP, b"entry")
+    assert [cast.revoked for cast in owner.casts[1:-1]] == [0, owner.now, 0]
 
 
 @pytest.mark.parametrize("is_crash", [False, True])

@@ -85,8 +85,8 @@ class Queue:
             self.apply(Limiter.enqueue, limits.Enqueue(waiter, self.limit))
         return self
 
-    def start(self, run: int) -> None:
-        self.apply(Limiter.use, limits.UsePermit("type", self.permits[run], self.limit))
+    def start(self, run: int, revoked: int = 0) -> None:
+        self.apply(Limiter.use, limits.UsePermit("type", self.permits[run], self.limit, revoked))
 
     def release(self, run: int, *, is_used: bool = False) -> None:
         self.apply(Limiter.take_back, limits.ReturnPermit("type", self.permits[run], is_used))
@@ -110,6 +110,30 @@ def test_long_queue_keeps_its_order_in_a_small_state_and_reads_each_row_about_on
         queue.release(run)
     assert queue.rows_read < 2000
     assert not queue.audits
+
+
+def test_revoked_start_counts_until_one_period_after_its_repetition() -> None:
+    queue = Queue(rate=1).add(0, 1)
+    queue.now = 10
+    queue.start(0)
+    queue.start(0, revoked=10)
+    queue.tick(4000)
+    queue.start(0)
+    queue.tick(4999)
+    assert queue.granted == [0]
+    queue.tick(5000)
+    assert queue.granted == [0, 1]
+
+
+@pytest.mark.parametrize("revoked_at", [600, 1100], ids=["recent", "expired"])
+def test_revocation_removes_only_its_own_start(revoked_at: int) -> None:
+    queue = Queue(rate=3).add(0, 1)
+    for run, queue.now in enumerate([10, 500]):
+        queue.start(run)
+    queue.now = revoked_at
+    queue.start(0, revoked=10)
+    queue.start(0)
+    assert queue.add(2, 3).granted == [0, 1, 2]
 
 
 def test_queue_that_only_the_index_has_is_read_to_its_end() -> None:
