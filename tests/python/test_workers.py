@@ -232,6 +232,61 @@ def test_timeout_cancels_a_task_and_excludes_the_import(project: Project) -> Non
 
 
 @pytest.mark.slow
+def test_blocked_loop_repeats_no_step_and_is_reported(project: Project) -> None:
+    project.write(
+        """
+        let thread = start("plain", "beside_block")
+        wait_for("beside_block")
+        let task = Workflow.start("task", patient_flow)
+        wait_for("await_block")
+        let blocker = start("plain", "block_loop")
+        for run in [thread, task, blocker] do show(run) end
+        exit(0)
+        """,
+        """
+        @step @python("tasks.wait_for") fn wait_for(text :: String)
+        @step(retries: 0, timeout: 3000) fn patient() -> String = text(python("await_block"))
+        @workflow fn patient_flow() -> String = patient()
+        """,
+    )
+    process = project.start()
+    assert process.stderr is not None
+    warning = next(line for line in process.stderr if "blocks the asyncio loop" in line)
+    assert "`block_loop` at" in warning and "tasks.py:" in warning
+    # The block must outlast the timeout of the other task, and the patience with a silent worker.
+    sleep(5)
+    with (project.root / "notes").open("a") as file:
+        file.write("outside\n")
+    assert process.communicate(timeout=60)[0].split() == ["threaded", "awaited", "blocked"]
+    assert len(project.notes()) == len(set(project.notes()))
+
+
+@pytest.mark.slow
+def test_rate_grants_no_permit_while_calls_wait_for_their_import(project: Project) -> None:
+    # The import takes over two periods, and then counts the attempts that have begun.
+    (project.root / "cold.py").write_text(
+        "import tasks, time\n"
+        "time.sleep(2.5 * (tasks.count('begun') > 0))\n"
+        "begun = tasks.count('begun').__int__\n"
+    )
+    lines = project.run(
+        """
+        let runs = for n in 0..6 do Workflow.start("${n}", job) end
+        show(runs[0])
+        """,
+        """
+        @python("cold.begun") fn begun() -> Int
+        @step(rate: 1) fn limited() -> String do
+          File.append("notes", "begun\\n").unwrap()
+          "${begun()}"
+        end
+        @workflow fn job() -> String = limited()
+        """,
+    )
+    assert lines == ["1"]
+
+
+@pytest.mark.slow
 def test_workers_and_their_children_exit_with_a_killed_node(project: Project) -> None:
     project.write('show(start("plain", "hold_gil"))')
     process = project.start()

@@ -7,11 +7,14 @@ calls, such as connections, therefore stays usable.
 from __future__ import annotations
 
 import asyncio
+import sys
 import threading
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
+from inspect import CO_COROUTINE
+from traceback import walk_stack
 from typing import Any, Final
 
 from meshrt.python.calls.django_support import release_connections
@@ -76,6 +79,15 @@ def loop(create: Callable[[], asyncio.AbstractEventLoop] = _new_loop) -> asyncio
             ).start()
             _loop = new
         return _loop
+
+
+def running_line() -> str:
+    """Return the function and the line of the coroutine that occupies the loop, or ""."""
+    thread = next(thread for thread in threading.enumerate() if thread.name == _THREAD_NAME)
+    for frame, line in walk_stack(sys._current_frames()[thread.ident or 0]):
+        if frame.f_code.co_flags & CO_COROUTINE:
+            return f"`{frame.f_code.co_name}` at {frame.f_code.co_filename}:{line}"
+    return ""
 
 
 def discard_closed_loop() -> None:

@@ -21,48 +21,37 @@ TICK: Final = 0.05
 # The number of claims that a shared worker gets before it must answer a ping.
 _WINDOW: Final = 4
 
-# Delays of a pong. They mean that threads compete for the GIL, that the worker gets no new claims,
-# that another worker takes its place, and that it is killed. Timeouts select the last from a range.
+# The delay of a pong which means that threads compete for the GIL.
 _CONTENDED: Final = 0.03
-_UNRESPONSIVE: Final = 0.1
-_REPLACED: Final = 1.0
-_MIN_PATIENCE: Final = 2.0
-_MAX_PATIENCE: Final = 30.0
-# The GIL goes to a random thread, so each call adds this much to the last two delays.
-_TURN: Final = 0.1
 
-# The time that an abandoned call has to finish, and that an attempt has to make its next call.
-_GRACE: Final = 0.25
-_BETWEEN_CALLS: Final = 5.0
-# The time that a cancelled task has for its `finally` blocks, which may release remote resources.
-_CLEANUP: Final = 5.0
+# The time scales that the rules share. The document has a table of their uses.
+_SLOW: Final = 0.2
+_STALL: Final = 1.0
+_GRACE: Final = 5.0
+_PATIENCE: Final = 30.0
 
 # The limit for the set-up of a worker, and for the imports of a declaration.
 _START_TIMEOUT: Final = 600.0
-# After this many failed starts in a row, each further one fails the queue and causes a pause.
-_MAX_FAILURES: Final = 3
-_PAUSE: Final = 1.0
 
-# The number of workers of each kind beyond one for each core, and their idle timeout.
+# The number of workers of each kind beyond one for each core.
 _EXTRA_WORKERS: Final = 30
-_IDLE: Final = 30.0
 
-# The time after which a computation in an exclusive worker no longer delays the queue.
-_LONG: Final = 10.0
+# The bytes that a worker is expected to need, until one of its kind has imported its packages.
+_UNKNOWN_SIZE: Final = 512 << 20
 
 
 class Limits(NamedTuple):
     """The resources of a pool. Memory is in bytes.
 
     Attributes:
-        replace: The memory above which a worker is replaced when its attempts are over.
-        kill: The memory above which a worker is killed.
+        each: The memory above which a worker is replaced. At twice as much, it is killed.
+        short: The memory of all workers above which none starts, and the largest is replaced.
         total: The memory of all workers above which the largest is killed.
     """
 
     cores: int
-    replace: float
-    kill: float
+    each: float
+    short: float
     total: float
 
 
@@ -102,13 +91,14 @@ class Call:
 
 @dataclass(eq=False, slots=True)
 class Worker:
-    """The state of a worker. The driver updates `memory` and `is_computing` before each tick.
+    """The state of a worker. The driver records its memory, CPU use, imports and blocked loop.
 
     Attributes:
         used_at: The time of its start, its last placement or its last reply.
+        lag: The time without any message while a ping is on its way, or None without a ping.
+        loop_lag: The time for which its asyncio loop has not answered.
+        tasks, blocker: The async calls during that time, and the one that is running, if known.
         unconfirmed: The claims that it has got since the last pong, and that have had no reply.
-        lag: The time for which a ping has been unanswered, or None without a ping.
-        silence: The part of `lag` since the last reply to a call.
     """
 
     kind: Kind
@@ -116,9 +106,12 @@ class Worker:
     is_ready: bool = False
     is_contended: bool = False
     is_computing: bool = False
+    is_full: bool = False
     memory: int = 0
     lag: float | None = None
-    silence: float = 0.0
+    loop_lag: float = 0.0
+    blocker: Call | None = None
+    tasks: set[Call] = field(default_factory=set)
     claims: set[Claim] = field(default_factory=set)
     unconfirmed: set[Claim] = field(default_factory=set)
     calls: set[Call] = field(default_factory=set)
@@ -127,8 +120,14 @@ class Worker:
 
     @property
     def is_responsive(self) -> bool:
-        """Whether the worker can run a new thread soon."""
-        return (self.lag or 0) < _UNRESPONSIVE
+        """Whether the worker can start a new call soon."""
+        return max(self.lag or 0, self.loop_lag) < _SLOW
+
+    @property
+    def is_usable(self) -> bool:
+        """Whether the worker needs no replacement. Each thread's turn with the GIL adds lag."""
+        is_stuck = max((self.lag or 0) - TICK * len(self.calls), self.loop_lag) > _STALL
+        return not (is_stuck or self.abandoned or self.is_full)
 
 
 class Actions(Protocol):
@@ -158,9 +157,7 @@ class Pool:
         self.workers: list[Worker] = []
         self.queues: dict[Kind, dict[Claim, None]] = {"shared": {}, "alone": {}, "process": {}}
         self._actions = actions
-        self._failures = 0
-        self._paused_until = -inf
-        self._ticked_at = -inf
+        self._failed_at = inf
 
     # Events of callers.
 
@@ -170,7 +167,10 @@ class Pool:
         if claim.loss:
             self._actions.fail(call)
         elif claim.worker is not None:
-            self._send(claim.worker, call, now)
+            call.sent_at = now
+            claim.use.charge(call, call.target in claim.worker.imported, now)
+            claim.worker.calls.add(call)
+            self._actions.send(claim.worker, call)
         else:
             claim.use.charge(call, 0, now)
             claim.waiting.append(call)
@@ -193,10 +193,8 @@ class Pool:
         # The call of a job can outlive its step.
         if not claim.waiting:
             self.queues[claim.kind].pop(claim, None)
-        if (worker := claim.worker) is not None:
-            worker.claims.discard(claim)
-            if worker.kind == "process" and worker.calls and worker in self.workers:
-                self._stop(worker, "overdue", kill=True)
+        if claim.worker is not None:
+            claim.worker.claims.discard(claim)
             self._place(now)
 
     # Events of workers.
@@ -205,13 +203,8 @@ class Pool:
         """Record that a worker has completed its set-up."""
         worker.is_ready = True
         worker.used_at = now
-        self._failures = 0
+        self._failed_at = inf
         self._place(now)
-
-    def imported(self, worker: Worker, target: Hashable, now: float) -> None:
-        """Record that a worker has the packages of `target`, so that its calls now execute."""
-        worker.imported.add(target)
-        self._charge(worker, now)
 
     def finished(self, worker: Worker, call: Call, now: float) -> None:
         """Record the reply to a call."""
@@ -221,13 +214,14 @@ class Pool:
         worker.abandoned.discard(call)
         worker.unconfirmed.discard(call.claim)
         worker.used_at = now
-        worker.silence = 0
+        worker.lag = None if worker.lag is None else 0
         self._place(now)
 
     def pong(self, worker: Worker, delay: float, now: float) -> None:
         """Record that a worker has answered its ping after `delay`."""
         worker.lag = None
-        worker.silence = 0
+        worker.loop_lag = 0
+        worker.tasks.clear()
         worker.is_contended = delay > _CONTENDED
         worker.unconfirmed.clear()
         self._place(now)
@@ -238,13 +232,12 @@ class Pool:
             self.workers.remove(worker)
         claims = [*worker.claims, *(call.claim for call in worker.calls)]
         if not worker.is_ready:
-            self._failures += 1
-            if self._failures >= _MAX_FAILURES:
-                self._paused_until = now + _PAUSE
-                # Any other worker of this kind will serve the queue.
-                if not any(w.is_ready and w.kind == worker.kind for w in self.workers):
-                    claims += self.queues[worker.kind]
-                    self.queues[worker.kind].clear()
+            # The first failure may be an accident, and any other worker can serve the queue.
+            has_peer = any(w.is_ready and w.kind == worker.kind for w in self.workers)
+            if worker.used_at > self._failed_at and not has_peer:
+                claims += self.queues[worker.kind]
+                self.queues[worker.kind].clear()
+            self._failed_at = now
         for claim in claims:
             claim.loss = cause
         for call in [*worker.calls, *(call for claim in claims for call in claim.waiting)]:
@@ -257,69 +250,40 @@ class Pool:
     def _place(self, now: float) -> None:
         for kind, queue in self.queues.items():
             while queue:
-                peers = [worker for worker in self.workers if worker.kind == kind]
-                choose = self._choose_shared if kind == "shared" else self._choose_exclusive
-                worker, wants_another = choose(peers, len(queue), now)
-                if wants_another and self._can_start(peers, now):
+                candidates, spare_cores = self._candidates(kind, now)
+                is_wanted = spare_cores > 0 and len(queue) > sum(not w.claims for w in candidates)
+                # A claim cannot move, so it is worth a short wait for a worker that is starting.
+                soon = [w for w in candidates if w.is_ready or now - w.used_at < _STALL]
+                soon.sort(key=lambda w: (len(w.calls), len(w.claims), not w.is_ready))
+                best = next((worker for worker in soon if worker.is_responsive), None)
+                if is_wanted and self._can_start(kind, bool(candidates), now):
                     self.workers.append(Worker(kind, now))
                     self._actions.start(self.workers[-1])
-                elif worker is None:
-                    break
+                elif best is not None and best.is_ready and len(best.unconfirmed) < _WINDOW:
+                    self._assign(best, next(iter(queue)), now)
                 else:
-                    self._assign(worker, next(iter(queue)), now)
+                    break
 
-    def _choose_shared(
-        self, peers: list[Worker], waiting: int, now: float
-    ) -> tuple[Worker | None, bool]:
-        """Return the worker for the next claim, if any, and whether to start another worker."""
-        active = self._active(peers, now)
-        unused = [worker for worker in active if not worker.claims]
-        wants_another = len(active) < self.limits.cores and len(unused) < waiting
-        # A claim cannot move, so it is worth a short wait for a worker that is starting.
-        candidates = [
-            worker
-            for worker in active
-            if (worker.is_ready or now - worker.used_at < _REPLACED)
-            and worker.is_responsive
-            and not worker.abandoned
-        ]
-        best = min(
-            candidates, key=lambda w: (len(w.calls), len(w.claims), not w.is_ready), default=None
-        )
-        has_room = best is not None and best.is_ready and len(best.unconfirmed) < _WINDOW
-        return best if has_room else None, wants_another
+    def _candidates(self, kind: Kind, now: float) -> tuple[list[Worker], int]:
+        """Return the oldest workers that may take a claim, and the number of cores without one."""
+        cores = self.limits.cores
+        usable = [worker for worker in self.workers if worker.kind == kind and worker.is_usable]
+        if kind != "shared":
+            # Only calls that wait for I/O get more workers than cores.
+            busy = [worker for worker in self.workers if worker.kind == kind and worker.claims]
+            cores -= sum(w.is_computing and now - w.used_at < _PATIENCE for w in busy)
+            usable = [worker for worker in usable if not (worker.claims or worker.calls)]
+        return usable[: max(cores, 0)], cores - len(usable)
 
-    def _active(self, workers: list[Worker], now: float) -> list[Worker]:
-        """Return the oldest shared workers that need no replacement, up to one for each core."""
-        return [
-            worker
-            for worker in workers
-            if worker.kind == "shared"
-            and (worker.lag or 0) < _REPLACED + _TURN * len(worker.calls)
-            and not (self._is_full(worker) or _overdue(worker, now))
-        ][: self.limits.cores]
-
-    def _choose_exclusive(
-        self, peers: list[Worker], waiting: int, now: float
-    ) -> tuple[Worker | None, bool]:
-        """Like `_choose_shared`. Only calls that wait for I/O get more workers than cores."""
-        computing = sum(w.is_computing and now - w.used_at < _LONG for w in peers if w.claims)
-        free_cores = self.limits.cores - computing
-        for worker in peers:
-            is_idle = worker.is_ready and not (worker.claims or worker.calls)
-            if free_cores > 0 and is_idle and worker.is_responsive and not self._is_full(worker):
-                return worker, False
-        return None, sum(not worker.is_ready for worker in peers) < min(free_cores, waiting)
-
-    def _can_start(self, peers: list[Worker], now: float) -> bool:
-        has_memory = sum(worker.memory for worker in self.workers) < self.limits.total / 2
-        # One extra worker is always allowed, so that one stuck call cannot stop all others.
-        limit = self.limits.cores + (_EXTRA_WORKERS if has_memory else 1)
-        return len(peers) < limit and now >= self._paused_until
-
-    def _is_full(self, worker: Worker) -> bool:
-        # A worker that is too large after its set-up must still make progress.
-        return worker.memory > self.limits.replace and bool(worker.imported)
+    def _can_start(self, kind: Kind, has_candidate: bool, now: float) -> bool:
+        peers = [worker for worker in self.workers if worker.kind == kind]
+        size = max((w.memory for w in peers if w.imported), default=_UNKNOWN_SIZE)
+        limit = self.limits.cores + _EXTRA_WORKERS
+        if size + sum(w.memory if w.imported else size for w in self.workers) > self.limits.short:
+            # Even without memory to spare, one stuck call must not stop all others.
+            is_served = any(w.is_usable and now - w.used_at < _PATIENCE for w in peers)
+            limit = 0 if has_candidate or is_served else 2
+        return len(peers) < limit and not 0 <= now - self._failed_at < _STALL
 
     def _assign(self, worker: Worker, claim: Claim, now: float) -> None:
         del self.queues[claim.kind][claim]
@@ -329,17 +293,10 @@ class Pool:
         worker.unconfirmed.add(claim)
         worker.used_at = now
         worker.is_computing = True
-        for call in claim.waiting:
-            self._send(worker, call, now)
-        claim.waiting.clear()
+        while claim.waiting:
+            self.submit(claim.waiting.pop(0), now)
         if len(worker.unconfirmed) >= _WINDOW:
             self._ping(worker)
-
-    def _send(self, worker: Worker, call: Call, now: float) -> None:
-        call.sent_at = now
-        call.claim.use.charge(call, call.target in worker.imported, now)
-        worker.calls.add(call)
-        self._actions.send(worker, call)
 
     def _ping(self, worker: Worker) -> None:
         if worker.lag is None and worker.is_ready:
@@ -350,63 +307,64 @@ class Pool:
 
     def tick(self, now: float) -> None:
         """Apply the rules that depend on time or on memory."""
-        # A stall of the node says nothing about a worker, whose pong may be waiting to be read.
-        elapsed = min(now - self._ticked_at, 1.5 * TICK)
-        self._ticked_at = now
-        if sum(worker.memory for worker in self.workers) > self.limits.total:
-            largest = max(self.workers, key=lambda worker: worker.memory)
-            self._stop(largest, "memory", kill=bool(largest.calls))
-        active = self._active(self.workers, now)
+        used = sum(worker.memory for worker in self.workers)
+        largest = max(self.workers, key=lambda worker: worker.memory, default=None)
+        needed, _ = self._candidates("shared", now)
         for worker in [*self.workers]:
             if worker.lag is not None:
-                worker.lag += elapsed
-                worker.silence += elapsed
+                # A stall of the node must not count, because the pong may be waiting to be read.
+                worker.lag += TICK
             self._ping(worker)
-            self._charge(worker, now)
-            if reason := self._reason_to_kill(worker, now):
-                self._stop(worker, reason, kill=True)
-            elif worker not in active and (reason := self._reason_to_stop(worker, now)):
-                self._stop(worker, reason, kill=not worker.is_responsive)
+            _charge(worker, now)
+            # A worker that is too large after its set-up must still make progress.
+            own = worker.memory if worker.imported else 0
+            blamed = used if worker is largest else 0
+            worker.is_full = own > self.limits.each or (own > 0 and blamed > self.limits.short)
+            is_huge = own > 2 * self.limits.each or blamed > self.limits.total
+            fault = "memory" if is_huge else _reason_to_kill(worker, now)
+            if reason := fault or _reason_to_stop(worker, now, worker in needed):
+                self.workers.remove(worker)
+                self._actions.stop(worker, reason, kill=bool(fault and worker.calls))
         self._place(now)
 
-    def _charge(self, worker: Worker, now: float) -> None:
-        """Let the timeout of each attempt run only as fast as its share of the worker's GIL."""
-        sharers = len({call.claim for call in worker.calls})
-        is_contended = worker.is_contended or (worker.lag or 0) > _CONTENDED
-        for call in worker.calls - worker.abandoned:
-            rate = 1 / sharers if is_contended else 1
-            call.claim.use.charge(call, rate if call.target in worker.imported else 0, now)
-            call.claim.use.is_obstructed = sharers > 1 and not worker.is_responsive
 
-    def _reason_to_kill(self, worker: Worker, now: float) -> str:
-        if worker.memory > self.limits.kill and worker.imported:
-            return "memory"
-        starts = [call.sent_at for call in worker.calls if call.target not in worker.imported]
-        if now - min(starts, default=now if worker.is_ready else worker.used_at) > _START_TIMEOUT:
-            return "start_timeout"
-        claims = {call.claim for call in worker.calls}
-        # A single attempt may hold the GIL for as long as its timeout allows.
-        if len(claims) == 1:
-            return ""
-        timeouts = (c.claim.use.timeout for c in worker.calls if c.target in worker.imported)
-        patience = max(_MIN_PATIENCE, min([_MAX_PATIENCE, *timeouts])) + _TURN * len(worker.calls)
-        return "unresponsive" if worker.silence > patience else ""
-
-    def _reason_to_stop(self, worker: Worker, now: float) -> str:
-        if len(worker.calls) > len(worker.abandoned) or not worker.is_ready:
-            return ""
-        if any(c.is_cleaning_up and now - c.abandoned_at < _CLEANUP for c in worker.abandoned):
-            return ""
-        if any(call.claim.is_released for call in _overdue(worker, now)):
-            return "" if worker.claims and now - worker.used_at < _BETWEEN_CALLS else "overdue"
-        if worker.claims or worker.calls:
-            return ""
-        return "memory" if self._is_full(worker) else "idle" if now - worker.used_at > _IDLE else ""
-
-    def _stop(self, worker: Worker, reason: str, *, kill: bool) -> None:
-        self.workers.remove(worker)
-        self._actions.stop(worker, reason, kill=kill)
+def _charge(worker: Worker, now: float) -> None:
+    """Let the timeout of each attempt run only as fast as its share of the GIL and of the loop."""
+    sharers = len({call.claim for call in worker.calls})
+    lag = worker.lag or 0
+    share = sharers if worker.is_contended or lag > _CONTENDED else 1
+    for call in worker.calls - worker.abandoned:
+        is_behind = sharers > 1 and call in worker.tasks and call is not worker.blocker
+        call.claim.use.is_obstructed = is_behind or (sharers > 1 and lag >= _SLOW)
+        can_run = call.target in worker.imported and not is_behind
+        call.claim.use.charge(call, can_run / share, now)
 
 
-def _overdue(worker: Worker, now: float) -> list[Call]:
-    return [call for call in worker.abandoned if now - call.abandoned_at > _GRACE]
+def _reason_to_kill(worker: Worker, now: float) -> str:
+    if worker.kind == "process" and worker.abandoned:
+        return "overdue"
+    starts = [call.sent_at for call in worker.calls if call.target not in worker.imported]
+    if now - min(starts, default=now if worker.is_ready else worker.used_at) > _START_TIMEOUT:
+        return "start_timeout"
+    # A single attempt may hold the GIL or the loop for as long as its timeout allows.
+    if len({call.claim for call in worker.calls}) == 1:
+        return ""
+    timeouts = (c.claim.use.timeout for c in worker.calls if c.target in worker.imported)
+    patience = max(_GRACE, min([_PATIENCE, *timeouts])) + _SLOW * len(worker.calls)
+    has_only_tasks = worker.tasks and worker.claims <= {call.claim for call in worker.tasks}
+    is_blocked = has_only_tasks and min(worker.loop_lag, now - worker.used_at) > _PATIENCE
+    return "unresponsive" if is_blocked or (worker.lag or 0) > patience else ""
+
+
+def _reason_to_stop(worker: Worker, now: float, is_needed: bool) -> str:
+    if len(worker.calls) > len(worker.abandoned) or not worker.is_ready:
+        return ""
+    idle = now - worker.used_at
+    if worker.abandoned:
+        due = max(c.abandoned_at + (_GRACE if c.is_cleaning_up else _SLOW) for c in worker.calls)
+        is_between_calls = worker.claims and idle < _GRACE
+        is_released = any(call.claim.is_released for call in worker.calls)
+        return "overdue" if is_released and now > due and not is_between_calls else ""
+    if worker.claims:
+        return ""
+    return "memory" if worker.is_full else "idle" if idle > _PATIENCE and not is_needed else ""

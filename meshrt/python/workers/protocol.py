@@ -64,7 +64,13 @@ BLOCK: Final = "block"
 """`(number, error)`. The call has read a key that its step may not read."""
 
 PONG: Final = "pong"
-"""`(seconds since the ping was sent)`"""
+"""`(seconds since the ping was sent)`. With async calls, the asyncio loop sends it."""
+
+BLOCKED: Final = "blocked"
+"""`(seconds, numbers, number, place)`. A thread has received a ping that the loop must answer.
+
+The fields are the loop's delay so far, the async calls, the one that is running or 0, and its line.
+"""
 
 
 class Origin(NamedTuple):

@@ -169,6 +169,23 @@ async def sleep():
         note("cancelled")
 
 
+async def await_block():
+    while not count("unblocked"):
+        await asyncio.sleep(0.01)
+    return "awaited"
+
+
+async def block_loop():
+    wait_for("outside")
+    note("unblocked")
+    return "blocked"
+
+
+def beside_block():
+    wait_for("unblocked")
+    return "threaded"
+
+
 def drain():
     note(pid())
     note(os.getppid())

@@ -9,12 +9,14 @@ import pytest
 from meshrt.process.behaviours.running_step import WorkerUse
 from meshrt.python.workers.policy import TICK, Call, Claim, Kind, Limits, Pool, Worker
 
+MB = 1 << 20
+
 
 class World:
     """A pool whose workers start at once, and answer pings unless they are in `stuck`."""
 
-    def __init__(self, cores: int = 1) -> None:
-        self.pool = Pool(Limits(cores, replace=100, kill=200, total=350), self)
+    def __init__(self, cores: int = 1, each: float = inf) -> None:
+        self.pool = Pool(Limits(cores, each * MB, short=3200 * MB, total=4000 * MB), self)
         self.now = 0.0
         self.started: list[Worker] = []
         self.stopped: list[tuple[Worker, str, bool]] = []
@@ -65,7 +67,10 @@ class World:
             for worker in [w for w in self.pool.workers if w not in self.stuck]:
                 if not worker.is_ready:
                     self.pool.ready(worker, self.now)
-                    self.pool.imported(worker, "f", self.now)
+                    worker.imported.add("f")
+                elif worker.tasks:
+                    worker.lag = None
+                    worker.loop_lag += TICK
                 elif worker.lag is not None:
                     self.pool.pong(worker, self.pong_delay, self.now)
 
@@ -98,6 +103,7 @@ def test_stuck_worker_gets_little_of_a_burst_and_is_replaced() -> None:
 def test_single_attempt_may_hold_the_gil_and_gets_no_neighbours() -> None:
     world = World()
     call, worker = world.run(timeout=100)
+    world.wait(TICK)
     delay = call.claim.use.delay(world.now)
     world.stuck.add(worker)
     world.wait(0.5)
@@ -107,7 +113,7 @@ def test_single_attempt_may_hold_the_gil_and_gets_no_neighbours() -> None:
     assert call.claim.use.delay(world.now) == delay and not call.claim.use.is_obstructed
 
 
-@pytest.mark.parametrize(("timeout", "patience"), [(0.1, 2), (5, 5), (inf, 30)])
+@pytest.mark.parametrize(("timeout", "patience"), [(0.1, 5), (9, 9), (inf, 30)])
 def test_stuck_worker_with_several_attempts_is_killed(timeout: float, patience: int) -> None:
     world = World()
     _, worker = world.run(timeout=timeout)
@@ -141,7 +147,7 @@ def test_import_has_its_own_deadline_instead_of_the_timeout() -> None:
     world = World()
     call = world.submit(timeout=1, target="slow")
     world.wait(10)
-    assert call.claim.use.delay(world.now) == pytest.approx(10)
+    assert call.claim.use.delay(world.now) == pytest.approx(10) and call.claim.use.is_waiting
     world.pool.tick(1000)
     assert world.stopped == [(call.claim.worker, "start_timeout", True)]
 
@@ -184,6 +190,7 @@ def test_abandoned_process_call_is_killed_at_once() -> None:
     world = World()
     call, worker = world.run("process")
     world.time_out(call)
+    world.wait(TICK)
     assert world.stopped == [(worker, "overdue", True)]
 
 
@@ -213,7 +220,7 @@ def test_computing_attempts_take_turns_in_exclusive_workers() -> None:
     assert [reason for _, reason, _ in world.stopped] == ["idle", "idle"]
 
 
-@pytest.mark.parametrize(("memory", "workers"), [(0, 32), (50, 4)])
+@pytest.mark.parametrize(("memory", "workers"), [(0, 32), (700, 4)])
 def test_waiting_calls_get_more_exclusive_workers_up_to_a_limit(memory: int, workers: int) -> None:
     world = World(cores=2)
     for _ in range(128):
@@ -222,7 +229,7 @@ def test_waiting_calls_get_more_exclusive_workers_up_to_a_limit(memory: int, wor
         world.wait(TICK)
         for worker in world.started:
             worker.is_computing = False
-            worker.memory = memory
+            worker.memory = memory * MB
     assert [len(worker.calls) for worker in world.started] == [1] * workers
 
 
@@ -230,15 +237,16 @@ def test_endless_computation_does_not_stop_the_exclusive_queue() -> None:
     world = World()
     world.run("alone")
     call = world.submit("alone")
-    world.wait(11)
+    world.wait(31)
     assert call.claim.worker is not None
 
 
 def test_large_worker_is_replaced_only_after_its_attempts() -> None:
-    world = World()
+    world = World(each=100)
     call, worker = world.run()
     world.pool.finished(worker, call, world.now)
-    worker.memory = 101
+    worker.memory = 101 * MB
+    world.wait(TICK)
     assert world.run()[1] is not worker
     world.wait(60)
     assert not world.stopped
@@ -247,23 +255,79 @@ def test_large_worker_is_replaced_only_after_its_attempts() -> None:
     assert world.stopped == [(worker, "memory", False)]
 
 
-@pytest.mark.parametrize("sizes", [(0, 201), (170, 190)], ids=["own limit", "total"])
-def test_growing_worker_is_killed(sizes: tuple[int, int]) -> None:
-    world = World(cores=2)
+@pytest.mark.parametrize(
+    ("each", "sizes"), [(100, (0, 201)), (inf, (1900, 2200))], ids=["own limit", "total"]
+)
+def test_growing_worker_is_killed(each: float, sizes: tuple[int, int]) -> None:
+    world = World(cores=2, each=each)
     _, small = world.run()
     _, large = world.run()
-    small.memory, large.memory = sizes
+    small.memory, large.memory = (size * MB for size in sizes)
     world.wait(1)
     assert world.stopped == [(large, "memory", True)]
+
+
+@pytest.mark.parametrize(("model", "workers"), [(150, 21), (500, 6), (3000, 1)])
+def test_only_as_many_workers_load_a_model_as_fit_into_the_memory(model: int, workers: int) -> None:
+    world = World(cores=32)
+    world.run()[1].memory = model * MB
+    for _ in range(60):
+        world.submit()
+        world.wait(TICK)
+        for worker in world.started:
+            worker.memory = model * MB
+    assert len(world.started) == workers and not (world.stopped or world.pool.queues["shared"])
+
+
+def test_cold_burst_leaves_room_for_the_imports_of_each_worker() -> None:
+    world = World(cores=32)
+    for _ in range(100):
+        world.submit()
+    assert len(world.started) == 6
+
+
+def test_largest_worker_is_replaced_after_its_attempts_if_memory_is_short() -> None:
+    world = World(cores=2)
+    _, small = world.run()
+    call, large = world.run()
+    small.memory = 1000 * MB
+    large.memory = 2300 * MB
+    world.wait(1)
+    assert world.run()[1] is small and not world.stopped
+    world.finish(call)
+    world.wait(TICK)
+    assert world.stopped == [(large, "memory", False)]
+
+
+def test_blocked_loop_is_killed_only_after_the_attempts_in_threads() -> None:
+    world = World()
+    (thread, worker), (victim, _), (blocker, _) = (world.run(timeout=5) for _ in range(3))
+    worker.tasks = {victim, blocker}
+    worker.blocker = blocker
+    world.wait(0.5)
+    later = world.submit()
+    world.wait(100)
+    delays = [call.claim.use.delay(world.now) for call in (thread, victim, blocker)]
+    assert delays == pytest.approx([0, 100.5, 0], abs=0.2) and not victim.claim.use.is_waiting
+    assert later.claim.worker is world.started[1]
+    # The attempt can make another call.
+    world.pool.finished(worker, thread, world.now)
+    world.wait(40)
+    assert not world.stopped
+    world.pool.release(thread.claim, world.now)
+    world.wait(TICK)
+    assert world.stopped == [(worker, "unresponsive", True)]
 
 
 def test_failing_start_fails_the_queue_and_pauses() -> None:
     world = World()
     call = world.submit()
-    for number in range(3):
-        assert not world.failed
-        world.pool.exited(world.started[number], "no database", world.now)
+    world.pool.exited(world.started[0], "an accident", world.now)
+    world.now += 1.1
+    world.pool.tick(world.now)
+    assert not world.failed
+    world.pool.exited(world.started[1], "no database", world.now)
     later = world.submit()
-    assert world.failed == [call] and len(world.started) == 3
+    assert world.failed == [call] and len(world.started) == 2
     world.wait(1.1)
     assert later.claim.worker is not None
