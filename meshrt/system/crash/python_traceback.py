@@ -24,7 +24,8 @@ _MAX_PART: Final = 1000
 _CUT: Final = "… (the start is omitted)\n"
 
 _RUNTIME: Final = meshrt.__path__[0] + os.sep
-_CALLERS: Final = r"(python[\d.t]+|-packages)/(asyncio|concurrent|importlib|outcome|trio)/"
+# The packages through which the runtime calls Python code.
+CALLERS: Final = r"(python[\d.t]+|-packages)/(asyncio|concurrent|importlib|outcome|trio)/"
 
 
 class _Stack(StackSummary):
@@ -65,7 +66,7 @@ def _format(summary: TracebackException) -> str:
     for part in parts:
         parts += filter(None, (part.__cause__, part.__context__, *(part.exceptions or ())))
         frames = (frame for frame in part.stack if not is_internal(frame.filename))
-        part.stack = _Stack(dropwhile(lambda frame: is_caller(frame.filename), frames))
+        part.stack = _Stack(dropwhile(lambda frame: re.search(CALLERS, frame.filename), frames))
         stacks.append(part.stack)
         for frame in part.stack:
             # Column markers take room, and redaction would misalign them.
@@ -80,11 +81,6 @@ def _format(summary: TracebackException) -> str:
         if len(data) <= MAX_BYTES:
             return data.decode()
     return _CUT + data[len(_CUT.encode()) - MAX_BYTES :].split(b"\n", 1)[-1].decode(errors="ignore")
-
-
-def is_caller(file: str) -> bool:
-    """Return whether `file` belongs to a package through which the runtime calls Python code."""
-    return re.search(_CALLERS, file) is not None
 
 
 def is_internal(file: str) -> bool:

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from types import CodeType, FrameType, TracebackType
 
-    from meshrt.system.crash.portable_exceptions import PortableException
+    from meshrt.system.crash.portable_exceptions import Chain
 
 _T = TypeVar("_T")
 
@@ -75,18 +75,13 @@ class WorkerPanic(Panic):
     """A panic in a worker OS process, with the position and the stack trace that it reported."""
 
     def __init__(
-        self,
-        message: str,
-        position: tuple[str, int],
-        details: list[str],
-        traceback: str,
-        portable: PortableException,
+        self, message: str, position: tuple[str, int], details: list[str], stored: str, chain: Chain
     ) -> None:
         super().__init__(message)
         self.position = position
         self.details = details
-        self.python_traceback = traceback
-        self.portable = portable
+        self.python_traceback = stored
+        self.chain = chain
 
 
 class ExportedException(Exception):
@@ -94,7 +89,7 @@ class ExportedException(Exception):
 
     Attributes:
         advised_text: The text for a panic. `str` returns that for an `Err`.
-        frames, traceback, python_traceback, portable: The result of `export_traceback`.
+        frames, traceback, python_traceback, chain: The result of `export_traceback`.
     """
 
     def __init__(
@@ -104,14 +99,14 @@ class ExportedException(Exception):
         frames: list[str],
         traceback: list[str],
         stored: str,
-        portable: PortableException,
+        chain: Chain,
     ) -> None:
         super().__init__(text)
         self.advised_text = advised_text
         self.frames = frames
         self.traceback = traceback
         self.python_traceback = stored
-        self.portable = portable
+        self.chain = chain
 
 
 class Context(NamedTuple):
@@ -150,31 +145,23 @@ def export_panic(failure: BaseException) -> tuple[Any, ...]:
     """Return the arguments for a `WorkerPanic` that represents `failure`."""
     from meshrt.system.crash.python_traceback import python_traceback
 
-    traces = _stack_trace(failure), python_traceback(failure), _portable(failure)
+    traces = _stack_trace(failure), python_traceback(failure), _chain(failure)
     return message_of(failure), position_of(failure), *traces
 
 
-def _portable(failure: BaseException) -> PortableException:
+def _chain(failure: BaseException) -> Chain:
     """Describe a failure, or else the exception that has caused it, below its Mesh frames."""
-    from meshrt.system.crash.portable_exceptions import MAX_FRAMES, to_portable
-    from meshrt.system.redaction import redact
+    from meshrt.system.crash.portable_exceptions import MAX_FRAMES, to_chain
 
-    source = failure
-    while isinstance(source, Panic) and source.__cause__ not in (None, source):
-        source = source.__cause__ or source
-    if isinstance(source, WorkerPanic | ExportedException):
-        portable = source.portable.copy()
-    else:
-        portable = to_portable(source, set())
-        if source is failure:
-            portable["message"] = redact(message_of(failure))
+    if isinstance(failure, WorkerPanic):
+        return failure.chain
+    source = (isinstance(failure, Panic) and failure.__cause__) or failure
+    first, *causes = source.chain if isinstance(source, ExportedException) else to_chain(source)
     stack = reversed(_stack(failure)[:MAX_FRAMES])
     frames = [("", title(code, at), code.co_filename, line) for code, at, line in stack]
-    if not (frames or isinstance(failure, WorkerPanic)) and (position := position_of(failure))[1]:
-        # For example, the step is itself a `@python` declaration.
-        frames = [("", "", *position)]
-    portable["frames"] = frames + portable["frames"]
-    return portable
+    # A step that is itself a `@python` declaration has only a position.
+    frames = (frames or [("", "", *position_of(failure))]) + first["frames"]
+    return [first | {"frames": frames}, *causes]
 
 
 @preemptible_in_callback
@@ -201,7 +188,7 @@ def report(failure: BaseException, *, title: str = "Mesh panic", limited: bool =
     file, line = position_of(failure)
     if not limited or HISTORY.admit(f"{file}:{line}"):
         if isinstance(failure, UnhandledErr) and failure.of_main:
-            _write(f"Error: {message}", [], {}, failure, is_exit_message=True)
+            _write(f"Error: {message}", [], {}, error=_copy(failure), is_exit_message=True)
         else:
             _report(failure, f"{title} at {file}:{line}: {message}", file, line)
     if hooks.note_failure is not None:
@@ -232,7 +219,7 @@ def _report(failure: BaseException, summary: str, file: str, line: int) -> None:
     HISTORY.add(f"{file}:{line}", history_entry | {"summary": text.partition("\n")[0]})
     fields: dict[str, Any] = {"file": file, "line": line, **getattr(failure, "mesh_log_fields", {})}
     if mode == "short":
-        _write(summary, [], fields, failure)
+        _write(summary, [], fields, error=_copy(failure))
         return
     fields |= {"stack": [report_line.strip() for report_line in stack], "caused_by": cause}
     fields |= {
@@ -241,7 +228,7 @@ def _report(failure: BaseException, summary: str, file: str, line: int) -> None:
         "supervisor": full_context.supervisor,
     }
     fields["process"] = full_context.definition.split(" ", 1)[-1]
-    _write(summary, details, fields, failure)
+    _write(summary, details, fields, error=_copy(failure))
 
 
 def _details(context: Context, stack: list[str], cause: str) -> list[str]:
@@ -262,13 +249,7 @@ def _details(context: Context, stack: list[str], cause: str) -> list[str]:
 
 
 def _write(
-    summary: str,
-    details: list[str],
-    fields: dict[str, Any],
-    failure: BaseException | None = None,
-    *,
-    level: str = "error",
-    is_exit_message: bool = False,
+    summary: str, details: list[str], fields: dict[str, Any], level: str = "error", **options: Any
 ) -> None:
     try:
         from meshrt.system import log
@@ -276,23 +257,16 @@ def _write(
         # A program without processes loads the module now, and may have no descriptor left.
         write_error("".join(f"{safe_line(line)}\n" for line in (summary, *details)))
     else:
-        log.report(
-            level,
-            "mesh.crash",
-            summary,
-            details=details,
-            fields={name: value for name, value in fields.items() if value},
-            error=None if failure is None else _for_handlers(failure),
-            is_exit_message=is_exit_message,
-        )
+        nonempty_fields = {name: value for name, value in fields.items() if value}
+        log.report(level, "mesh.crash", summary, details=details, fields=nonempty_fields, **options)
 
 
-def _for_handlers(failure: BaseException) -> BaseException | None:
+def _copy(failure: BaseException) -> BaseException | None:
     # The attributes of an exception can run arbitrary code, and an import needs a descriptor.
     with suppress(Exception):
-        from meshrt.system.crash.portable_exceptions import from_portable
+        from meshrt.system.crash.portable_exceptions import from_chain
 
-        return from_portable(_portable(failure))
+        return from_chain(_chain(failure))
     return None
 
 
@@ -486,11 +460,11 @@ def _stack_trace(failure: BaseException) -> list[str]:
 
 def export_traceback(exception: BaseException) -> tuple[Any, ...]:
     """Return the application's frames, and the traceback as lines, as stored and as data."""
-    from meshrt.system.crash.portable_exceptions import to_portable
+    from meshrt.system.crash.portable_exceptions import to_chain
     from meshrt.system.crash.python_traceback import python_traceback
 
     lines = _application_frames(exception), _traceback_lines(exception)
-    return *lines, python_traceback(exception), to_portable(exception, set())
+    return *lines, python_traceback(exception), to_chain(exception)
 
 
 def _application_frames(exception: BaseException) -> list[str]:

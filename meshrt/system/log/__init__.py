@@ -129,12 +129,7 @@ def _redact_value(value: Any) -> Any:
 
 
 def _emit(
-    level: str,
-    name: str,
-    text: str,
-    fields: dict[str, Any],
-    line: str,
-    error: BaseException | None = None,
+    level: str, name: str, text: str, fields: dict[str, Any], line: str, error: Any = None
 ) -> None:
     logger = get_logger(name)
     file, number = fields.get("file", ""), fields.get("line", 0)

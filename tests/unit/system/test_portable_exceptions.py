@@ -10,7 +10,7 @@ import pytest
 
 from meshrt.python.exception_mapping import export_failure, import_failure, panic_of
 from meshrt.system import log
-from meshrt.system.crash.portable_exceptions import from_portable, to_portable
+from meshrt.system.crash.portable_exceptions import from_chain, to_chain
 from meshrt.system.crash.report import report
 
 
@@ -37,11 +37,11 @@ def test_record_has_the_exception_that_caused_the_panic(
     (record,) = caplog.records
     assert record.exc_info is not None
     cls, copy, traceback = record.exc_info
-    assert isinstance(copy, KeyError) and isinstance(copy.__cause__, ExceptionGroup)
+    assert isinstance(copy, KeyError) and copy.__cause__ is not None
     assert f"{cls.__module__}.{cls.__name__}" == f"{__name__}.Declined"
     assert str(copy) == "'visa at postgres://***@db'"
-    assert [*map(str, copy.__cause__.exceptions)] == ["[Errno 5] down", ""]
-    (frame,) = extract_tb(traceback)
+    assert str(copy.__cause__.__cause__) == "[Errno 5] down"
+    frame = extract_tb(traceback)[-1]
     assert frame.name == "charge" and str(frame.line).startswith("raise Declined(")
     assert traceback is not None and traceback.tb_frame.f_locals == {}
 
@@ -65,7 +65,7 @@ def test_unusual_exceptions_can_be_copied_and_formatted() -> None:
         SyntaxError(),
         MemoryError(),
     ):
-        copy = from_portable(to_portable(error, set()))
+        copy = from_chain(to_chain(error))
         assert type(error).__name__ in "".join(format_exception(copy))
 
 

@@ -8,6 +8,8 @@ import pytest
 
 from meshrt.cluster.formation import bootstrap
 from meshrt.cluster.formation.bootstrap import BadEnvironment, Plan
+from meshrt.cluster.formation.static_peers import StaticPeers
+from meshrt.cluster.state.session import Outcome
 from tests.support.environment import only_variables
 
 COOKIE = {"MESH_CLUSTER_COOKIE": "c", "MESH_DISCOVERY_SEED": "peers.local"}
@@ -92,3 +94,14 @@ def test_incomplete_or_invalid_configuration_is_an_error(
 ) -> None:
     with pytest.raises(BadEnvironment, match=why):
         plan(environment, "box")
+
+
+def test_static_peer_that_has_stopped_is_redialled_silently() -> None:
+    lines: list[str] = []
+    peers = StaticPeers(["a@a:1"], 0.0, lines.append)
+    peers.on_stopped("a@a:1")
+    peers.on_dial_failed("a@a:1", Outcome.NO_ANSWER, "Connection refused", 1.0)
+    assert lines == []
+    peers.on_connected("a@a:1")
+    peers.on_dial_failed("a@a:1", Outcome.NO_ANSWER, "Connection refused", 2.0)
+    assert len(lines) == 1
