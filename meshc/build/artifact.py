@@ -26,6 +26,7 @@ from io import BytesIO
 from types import CodeType
 
 from meshc import __version__
+from meshc.build.pipeline import package_text
 from meshc.build.program import ENTRY_MODULE, Program
 from meshc.confinement import writable
 from meshc.discovery import ProjectError
@@ -124,13 +125,13 @@ def files_of(program: Program, packages: Sequence[str] = ()) -> dict[str, bytes]
 def _package_code(program: Program) -> CodeType:
     """Return the code of the package `mesh`, preceded by a check of the runtime's version."""
     attributes: dict[str, object] = {}
-    # The linker's code only assigns constants.
+    # The linker's code only assigns constants, and defines a function for the set-up.
     exec(program.codes.get(PACKAGE, ""), {}, attributes)
+    attributes.pop("__mesh_setup__", None)
     if isinstance(setup := attributes.get(PYTHON_ATTRIBUTE), tuple):
         # The project's path would name an unrelated directory where the build runs.
         attributes[PYTHON_ATTRIBUTE] = "", *setup[1:]
-    text = _PACKAGE_HEADER.format(mesh_version=__version__)
-    text += "".join(f"{name} = {value!r}\n" for name, value in attributes.items())
+    text = _PACKAGE_HEADER.format(mesh_version=__version__) + package_text(attributes)
     return compile(text, "<package>", "exec", dont_inherit=True)
 
 

@@ -16,7 +16,7 @@ import sys
 
 from meshrt.system import settings
 from meshrt.system.gc_tuning import set_collector
-from meshrt.system.loading.loader import python_setup, start_logging
+from meshrt.system.loading.loader import PACKAGE, start_logging
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.system.run_mode import RUN_MODE
 
@@ -60,9 +60,8 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool =
             if (status := launch(nodes, uses_processes=uses_processes)) is not None:
                 return status
         main = load_main(entry)
-        if (python := python_setup()) and python[3]:
+        if run_setup := getattr(sys.modules.get(PACKAGE), "__mesh_setup__", None):
             from meshrt.process.core.test_mode import TEST_MODE
-            from meshrt.python.imports.name_lookup import run_setup
 
             # It may configure `logging`, through which the node also reports its workers' errors.
             if not TEST_MODE.is_active:

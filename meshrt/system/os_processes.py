@@ -3,8 +3,12 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Callable
 from contextlib import suppress
-from typing import NamedTuple
+from typing import Any, Final, NamedTuple
+
+WORKER_LISTS: Final[list[Callable[[], dict[int, dict[str, Any]]]]] = []
+"""Functions that return the `kind` of this OS process's workers by pid, and maybe their `calls`."""
 
 
 class Usage(NamedTuple):

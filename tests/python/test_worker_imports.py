@@ -263,3 +263,5 @@ def test_node_calls_the_setup_without_any_python_call(tmp_path: Path) -> None:
     settings = "def configure(): print('configured', flush=True)"
     create(tmp_path, 'fn main() = println("started")', "settings.configure", settings=settings)
     assert python(tmp_path).stdout == "configured\nstarted\n"
+    python(tmp_path, "-m", "meshc", "build", ".", "-o", "built")
+    assert python(tmp_path, "built").stdout == "configured\nstarted\n"

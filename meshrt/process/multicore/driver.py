@@ -18,9 +18,9 @@ from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.multicore.pool import Batch, Pool
 from meshrt.process.multicore.protocol import WorkerExited
-from meshrt.process.observe.providers import PROVIDERS
 from meshrt.system.cores import usable_cores
 from meshrt.system.descriptors import is_exhausted
+from meshrt.system.os_processes import WORKER_LISTS
 from meshrt.system.wall_clock import wall_clock
 
 if TYPE_CHECKING:
@@ -143,7 +143,7 @@ class Cores:
             if self._retry_at > trio.current_time():
                 await trio.sleep_until(self._retry_at)
             fork_server = ForkServer()
-            PROVIDERS.workers.append(fork_server.describe_workers)
+            WORKER_LISTS.append(fork_server.describe_workers)
             await fork_server.load()
             self.pool.starting = False
             async with trio.open_nursery() as nursery:
@@ -154,7 +154,7 @@ class Cores:
         finally:
             self._serving = self.pool.starting = False
             if fork_server is not None:
-                PROVIDERS.workers.remove(fork_server.describe_workers)
+                WORKER_LISTS.remove(fork_server.describe_workers)
                 fork_server.end()
         if self.pool.waiting:
             self._start_workers()

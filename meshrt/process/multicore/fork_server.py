@@ -179,7 +179,7 @@ class ForkServer:
         await self._connection.receive()
 
     def describe_workers(self) -> dict[int, dict[str, Any]]:
-        """Return the workers of jobs, for `PROVIDERS.workers`."""
+        """Return the workers of jobs, for `WORKER_LISTS`."""
         return {pid: {"kind": "job"} for pid in descendants_of(self._process.pid)}
 
     @property

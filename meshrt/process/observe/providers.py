@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.process.core.run_state import per_run
-
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
     from meshrt.process.observe.memory import Meter
@@ -21,7 +19,6 @@ class _Providers:
         list_leases: Returns the leases of this node for the dashboard, up to a limit.
         query_runs: Returns the reply to a query of the dashboard about runs. It takes the subject,
             the request and a limit.
-        workers: Each returns the `kind` of some OS processes by pid, and their `calls` if known.
     """
 
     def __init__(self) -> None:
@@ -29,7 +26,6 @@ class _Providers:
         self.measure_entities: Callable[[Meter], Awaitable[list[dict[str, Any]]]] | None = None
         self.list_leases: Callable[[int], dict[str, Any]] | None = None
         self.query_runs: Callable[[str, str, int], Awaitable[dict[str, Any]]] | None = None
-        self.workers: list[Callable[[], dict[int, dict[str, Any]]]] = per_run([])
 
 
 PROVIDERS: Final = _Providers()

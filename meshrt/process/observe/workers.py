@@ -8,8 +8,7 @@ from time import monotonic
 from typing import Any, Final
 
 from meshrt.process.core.run_state import RunLocal
-from meshrt.process.observe.providers import PROVIDERS
-from meshrt.system.os_processes import descendants_of, usage_of
+from meshrt.system.os_processes import WORKER_LISTS, descendants_of, usage_of
 
 # The seconds for which a reading is reused. A shorter interval has too few clock ticks.
 _INTERVAL: Final = 0.5
@@ -26,7 +25,7 @@ def workers() -> list[dict[str, Any]]:
     """
     then, ticks, rows = _last.value or (-inf, {}, [])
     if (elapsed := monotonic() - then) >= _INTERVAL:
-        known = {pid: work for find in PROVIDERS.workers for pid, work in find().items()}
+        known = {pid: work for find in WORKER_LISTS for pid, work in find().items()}
         usages = {pid: usage_of(pid) for pid in descendants_of(os.getpid())}
         rows = [
             {"pid": pid, "memory": usage.memory, **known.get(pid, {"kind": "other"})}

@@ -9,7 +9,6 @@ import pytest
 
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.observe import workers
-from meshrt.process.observe.providers import PROVIDERS
 from meshrt.system.os_processes import Usage
 
 
@@ -22,7 +21,7 @@ def test_cpu_usage_covers_the_time_since_the_last_reading(monkeypatch: pytest.Mo
         return workers.workers()
 
     monkeypatch.setattr(workers, "_last", RunLocal())
-    monkeypatch.setattr(PROVIDERS, "workers", [lambda: {7: {"kind": "job"}}])
+    monkeypatch.setattr(workers, "WORKER_LISTS", [lambda: {7: {"kind": "job"}}])
     assert read(10, {7: Usage(5, 900)}) == [{"pid": 7, "kind": "job", "memory": 5, "cpu": 0}]
     assert read(12, {7: Usage(5, 1000), 8: Usage(6, 50), 9: Usage()}) == [
         {"pid": 8, "kind": "other", "memory": 6, "cpu": 0.25},
