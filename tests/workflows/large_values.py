@@ -8,8 +8,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from statistics import median
 
-import psutil
-
+from meshrt.system.os_processes import usage_of
 from tests.cluster.store_cluster import Application, Node, StoreCluster, wait_until
 from tests.workflows.archive import probes
 from tests.workflows.cluster import PATIENCE
@@ -81,7 +80,7 @@ def through_a_kill(archive: Archive, runs: int, size: int) -> str:
     ((stored,),) = archive.rows("SELECT sum(length(data)) FROM _mesh_store_journal")
     assert int(stored or 0) < 5.1 * runs * size, f"the journals have {stored} bytes"
     assert not archive.crashes(), archive.crashes()
-    memory = psutil.Process(survivor.process.pid).memory_info().rss >> 20
+    memory = usage_of(survivor.process.pid).memory >> 20
     return (
         f"{runs} runs with values of {size / 1e6:g} MB have exact results, and no live node was "
         f"evicted. Idle: {idle}. During the starts: {busy}. During the signals, the kill and the "
