@@ -161,9 +161,10 @@ test("handlers call other entities") do
 end
 
 test("a reply that is too large stores nothing") do
+  let remedy = "Keep large data in a file or an object store, and pass on only its name"
   assert_eq(
     Entity.attempt(fn -> Counter.text("a", 5000000) end),
-    Err(Panicked("the reply would take 5000005 bytes, but the limit is 4194304"))
+    Err(Panicked("the reply would take 5000005 bytes, but the limit is 4194304. ${remedy}"))
   )
   assert_eq(Counter.get("a"), 0)
 end
