@@ -176,7 +176,8 @@ def current_driver() -> Driver:
     except InvalidSetting as error:
         # Python code has changed the environment since the check at start-up.
         raise Panic(str(error)) from None
-    settings = settings._replace(commit_entities=store.COMMIT_ENTITIES, max_value=store.MAX_VALUE)
+    max_value = store.MAX_VALUE or settings.max_value
+    settings = settings._replace(commit_entities=store.COMMIT_ENTITIES, max_value=max_value)
     if driver is None:
         scheduler.before_shutdown(_drain)
         scheduler.at_shutdown(_leave)
