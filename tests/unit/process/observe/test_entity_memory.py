@@ -50,6 +50,8 @@ def test_overview_lists_types_keys_and_backlogs(monkeypatch: pytest.MonkeyPatch)
     monkeypatch.setattr(PROVIDERS, "measure_entities", lambda m: measure_entities(entities, m))
     monkeypatch.setattr(overview, "shares", lambda: None)
     monkeypatch.setattr(overview, "PROCESSES", {})
+    # Earlier tests may have left child processes, such as a database server.
+    monkeypatch.setattr("meshrt.cluster.admin.observe_queries.workers", list)
     reply = trio.run(
         handle_query, cast("Any", None), ClientServer(print), "processes", ("memory", 1), False
     )
