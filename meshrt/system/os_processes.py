@@ -16,12 +16,12 @@ class Usage(NamedTuple):
 
     Attributes:
         memory: The resident bytes, without mapped files.
-        cpu_ticks: The CPU time of all threads, in clock ticks.
+        cpu_time: The CPU time of all threads, in seconds.
         is_runnable: Whether the main thread is running or waits for a core.
     """
 
     memory: int = 0
-    cpu_ticks: int = 0
+    cpu_time: float = 0.0
     is_runnable: bool = False
 
 
@@ -32,7 +32,8 @@ def usage_of(pid: int) -> Usage:
     if not (pages and status):
         return Usage()
     memory = (int(pages[1]) - int(pages[2])) * os.sysconf("SC_PAGE_SIZE")
-    return Usage(memory, int(status[11]) + int(status[12]), status[0] == "R")
+    cpu_time = (int(status[11]) + int(status[12])) / os.sysconf("SC_CLK_TCK")
+    return Usage(memory, cpu_time, status[0] == "R")
 
 
 def descendants_of(pid: int) -> list[int]:

@@ -13,8 +13,8 @@ from meshrt.system.os_processes import WORKER_LISTS, descendants_of, usage_of
 # The seconds for which a reading is reused. A shorter interval has too few clock ticks.
 _INTERVAL: Final = 0.5
 
-# The time of the last reading, the clock ticks of each OS process, and the result.
-_last: Final[RunLocal[tuple[float, dict[int, int], list[dict[str, Any]]]]] = RunLocal()
+# The time of the last reading, the CPU time of each OS process, and the result.
+_last: Final[RunLocal[tuple[float, dict[int, float], list[dict[str, Any]]]]] = RunLocal()
 
 
 def workers() -> list[dict[str, Any]]:
@@ -23,15 +23,15 @@ def workers() -> list[dict[str, Any]]:
     `cpu` is the fraction of a core since the last reading. A Python worker also has the number of
     its running `calls`. The list is empty except on Linux.
     """
-    then, ticks, rows = _last.value or (-inf, {}, [])
+    then, times, rows = _last.value or (-inf, {}, [])
     if (elapsed := monotonic() - then) >= _INTERVAL:
         known = {pid: work for find in WORKER_LISTS for pid, work in find().items()}
         usages = {pid: usage_of(pid) for pid in descendants_of(os.getpid())}
         rows = [
             {"pid": pid, "memory": usage.memory, **known.get(pid, {"kind": "other"})}
-            | {"cpu": (usage.cpu_ticks - ticks.get(pid, 0)) / os.sysconf("SC_CLK_TCK") / elapsed}
+            | {"cpu": (usage.cpu_time - times.get(pid, 0)) / elapsed}
             for pid, usage in usages.items()
             if usage.memory
         ]
-        _last.value = monotonic(), {pid: usage.cpu_ticks for pid, usage in usages.items()}, rows
+        _last.value = monotonic(), {pid: usage.cpu_time for pid, usage in usages.items()}, rows
     return sorted(rows, key=lambda row: -row["memory"])

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import sys
 from typing import Any
 
 import pytest
@@ -12,7 +11,6 @@ from meshrt.process.observe import workers
 from meshrt.system.os_processes import Usage
 
 
-@pytest.mark.skipif(sys.platform != "linux", reason="needs clock ticks of 10 ms")
 def test_cpu_usage_covers_the_time_since_the_last_reading(monkeypatch: pytest.MonkeyPatch) -> None:
     def read(now: float, usages: dict[int, Usage]) -> list[dict[str, Any]]:
         monkeypatch.setattr(workers, "monotonic", lambda: now)
@@ -22,8 +20,8 @@ def test_cpu_usage_covers_the_time_since_the_last_reading(monkeypatch: pytest.Mo
 
     monkeypatch.setattr(workers, "_last", RunLocal())
     monkeypatch.setattr(workers, "WORKER_LISTS", [lambda: {7: {"kind": "job"}}])
-    assert read(10, {7: Usage(5, 900)}) == [{"pid": 7, "kind": "job", "memory": 5, "cpu": 0}]
-    assert read(12, {7: Usage(5, 1000), 8: Usage(6, 50), 9: Usage()}) == [
+    assert read(10, {7: Usage(5, 9)}) == [{"pid": 7, "kind": "job", "memory": 5, "cpu": 0}]
+    assert read(12, {7: Usage(5, 10), 8: Usage(6, 0.5), 9: Usage()}) == [
         {"pid": 8, "kind": "other", "memory": 6, "cpu": 0.25},
         {"pid": 7, "kind": "job", "memory": 5, "cpu": 0.5},
     ]
