@@ -26,7 +26,7 @@ async def _read(store: SqlStore, ranges: Sequence[JournalRange]) -> Sequence[Seq
 def with_result(
     me: Process, driver: Driver, address: Address, record: Record | None
 ) -> Generator[Any, Any, Record | None]:
-    """Return `record` with all of `Result.data`, or None if the run has been deleted meanwhile.
+    """Return `record` with all of `Result.data`, or None if the run no longer exists.
 
     The data comes from the store, and does not pass through the record's owner. Raises
     `EntityCallFailed`.
