@@ -181,6 +181,7 @@ class ClientDriver:
                 self._open.start(request, now)
                 if request.due < self._alarm.deadline:
                     self._alarm.deadline = request.due
+        self._open.send_large(now)
         if self._is_closing and self._close_at == inf:
             self._close_at = now.monotonic + _CLOSE_TIMEOUT
             self._scope.deadline = self._close_at + _CLOSE_TIMEOUT
@@ -307,7 +308,9 @@ class ClientDriver:
             else:
                 connection.abort(f"unexpected message {message.__class__.__name__}")
                 return
-        self._leave_if_done(trio.current_time())
+        now = _now()
+        self._open.send_large(now)
+        self._leave_if_done(now.monotonic)
 
     def message_dropped(self, connection: Connection, message: Message, name: str) -> None:
         """Abort the connection, because a node serializes the program's values separately."""

@@ -33,6 +33,10 @@ _REPLY_GRACE: Final = 0.25
 # A longer timeout, in seconds, would not fit into a message.
 _MAX_TIMEOUT: Final = 2.0**52
 
+# The bytes from which a request is large, and the bytes of those that are in flight together.
+_LARGE_REQUEST: Final = 32 << 10
+_LARGE_WINDOW: Final = 16 << 20
+
 
 class Delivery(Enum):
     """The treatment of a request whose connection is lost before its reply."""
@@ -147,6 +151,8 @@ class OpenRequests:
         # The numbers of the `EXACTLY_ONCE` requests: all of them, and those of each entity.
         self._numbers: dict[int, None] = {}
         self._by_address: dict[Hashable, dict[int, None]] = {}
+        # The sizes of the large requests, by number.
+        self._large: dict[int, int] = {}
         # The numbers of the call schemas that the present connection has carried.
         self._schemas: dict[str, int] = {}
         self._has_news = False
@@ -163,7 +169,27 @@ class OpenRequests:
         if request.delivery is Delivery.EXACTLY_ONCE:
             self._numbers[number] = None
             self._by_address.setdefault(request.address, {})[number] = None
-        self._transmit(request, now)
+        size = sum(len(argument) for argument in request.arguments if argument.__class__ is bytes)
+        if size < _LARGE_REQUEST:
+            self._transmit(request, now)
+        else:
+            self._large[number] = size
+            self.send_large(now)
+
+    def send_large(self, now: Time) -> None:
+        """Send the oldest large requests that fit into their window, and at least one.
+
+        The others wait here, because small requests could not pass them in the connection.
+        """
+        numbers, total = [], 0
+        for number, size in self._large.items():
+            total += size
+            if numbers and total > _LARGE_WINDOW:
+                break
+            numbers.append(number)
+        for request in [self.requests[number] for number in numbers]:
+            if not request.is_in_flight and now.monotonic < request.deadline:
+                self._transmit(request, now)
 
     def _transmit(self, request: Request, now: Time) -> None:
         if self._send is None or self.is_leaving:
@@ -198,11 +224,12 @@ class OpenRequests:
     # The connection.
 
     def on_connected(self, send: Callable[[Message], None], now: Time) -> None:
-        """Send all requests in their order. `send` may raise `TooLarge` or `Unsendable`."""
+        """Send the requests in their order. `send` may raise `TooLarge` or `Unsendable`."""
         self._send, self.is_leaving, self._schemas = send, False, {"": 0}
         for request in list(self.requests.values()):
-            if now.monotonic < request.deadline:
+            if now.monotonic < request.deadline and request.number not in self._large:
                 self._transmit(request, now)
+        self.send_large(now)
 
     def on_reply(self, reply: ClientReply) -> None:
         """Handle a reply. One for a request that is no longer open is ignored."""
@@ -292,6 +319,7 @@ class OpenRequests:
         """Stop waiting for a request. It may still take effect, at most once."""
         if self.requests.pop(request.number, None) is None:
             return
+        self._large.pop(request.number, None)
         if request.is_in_flight and self._send is not None:
             self._send(ClientCancel(request.number))
         if request.delivery is Delivery.EXACTLY_ONCE:

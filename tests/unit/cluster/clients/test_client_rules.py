@@ -7,7 +7,8 @@ from typing import Any
 from meshrt.cluster.clients.client.event_buffer import MAX_BYTES, EventBuffer, Gap
 from meshrt.cluster.clients.client.requests import Delivery, OpenRequests, Request, Time
 from meshrt.cluster.clients.gateway.window import Window
-from meshrt.cluster.wire.messages import Incarnation
+from meshrt.cluster.wire.messages import ClientReply, Incarnation
+from meshrt.cluster.wire.statuses import OK
 
 NODE = Incarnation("a@h", 1)
 
@@ -38,6 +39,19 @@ def test_age_of_a_request_counts_from_its_first_unanswered_attempt() -> None:
         ages.append(message.age_ms)
         requests.on_lost(NODE, "reset")
     assert ages == [None, 1000, 2000]
+
+
+def test_small_request_passes_large_ones_that_wait_for_their_window() -> None:
+    requests = OpenRequests(1, lambda _request, _outcome: None)
+    sent = connect(requests, now=0)
+    for size in (17 << 20, 8 << 20, 8 << 20, 1 << 20, 100):
+        requests.start(Request("call", (bytes(size),), 60, Delivery.EXACTLY_ONCE), Time(0, 0))
+    assert [message.request for message in sent] == [1, 5]
+    requests.on_reply(ClientReply(1, OK, b""))
+    requests.send_large(Time(1, 1))
+    assert [message.request for message in sent] == [1, 5, 2, 3]
+    requests.on_lost(NODE, "reset")
+    assert [message.request for message in connect(requests, now=2)] == [5, 2, 3]
 
 
 def test_few_large_events_fill_the_buffer() -> None:
