@@ -97,6 +97,7 @@ FUNCTION: Final = -13
 MAX_ARRAY: Final = 2048
 """The maximum number of items in a msgpack array or map."""
 MAX_ITEMS: Final = 1_000_000
+TOO_MANY_ITEMS: Final = f"a collection of more than {MAX_ITEMS} items"
 """The maximum number of items in a collection."""
 MAX_ATOM: Final = 255
 """The maximum length of an atom's name, in characters."""
@@ -837,7 +838,7 @@ def _pieces(kind: int, items: list[Any]) -> dict[int, Any]:
     if count <= MAX_ARRAY:
         return {kind: items}
     if count > (2 * MAX_ITEMS if kind == MAP else MAX_ITEMS):
-        raise Unsendable(f"a collection of more than {MAX_ITEMS} items")
+        raise Unsendable(TOO_MANY_ITEMS)
     pieces = {at // MAX_ARRAY: items[at : at + MAX_ARRAY] for at in range(0, count, MAX_ARRAY)}
     return {kind: pieces.pop(0)} | pieces
 

@@ -13,6 +13,7 @@ import msgpack
 from meshrt.cluster.terms.codec import (
     PID,
     STRUCT,
+    TOO_MANY_ITEMS,
     CodecPool,
     TermCodec,
     UnknownType,
@@ -27,6 +28,9 @@ from meshrt.values.unknown_fields import EXTENDED_CLASSES
 
 TOO_LARGE_REMEDY: Final = "Keep large data in a file or an object store, and pass on only its name"
 """The end of each error about the size of a stored value."""
+
+TOO_MANY_REMEDY: Final = "Pack the elements into `Bytes` or a `:data` value, such as a NumPy array"
+"""The end of each error about the number of its elements."""
 
 _MAX_REASON_LENGTH = 400
 _PID_TAG = msgpack.packb(PID)
@@ -120,7 +124,8 @@ def serialize(value: object, description: str, limit: int) -> bytes:
         # The decoder allows one level less than the encoder, and a journal may add `Some` or `Ok`.
         data = encode_term([[value]])[2:]
     except Unsendable as error:
-        raise Panic(f"{description} cannot be serialized: found {error.kind}") from None
+        remedy = f". {TOO_MANY_REMEDY}" if error.kind == TOO_MANY_ITEMS else ""
+        raise Panic(f"{description} cannot be serialized: found {error.kind}{remedy}") from None
     if len(data) > limit:
         text = f"{description} would take {len(data)} bytes, but the limit is {limit}"
         raise Panic(f"{text}. {TOO_LARGE_REMEDY}")

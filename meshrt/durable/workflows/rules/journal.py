@@ -15,7 +15,7 @@ import msgpack
 
 from meshrt.cluster.terms.digest import has_replaced_fields, is_same_content
 from meshrt.cluster.terms.size import MAX_VALUE_BYTES, excess
-from meshrt.cluster.terms.stored import UnreadableState, encode_term, serialize
+from meshrt.cluster.terms.stored import TOO_MANY_REMEDY, UnreadableState, encode_term, serialize
 from meshrt.durable.schema import versions
 from meshrt.durable.schema.versions import PatchHistory, is_among, result_type_of
 from meshrt.values.panic import Panic
@@ -117,8 +117,7 @@ def serialize_value(value: object, description: str, limit: int = MAX_VALUE_BYTE
     """Serialize arguments, a result or a signal. `description` names the value in a `Panic`."""
     data = serialize(value, description, limit)
     if problem := excess(data):
-        remedy = "Pack the elements into `Bytes` or a `:data` value, such as a NumPy array"
-        raise Panic(f"the encoding of {description} {problem}. {remedy}")
+        raise Panic(f"the encoding of {description} {problem}. {TOO_MANY_REMEDY}")
     return data
 
 

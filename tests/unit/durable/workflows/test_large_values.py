@@ -17,7 +17,7 @@ from meshrt.durable.store.tables import SqlStore
 from meshrt.durable.workflows.admin import dashboard, details, integrity
 from meshrt.durable.workflows.rules import journal
 from meshrt.durable.workflows.rules.record import Record, Result, Start
-from meshrt.values import Ok, Panic
+from meshrt.values import List, Ok, Panic
 from tests.unit.durable.workflows.operating import addresses, in_trio
 from tests.unit.durable.workflows.program import (
     NOT_FOUND,
@@ -92,6 +92,8 @@ def test_errors_name_the_remedy() -> None:
         Panic, match=r"more than 1,048,576 elements\. Pack the elements into `Bytes`"
     ):
         journal.serialize_value([[0] * 1024] * (MAX_ELEMENTS // 1024), "the signal")
+    with pytest.raises(Panic, match=r"more than 1000000 items\. Pack the elements into `Bytes`"):
+        journal.serialize_value(List.adopt([0] * 1_000_001), "the signal")
 
 
 def test_store_with_a_lower_limit_refuses_a_value_or_blocks_its_run(
