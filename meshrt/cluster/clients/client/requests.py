@@ -181,7 +181,8 @@ class OpenRequests:
 
         The others wait here, because small requests could not pass them in the connection.
         """
-        numbers, total = [], 0
+        numbers: list[int] = []
+        total = 0
         for number, size in self._large.items():
             total += size
             if numbers and total > _LARGE_WINDOW:
