@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import socket
 import sys
 from pathlib import Path
@@ -258,7 +259,8 @@ def test_only_real_nodes_need_the_whole_environment_of_the_server(tmp_path: Path
     assert "= 2 failed, 2 passed =" in output, output
     assert "the secret is not set" in output and advice.IN_PROCESS in output
     assert "failed to start: there is no Python package `a_package_of_the_server`" in output
-    assert advice.ON_NODES in output and "Traceback" not in output
+    # The log record of the crash has an exception, but only with Mesh frames.
+    assert advice.ON_NODES in output and not re.search(r'File ".*\.py"', output)
 
 
 @pytest.mark.slow

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import builtins
 import re
+from functools import lru_cache
 from traceback import walk_tb
 from types import FunctionType, TracebackType
 from typing import Any, Final
@@ -47,11 +48,10 @@ def to_chain(error: BaseException | None) -> Chain:
 
 
 def from_chain(chain: Chain) -> BaseException:
-    """Return an exception whose new class has the name and the built-in base of the original."""
+    """Return an exception whose class has the name and the built-in base of the original."""
     first, *causes = chain
-    base = vars(builtins)[first["base"]]
-    names = {"__module__": first["module"], "__str__": lambda _error: first["message"]}
-    error: BaseException = base.__new__(type(first["name"], (base,), names), first["message"])
+    cls = _class_like(first["module"], first["name"], first["base"])
+    error = cls.__new__(cls, first["message"])
     error.__cause__ = from_chain(causes) if causes else None
     for module, function, file, line in reversed(first["frames"]):
         code = (lambda: (yield)).__code__.replace(co_filename=file, co_name=function)
@@ -59,3 +59,10 @@ def from_chain(chain: Chain) -> BaseException:
         frame = FunctionType(code, {"__name__": module})().gi_frame
         error.__traceback__ = TracebackType(error.__traceback__, frame, -1, line)
     return error
+
+
+# A class is a reference cycle, so a new one for each crash would leave garbage.
+@lru_cache(maxsize=256)
+def _class_like(module: str, name: str, base: str) -> type[BaseException]:
+    members = {"__module__": module, "__str__": BaseException.__str__}
+    return type(name, (vars(builtins)[base],), members)

@@ -159,9 +159,10 @@ def _chain(failure: BaseException) -> Chain:
     first, *causes = source.chain if isinstance(source, ExportedException) else to_chain(source)
     stack = reversed(_stack(failure)[:MAX_FRAMES])
     frames = [("", title(code, at), code.co_filename, line) for code, at, line in stack]
-    # A step that is itself a `@python` declaration has only a position.
-    frames = (frames or [("", "", *position_of(failure))]) + first["frames"]
-    return [first | {"frames": frames}, *causes]
+    if not frames and (position := position_of(failure))[1]:
+        # A step that is itself a `@python` declaration has only a position.
+        frames = [("", "<declaration>", *position)]
+    return [first | {"frames": frames + first["frames"]}, *causes]
 
 
 @preemptible_in_callback

@@ -107,6 +107,7 @@ log.write("error", "", '{"price":1.5}')
     assert done.stdout.splitlines() == [
         "mesh.app INFO 100% sold",
         "mesh.crash ERROR Mesh panic at <unknown>:0: no tea",
+        "meshrt.values.panic.Panic: no tea",
         "{'price': 1.5}",
     ]
     assert without_times(done.stderr) == "[info] before the host has a handler\n"

@@ -67,6 +67,8 @@ def test_unusual_exceptions_can_be_copied_and_formatted() -> None:
     ):
         copy = from_chain(to_chain(error))
         assert type(error).__name__ in "".join(format_exception(copy))
+        assert str(copy) == to_chain(error)[0]["message"]
+        assert type(copy) is type(from_chain(to_chain(error)))
 
 
 def test_record_without_a_handler_passes_a_logger(monkeypatch: pytest.MonkeyPatch) -> None:
