@@ -68,12 +68,13 @@ async def check_pages_of_states_have_the_rows_with_a_name_or_a_part(nodes: Nodes
 async def check_pages_have_the_selected_messages_requests_and_runs(nodes: Nodes) -> None:
     node = await nodes.join(1)
     value = entry(0, key=b"z")._replace(stream="uid/stream text")
+    result = entry(0, key=b"z")._replace(stream="0" * 32 + "/result")
     own = [message(b"own", due)._replace(handler="(own)") for due in (0, 1)]
     await node.apply(
         messages=[message(b"cast"), message(b"timer", 1), *own],
         requests=[request(b"expired"), request(b"valid")],
         states=[state(b"k"), state(b"z")],
-        journal=[entry(0), entry(0, key=b"z"), value],
+        journal=[entry(0), entry(0, key=b"z"), value, result],
         runs=[run_row(), run_row(b"z", "completed")],
     )
     await expire(node.store, b"expired")
@@ -88,3 +89,4 @@ async def check_pages_have_the_selected_messages_requests_and_runs(nodes: Nodes)
     found = [await _read(node, rows) for rows in row_pages.runs_except(["completed"])]
     expect(found, [[state(b"k")], [entry(0)]])
     expect(await _read(node, row_pages.stream_rows()), [value])
+    expect(await _read(node, row_pages.result_rows()), [result])
