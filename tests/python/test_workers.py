@@ -333,8 +333,9 @@ def test_fork_server_is_replaced(project: Project) -> None:
 def test_failed_setup_blocks_the_run_with_its_error(project: Project) -> None:
     manifest = '[package]\nname = "app"\nversion = "1.0.0"\n[python]\nsetup = "boot.start"\n'
     (project.root / "mesh.toml").write_text(manifest)
-    # Only its first call succeeds, which is that of the check at the start.
-    (project.root / "boot.py").write_text("def start():\n    open('started', 'x').close()")
+    # Only two calls succeed, which are those of the check at the start and of the node.
+    boot = "import os\ndef start():\n    os.mkdir('second' if os.path.exists('first') else 'first')"
+    (project.root / "boot.py").write_text(boot)
     [line] = project.run('show(start("plain", "pid"))')
     assert line.startswith("Blocked") and "boot.start" in line and "FileExistsError" in line
 

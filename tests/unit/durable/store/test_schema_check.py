@@ -327,7 +327,7 @@ def test_data_that_a_build_leaves_behind_is_staged_and_logged(site: Site, tmp_pa
         done = forking.meshc(["compat", "new.mpl"], tmp_path, dict(os.environ))
         return done.returncode, done.stdout
 
-    step = "charge(cents :: Int)", "charge(cents :: Float)", "charge(cents)", "charge(1.0)"
+    step = "Int) -> Plan = Free", "Int) -> Int = cents"
     no_shop = "@entity ", "", "_key :: String", ""
     site.start()
     assert compat(*step)[0] == compat(*no_shop)[0] == 0
