@@ -28,6 +28,9 @@ _pack: Final = msgpack.Packer().pack
 MAX_RETAINED_BYTES: Final = 16 << 20
 """The bytes of kept replies at which an entity is overloaded for the caller that awaits them."""
 
+MAX_CLIENT_BYTES: Final = 4 << 20
+"""The bytes of kept replies beyond which those of older clients are dropped."""
+
 MAX_CALLERS: Final = 50_000
 """The number of entries at which an entity is overloaded for the writes of further clients."""
 
@@ -121,7 +124,7 @@ class Replies:
             return b""
         self._prune(membership)
         sizes = [len(reply) for each in self.callers.values() for reply in each.replies.values()]
-        if sum(sizes) > MAX_RETAINED_BYTES:
+        if sum(sizes) > MAX_CLIENT_BYTES:
             self._drop_oldest_replies()
         data = _encode(self.callers)
         self._size = len(data)
@@ -132,7 +135,7 @@ class Replies:
         clients = [caller for key, caller in self.callers.items() if key < 0]
         size = 0
         for client in sorted(clients, key=attrgetter("age"))[::-1]:
-            if size >= MAX_RETAINED_BYTES:
+            if size >= MAX_CLIENT_BYTES:
                 client.replies = dict.fromkeys(client.replies, DROPPED)
             size += sum(map(len, client.replies.values()))
 

@@ -134,7 +134,7 @@ def test_attempt_cannot_wait_in_a_queue_until_its_entry_has_expired(
 def test_killed_clients_lose_their_replies_but_not_their_identity(
     cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(replies, "MAX_RETAINED_BYTES", 2500)
+    monkeypatch.setattr(replies, "MAX_CLIENT_BYTES", 2500)
     for client in range(CLIENT, CLIENT + 20):
         ask(node, "fill", origin=first(client=client))
         node.host.membership.age += 1
