@@ -23,6 +23,9 @@ import msgpack
 
 from meshrt.cluster.terms import codec as terms
 
+# The digest of a million elements takes seconds.
+__mesh_preemptible__ = True
+
 Entries = list[tuple[Any, Any]]
 
 HASH_SIZE: Final = 16

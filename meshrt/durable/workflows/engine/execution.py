@@ -316,6 +316,7 @@ class Execution:
         _, value = yield from self._perform(me, operation, action, *arguments)
         return value
 
+    @preemptible_passthrough
     def step(self, me: Process, step: Step, arguments: tuple[object, ...]) -> Later:
         """Return the result of a step. Raises `StepFailed`."""
         data = serialize(arguments, "the arguments of the step", _ANY_SIZE)
@@ -462,6 +463,7 @@ class Execution:
             self._replay.accepted.pop()
 
 
+@preemptible_in_callback
 def _digest(arguments: bytes, head: object = None) -> bytes:
     """Return the digest of an operation's arguments, as far as this build knows their fields.
 
@@ -481,6 +483,7 @@ def _operation(
     return Operation(kind, name, types, _digest(data))
 
 
+@preemptible_passthrough
 def _decode(data: bytes, description: str) -> Any:
     try:
         return decode_term(data)

@@ -66,6 +66,7 @@ from meshrt.process.observe.runtime_metrics import (
 from meshrt.system.redaction import abbreviate
 from meshrt.system.settings import WORKFLOW_RETENTION_MS
 from meshrt.system.tracing_switch import is_tracing
+from meshrt.values.preemption_marks import preemptible_passthrough
 
 if is_tracing():
     from meshrt.durable.workflows.monitoring import spans
@@ -84,6 +85,7 @@ _MAX_EARLY_ATTEMPTS: Final = 7
 _MAX_LISTING: Final = 500
 
 
+@preemptible_passthrough
 def check_values(workflow: Workflow, data: bytes, types: tuple[str, str] | None) -> None:
     """Raise `Incompatible` unless `data` is readable, and any `types` are those of `workflow`."""
     if types not in (None, (workflow.parameters, workflow.result_type)):
@@ -154,6 +156,7 @@ class _Turn:
         """The transitions of the run. Raises `Refusal` if it does not exist."""
         return Lifecycle(self.existing, self)
 
+    @preemptible_passthrough
     def check_value(self, data: bytes, types: tuple[str, str] | None = None) -> None:
         """Raise `Refusal` for a value that is too large for the store, or would block the run.
 
@@ -289,6 +292,7 @@ def _handles(cls: type[Q]) -> Callable[[Callable[[_Turn, Q], _Reply]], None]:
     """Return a decorator that registers the handler of the requests of this class."""
 
     def register(function: Callable[[_Turn, Q], _Reply]) -> None:
+        @preemptible_passthrough
         def handle(_me: object, state: Term, term: Term) -> tuple[Term, _Reply]:
             turn = _Turn(state)
             reply = function(turn, cls.from_term(term))
@@ -303,6 +307,7 @@ def _handles(cls: type[Q]) -> Callable[[Callable[[_Turn, Q], _Reply]], None]:
 
 
 @_handles(requests.StartRun)
+@preemptible_passthrough
 def _start(turn: _Turn, request: requests.StartRun) -> None:
     trace = ""
     if turn.record is None:
@@ -314,6 +319,7 @@ def _start(turn: _Turn, request: requests.StartRun) -> None:
 
 
 @_handles(requests.SignalRun)
+@preemptible_passthrough
 def _signal(turn: _Turn, request: requests.SignalRun) -> str | None:
     turn.check_value(request.data)
     turn.rules.signal(request.name, request.data)

@@ -75,6 +75,7 @@ from meshrt.durable.workflows.rules.record import (
 )
 from meshrt.durable.workflows.rules.slots import MAX_RUN_CRASHES, is_culprit, lane_of
 from meshrt.durable.workflows.rules.streams import StreamWriter
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 NOT_FOUND: Final = "the run does not exist"
 """The reason why a request to an unknown run is refused."""
@@ -187,6 +188,7 @@ class Context(Protocol):
         """Delete the record and its rows."""
 
 
+@preemptible_in_callback
 def start(
     context: Context, stored: Record | None, request: requests.StartRun, trace: str
 ) -> Record:

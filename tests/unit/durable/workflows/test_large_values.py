@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import json
 import random
+import sys
 from functools import partial
+from types import FrameType
 from typing import Any
 
 import pytest
 
+from meshrt.cluster.terms.digest import hash_value
 from meshrt.cluster.terms.size import MAX_ELEMENTS, MAX_VALUE_BYTES
 from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.entities.interface.verification import StoredEntity
@@ -17,6 +20,7 @@ from meshrt.durable.store.tables import SqlStore
 from meshrt.durable.workflows.admin import dashboard, details, integrity
 from meshrt.durable.workflows.rules import journal
 from meshrt.durable.workflows.rules.record import Record, Result, Start
+from meshrt.process.scheduling.preemption import is_safepoint
 from meshrt.values import List, Ok, Panic
 from tests.unit.durable.workflows.operating import addresses, in_trio
 from tests.unit.durable.workflows.program import (
@@ -83,6 +87,22 @@ def test_large_values_are_written_once(program: Program, monkeypatch: pytest.Mon
 def test_small_result_needs_no_row(program: Program) -> None:
     assert program.run(partial(bytes, 16_000)).result == Ok(bytes(16_000))
     assert not program.sql(f"SELECT 1 {RESULT_ROWS}")
+
+
+def test_other_processes_can_run_during_the_digest_of_a_large_start(program: Program) -> None:
+    safepoints = []
+
+    def examine(frame: FrameType, event: str, _argument: object) -> None:
+        if event == "call" and frame.f_code is hash_value.__code__:
+            safepoints.append(is_safepoint(frame))
+
+    workflow = program.workflow(len)
+    sys.setprofile(examine)
+    try:
+        program.start(workflow, "a", LARGE)
+    finally:
+        sys.setprofile(None)
+    assert safepoints and all(safepoints)
 
 
 def test_errors_name_the_remedy() -> None:
