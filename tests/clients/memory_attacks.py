@@ -101,9 +101,17 @@ def _run(number: int, operation: str, name: str, run: int, *fields: object) -> C
     return replace(message, timeout_ms=60_000)
 
 
-def _entity(number: int, handler: str, types: str, value: bytes, *, casts: bool = False) -> Any:
+def _entity(
+    number: int,
+    handler: str,
+    types: str,
+    value: bytes,
+    *,
+    casts: bool = False,
+    id_: bytes | None = None,
+) -> Any:
     key, delay = encode_key(str(number % 500)), 0 if casts else None
-    fields = "Main.Shelf", key, handler, types, b"\x91" + value, None, delay
+    fields = "Main.Shelf", key, handler, types, b"\x91" + value, id_, delay
     return request(number, "entity.call", *fields)
 
 
@@ -164,6 +172,9 @@ ATTACKS: Final = {
         *(20, 500, _LISTENERS, False),
     ),
     "entity-lists": Attack(lambda n: _entity(n, "count", f"{_ROWS} -> Int", _rows()), 20, 20),
+    "entity-ids": Attack(
+        lambda n: _entity(n, "count", f"{_ROWS} -> Int", _rows(), id_=b"%d" % n), 20, 20
+    ),
     "entity-texts": Attack(lambda n: _entity(n, "keep", "(String) -> Int", _text(10**6)), 20, 50),
     "entity-cancelled": Attack(
         lambda n: _entity(n % 4, "keep", "(String) -> Int", _text(10**6)), 20, 50, cancels=True
