@@ -39,9 +39,10 @@ def test_rolling_restart_is_quiet_and_a_kill_is_not(formation: str, tmp_path: Pa
         nodes = [Program(PROGRAM, MESH_NODE_NAME=name, **settings) for name in names]
         for node in nodes:
             await_rounds(node, 2, 2)
+        # The third node calls `exit`, which interrupts the requests of its clients.
         clients = [
             Program(PROGRAM, MESH_CONNECT=target, **common)
-            for target in (addresses[0], ",".join(addresses))
+            for target in (addresses[0], ",".join(addresses[:2]))
         ]
         for client in clients:
             await_rounds(client, 0, 2)
