@@ -16,7 +16,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from tests.support.certificates import TestAuthority
@@ -104,8 +104,11 @@ class Server:
 
     def crash(self) -> None:
         """Stop the server without a checkpoint, as `pg_ctl stop -m immediate` does."""
-        self.process.send_signal(signal.SIGQUIT)
-        self.process.wait()
+        # A background job inherits an ignored SIGQUIT, until the server has installed its handler.
+        while self.process.poll() is None:
+            self.process.send_signal(signal.SIGQUIT)
+            with suppress(subprocess.TimeoutExpired):
+                self.process.wait(1)
 
     def __enter__(self) -> Server:
         self.start()
