@@ -27,5 +27,5 @@ def test_table_shows_medians_beside_the_goals_of_the_store() -> None:
         {baseline: Result(1000, 1), task: Result(2000, 60)},
     ]
     *_, row = entities.table("postgres", rounds)
-    assert row[:5] == ["64 callers, 1,000 entities", "1,015", "505", "2.50", "2.5"]
+    assert row[:5] == ["64 callers, 1,000 entities", "1,015", "505", "2.50", "1.8"]
     assert (baseline.callers, baseline.keys) == (task.callers, task.keys)

@@ -74,8 +74,8 @@ class Task:
 TASKS = (
     Task("store alone, 1 row per commit", "store", 1000, 1),
     Task("store alone, 256 rows per commit", "store", 1000, 256),
-    Task("1 caller, 1,000 entities", "local", 1000, 1, goal=0.7),
-    Task("64 callers, 1,000 entities", "local", 1000, 64, goal=2.5),
+    Task("1 caller, 1,000 entities", "local", 1000, 1, goal=0.6),
+    Task("64 callers, 1,000 entities", "local", 1000, 64, goal=1.8),
     Task("256 callers, 1,000 entities", "local", 1000, 256),
     Task("256 callers, 1,000 entities on another node", "remote", 1000, 256),
     Task("256 callers, 1 entity", "local", 1, 256),
