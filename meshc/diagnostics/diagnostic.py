@@ -37,7 +37,6 @@ class Diagnostic:
         labels: The secondary spans.
         notes: Lines of additional information.
         helps: Lines that suggest a correction.
-        fix: The `fix` member of the JSON output. Defaults to the first of `helps`.
         fixes: Edits that a tool can apply automatically.
     """
 
@@ -50,7 +49,6 @@ class Diagnostic:
     notes: list[str] = field(default_factory=list)
     helps: list[str] = field(default_factory=list)
     severity: Literal["error", "warning", "hint"] = "error"
-    fix: str | None = None
     fixes: list[Fix] = field(default_factory=list)
 
 

@@ -17,7 +17,7 @@ def render_json(diagnostic: Diagnostic) -> str:
 
     `start` and `end` are UTF-8 byte offsets, and `end` is exclusive. Lines and columns are 1-based,
     and columns count characters. The primary span comes first. A span in another file has a `file`
-    member. `fix` defaults to the first help line.
+    member. `fix` is the first help line.
     """
     d = diagnostic
     spans = [_span(d.source, d.span, d.label)]
@@ -27,7 +27,6 @@ def render_json(diagnostic: Diagnostic) -> str:
         if source is not d.source:
             span["file"] = source.path
         spans.append(span)
-    fix = d.fix if d.fix is not None or not d.helps else d.helps[0]
     line = json.dumps(
         {
             "code": d.code,
@@ -35,7 +34,7 @@ def render_json(diagnostic: Diagnostic) -> str:
             "message": hide_url_credentials(d.message),
             "file": d.source.path,
             "spans": spans,
-            "fix": fix and hide_url_credentials(fix),
+            "fix": hide_url_credentials(d.helps[0]) if d.helps else None,
             "notes": [hide_url_credentials(note) for note in d.notes],
         },
         ensure_ascii=False,

@@ -49,7 +49,6 @@ class SyntaxErrors:
                 labels,
                 [note] if note else [],
                 [help] if help else [],
-                fix=help,
             )
         )
 

@@ -171,7 +171,6 @@ def _report_missing(cx: Context, span: Span, of: str, missing: list[str], arms: 
         span,
         label=f"missing: {listing}",
         helps=[advice],
-        fix=advice,
         fixes=[] if arms is None else [arms],
         warning=arms is None,
     )
@@ -179,26 +178,22 @@ def _report_missing(cx: Context, span: Span, of: str, missing: list[str], arms: 
 
 def _report_unchecked(cx: Context, span: Span, of: str, branch_kind: str) -> None:
     """Warn that a match is too complex for the exhaustiveness check."""
-    advice = f"add a final `_` {branch_kind} to cover the remaining values"
     cx.error(
         "E0012",
         f"match on {of} is too complex to check for exhaustiveness",
         span,
         label=f"a value that matches no {branch_kind} would cause a panic",
-        helps=[advice],
-        fix=advice,
+        helps=[f"add a final `_` {branch_kind} to cover the remaining values"],
         warning=True,
     )
 
 
 def _report_redundant(cx: Context, span: Span, at: int) -> None:
-    advice = "remove this arm, or move it up"
     cx.error(
         "W0001",
         f"redundant match arm (arm {at + 1})",
         span,
         label="earlier arms already cover this pattern",
-        helps=[advice],
-        fix=advice,
+        helps=["remove this arm, or move it up"],
         warning=True,
     )

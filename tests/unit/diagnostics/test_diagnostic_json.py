@@ -31,8 +31,7 @@ def test_all_fields_are_serialized() -> None:
         "argument 2",
         [Label(Span(12, 16), "area")],
         ["a note\nof two lines"],
-        ["a help"],
-        fix="to_int()",
+        ["to_int()", "another help"],
     )
     assert as_json(report) == {
         "code": "E0001",

@@ -192,4 +192,4 @@ def test_handler_that_casts_is_brief_and_callers_are_not_portable(check: Check) 
 )
 def test_misplaced_decorator_is_a_syntax_error(text: str, expected: str) -> None:
     (found,) = parse(Source("main.mpl", text))[1]
-    assert expected in " ".join([found.message, *found.helps, found.fix or ""])
+    assert expected in " ".join([found.message, *found.helps])
