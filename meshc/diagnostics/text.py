@@ -116,26 +116,20 @@ class _Report:
         parse_error = d.code.startswith("P")
         primary_style = _PLAIN if parse_error else self.colour
         other = _BLUE if d.severity == "error" else _YELLOW
-        groups: list[tuple[Source, list[_Label]]] = []
+        groups: dict[Source, list[_Label]] = {}
         if d.label or not d.labels:
-            groups.append((d.source, [_place(d.source, d.span, d.label, primary_style)]))
+            groups[d.source] = [_place(d.source, d.span, d.label, primary_style)]
             styles = [other] * len(d.labels)
         else:
             # The primary span has no text, so the first secondary label takes its style.
             styles = [primary_style] + [other] * (len(d.labels) - 1)
         for label, style in zip(d.labels, styles, strict=True):
             source = label.source or d.source
-            placed = _place(source, label.span, label.text, style)
-            for group_source, labels in groups:
-                if group_source is source:
-                    labels.append(placed)
-                    break
-            else:
-                groups.append((source, [placed]))
-        for _, labels in groups:
+            groups.setdefault(source, []).append(_place(source, label.span, label.text, style))
+        for labels in groups.values():
             labels.sort(key=lambda label: (label.first, label.start, label.last))
             _separate(labels)
-        return groups
+        return list(groups.items())
 
     # ------------------------------------------------------------ rows
 
