@@ -433,12 +433,10 @@ def suspends(f: Lowerer, ref: Ref | PartialRef) -> bool:
     effects = f.module.effects
     if isinstance(ref, PartialRef):
         return suspends(f, ref.function)
-    if isinstance(ref, FunctionRef):
-        return effects.function_suspends(ref)
+    if isinstance(ref, FunctionRef | ClientRef):
+        return ref.unit in effects.suspending
     if isinstance(ref, ActorRef):
         return effects.actor_suspends(ref)
-    if isinstance(ref, ClientRef):
-        return effects.client_suspends(ref)
     if isinstance(ref, SupervisorRef):
         return True
     if isinstance(ref, LibraryRef):
