@@ -121,8 +121,7 @@ def _identify(cx: Context, impl: ImplInfo, target: TCon) -> None:
     while impl.title in titles:
         number += 1
         impl.title = f"{qualified}_{number}"
-    info = cx.world.type_of(target)
-    if isinstance(info, SumInfo) and info.python is not None:
+    if (info := cx.world.sum(target)) is not None and info.python is not None:
         impl.python_class = info.python.text.strip()
     impl.class_name = cx.world.class_name(impl.head)
 

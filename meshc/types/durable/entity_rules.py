@@ -19,7 +19,7 @@ from meshc.types.declarations.reachable_code import Modules, Use, is_ordinary, u
 from meshc.types.durable.determinism.effects import is_unrepeatable
 from meshc.types.durable.views import check_index_placement
 from meshc.types.environment.declarations import ServiceInfo
-from meshc.types.environment.refs import ClientRef, LibraryRef, Ref, SupervisorRef
+from meshc.types.environment.refs import ClientRef, LibraryRef, Ref, SupervisorRef, library_name
 
 _TURN_FUNCTIONS = ("Entity.delete", "Entity.cancel")
 _EFFECTS = {
@@ -256,10 +256,7 @@ def _check_changes_in_steps(cx: Context, modules: Modules) -> None:
 
 def _check_request_of_step(cx: Context, step: str, use: Use, modules: Modules) -> None:
     ref, change = use.ref, None
-    if isinstance(ref, LibraryRef) and ref.function.name in (
-        "Workflow.signal",
-        "Workflow.try_signal",
-    ):
+    if library_name(ref) in ("Workflow.signal", "Workflow.try_signal"):
         kind, effect = "call", "sends a signal"
     elif (handler := _entity_handler(cx, ref)) is not None:
         assert isinstance(ref, ClientRef)

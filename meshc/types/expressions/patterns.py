@@ -327,8 +327,7 @@ def _check_or(
 ) -> Binding:
     first: Binding | None = None
     for alternative, expected in alternatives:
-        bound: Binding = {}
-        _check(cx, alternative, expected, bound, origin)
+        bound = pattern_bindings(cx, alternative, expected, origin)
         if first is None:
             first = bound
             continue

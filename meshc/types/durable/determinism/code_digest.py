@@ -250,8 +250,7 @@ class Writer:
     def _member(self, owner: Type | None, name: str) -> str:
         """Identify a field of a value whose type may be generic."""
         owner = None if owner is None else prune(owner)
-        info = self._world.type_of(owner) if isinstance(owner, TCon) else None
-        if isinstance(info, StructInfo):
+        if (info := self._world.struct(owner)) is not None:
             return self._field(info, name)
         if isinstance(owner, TCon):
             return name

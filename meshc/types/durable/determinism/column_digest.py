@@ -23,7 +23,7 @@ from meshc.types.environment.declarations import EntityInfo, StructInfo
 from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import LocalRef
 from meshc.types.terms.print import show_stored
-from meshc.types.terms.term import TCon, TFun, Type, free_variables, prune
+from meshc.types.terms.term import TCon, TFun, Type, free_variables
 from meshc.types.typed import TypedModule
 
 _DIGITS: Final = 24
@@ -68,7 +68,7 @@ class _SliceWriter(Writer):
         super().__init__(world, modules)
         self._row = row
         self._live = live
-        self._sliced = [row, *filter(None, [self._struct(entity.state)])]
+        self._sliced = [row, *filter(None, [self._world.struct(entity.state)])]
         self._read: set[tuple[StructInfo, str]] = set()
         self._statements: dict[tree.Block, list[tree.Node]] = {}
         stored = [entity.state, *(upgrade.old for upgrade in entity.upgrades)]
@@ -94,11 +94,6 @@ class _SliceWriter(Writer):
             if info in whole or name in self._generic_fields
         }
 
-    def _struct(self, type_: Type | None) -> StructInfo | None:
-        type_ = None if type_ is None else prune(type_)
-        info = self._world.type_of(type_) if isinstance(type_, TCon) else None
-        return info if isinstance(info, StructInfo) else None
-
     def _stored_text(self, text: str) -> str:
         # The struct of the row only names the relation, unless the store has values of it.
         if self._is_row_stored:
@@ -106,7 +101,7 @@ class _SliceWriter(Writer):
         return re.sub(rf"(?<![\w.]){re.escape(self._row.stored_name)}(?![\w.])", _ROW, text)
 
     def _member(self, owner: Type | None, name: str) -> str:
-        if (info := self._struct(owner)) is not None and info in self._sliced:
+        if (info := self._world.struct(owner)) is not None and info in self._sliced:
             self._read.add((info, name))
         return super()._member(owner, name)
 
@@ -127,7 +122,7 @@ class _SliceWriter(Writer):
         return ordered + sorted(rest, key=lambda init: init.name)
 
     def _is_live(self, owner: Type | None, name: str) -> bool:
-        info = self._struct(owner)
+        info = self._world.struct(owner)
         return info not in self._sliced or (info, name) in self._live
 
     def _children(self, module: TypedModule, node: tree.Node) -> list[tree.Node]:
