@@ -234,9 +234,6 @@ class Traits:
         """Return all impls of a trait."""
         return self._of_trait.get(key, [])
 
-    def has_impls(self, key: str) -> bool:
-        return key in self._of_trait
-
     def has_rival(self, impl: ImplInfo) -> bool:
         """Return whether another impl of the same trait is for the same run-time class."""
         return any(i is not impl for i in self._of_class.get((impl.trait.key, impl.class_name), ()))

@@ -17,7 +17,6 @@ from meshc.types.environment.declarations import ClusteredRoute
 from meshc.types.environment.functions import Functions
 from meshc.types.environment.refs import library_name
 from meshc.types.environment.scopes import Env
-from meshc.types.expressions.remote import names_library_function
 from meshc.types.resolution.arguments import Argument, check_argument
 from meshc.types.resolution.function_mailboxes import process_mailbox, process_message, with_mailbox
 from meshc.types.resolution.names import definition_named
@@ -31,11 +30,6 @@ _DEFAULT_REPLICAS = 2
 _ROUTES = frozenset(
     f"HTTP.{name}" for name in ("route", "on_get", "on_post", "on_put", "on_delete")
 )
-
-
-def is_clustered_route(cx: Context, env: Env, callee: tree.Expr) -> bool:
-    """Return whether `callee` refers to `HTTP.clustered`."""
-    return names_library_function(cx, env, callee) == CLUSTERED
 
 
 def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:

@@ -24,13 +24,7 @@ from meshc.types.constraints.late_checks import copy_of
 from meshc.types.constraints.signatures import SignatureBound
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.stdlib_signatures import trait_method
-from meshc.types.constraints.traits import (
-    TraitBound,
-    has_builtin_impl,
-    has_implementation,
-    trait_bound,
-    trait_bounds,
-)
+from meshc.types.constraints.traits import TraitBound, has_implementation, trait_bound, trait_bounds
 from meshc.types.constraints.value_restriction import mark_stateful
 from meshc.types.dictionaries.passing import use_generic
 from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
@@ -52,6 +46,7 @@ from meshc.types.terms.term import (
     prune,
     substitute,
 )
+from meshrt.library.types import LIBRARY_TYPES
 
 
 def impls_with_method(cx: Context, type_: Type, name: str) -> list[ImplInfo]:
@@ -84,11 +79,7 @@ def is_ambiguous(
     trait = trait_method(name)
     if trait is not None and isinstance(receiver_type, TCon):
         derives = cx.world.derives(receiver_type)
-        if (
-            trait[0] in derives
-            if derives is not None
-            else has_builtin_impl(receiver_type, trait[0])
-        ):
+        if trait[0] in (LIBRARY_TYPES[receiver_type.name].fixed if derives is None else derives):
             keys.add(trait[0])
     if len(keys) < 2:
         return False

@@ -205,7 +205,7 @@ class PossibleCode:
 
         None means values of any type.
         """
-        if any(map(self._world.traits.has_impls, _RELATED.get(trait, ()))):
+        if any(map(self._world.traits.impls_of, _RELATED.get(trait, ()))):
             types = [None] if operands is None else map(use.module.types.get, operands)
             self._call_for_types(use, trait, list(types))
 
