@@ -2,19 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.source import Span
+from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
-from meshc.types.declarations.reachable_code import Modules, Step, Use
+from meshc.types.declarations.reachable_code import Modules, Step, Use, definitions_of
 from meshc.types.durable.determinism.effects import Effect, class_of, effect_of
 from meshc.types.durable.determinism.outline import version_of
 from meshc.types.durable.determinism.placement import report_misplaced
 from meshc.types.durable.determinism.possible_code import PossibleCode, initializers, is_checked
 from meshc.types.durable.determinism.top_level_values import startup_effects
 from meshc.types.environment.refs import GlobalRef, library_name
-from meshc.types.typed import Function, TypedModule
 from meshrt.library.determinism import Determinism
 
 
@@ -23,35 +23,30 @@ def check_determinism(cx: Context, modules: Modules) -> None:
 
     This also sets `may_compensate` and the `version` of each workflow.
     """
-    for workflow in _workflows(cx.typed):
+    for workflow in cx.typed.workflows:
+        clauses = definitions_of(cx.typed, workflow.ref)
         # A helper can have many effects, and moving its call into a step corrects all of them.
         reported: set[Span] = set()
-        for use, effect in _violations(cx, modules, workflow):
+        for use, effect in _violations(cx, modules, clauses):
             labels = use.labels(_label(effect))
             if labels[0].span not in reported:
                 reported.add(labels[0].span)
-                _report(cx, workflow, use, effect, labels)
-        for declared in cx.typed.workflows:
-            if declared.definition is workflow.clauses[0]:
-                code = PossibleCode(cx.world, modules).add_clauses(workflow.clauses, cx.typed)
-                declared.may_compensate = any(
-                    library_name(use.ref).partition("/")[0] == "Workflow.on_failure" for use in code
-                )
-                if not reported:
-                    declared.version = version_of(cx.world, modules, declared.ref).to_json()
-
-
-def _workflows(module: TypedModule) -> list[Function]:
-    return [function for function in module.functions if function.clauses[0].kind == "workflow"]
+                _report(cx, workflow.ref.name, use, effect, labels)
+        code = PossibleCode(cx.world, modules).add_clauses(clauses, cx.typed)
+        workflow.may_compensate = any(
+            library_name(use.ref).partition("/")[0] == "Workflow.on_failure" for use in code
+        )
+        if not reported:
+            workflow.version = version_of(cx.world, modules, workflow.ref).to_json()
 
 
 def _violations(
-    cx: Context, modules: Modules, workflow: Function
+    cx: Context, modules: Modules, clauses: Sequence[tree.FunctionDef]
 ) -> Iterator[tuple[Use, Effect | None]]:
     """Yield each use that the body must not make. The effect is None if only a step may make it."""
     search = PossibleCode(cx.world, modules)
     values: set[GlobalRef] = set()
-    for use in search.add_clauses(workflow.clauses, cx.typed):
+    for use in search.add_clauses(clauses, cx.typed):
         ref = use.ref
         effect = effect_of(cx.world, use)
         if effect is not None:
@@ -79,17 +74,15 @@ def _label(effect: Effect | None) -> str:
     return "this needs a step" if effect is None else f"this {effect.action}"
 
 
-def _report(
-    cx: Context, workflow: Function, use: Use, effect: Effect | None, labels: list[Label]
-) -> None:
+def _report(cx: Context, name: str, use: Use, effect: Effect | None, labels: list[Label]) -> None:
     if effect is None:
-        report_misplaced(cx, f"workflow `{workflow.name}`", use, labels)
+        report_misplaced(cx, f"workflow `{name}`", use, labels)
         return
     cx.error_along(
         "E0082",
-        f"workflow `{workflow.name}` is not deterministic: `{effect.name}` {effect.action}",
+        f"workflow `{name}` is not deterministic: `{effect.name}` {effect.action}",
         labels,
-        notes=chain_notes(workflow.name, use, effect),
+        notes=chain_notes(name, use, effect),
         helps=[effect.advice],
     )
 
