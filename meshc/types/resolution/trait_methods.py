@@ -125,7 +125,7 @@ def method_by_class(
     Return None if there is only one candidate, or if one of them is static.
     """
     user_traits = [trait for trait in traits if trait.module is not None]
-    if len(user_traits) < len(traits) and not user_traits and not has_rivals(cx, name, arity):
+    if traits and not user_traits and not has_rivals(cx, name, arity):
         return None
     if any(not trait.methods[name].has_self for trait in user_traits):
         return None

@@ -120,7 +120,7 @@ def _import_or_qualifier_help(name: str) -> list[str]:
     """Return help for a missing import or a missing module qualifier."""
     if name[:1].isupper():
         return [f"if `{name}` is a module of this project, import it: `import {name}`"]
-    owners = [owner for owner in library_modules() if owner and name in library_module(owner)]
+    owners = [owner for owner in library_modules() if name in library_module(owner)]
     if owners:
         return ["write " + " or ".join(f"`{owner}.{name}(…)`" for owner in owners[:3])]
     return []
