@@ -28,7 +28,7 @@ def item_type(cx: Context, type_: Type, span: Span, *, by_class: bool = False) -
 
     The items of a map are key-value pairs. A type that cannot use its impl is reported at `span`.
     """
-    if isinstance(type_, TCon) and fits_anything(type_):
+    if fits_anything(type_):
         return ERROR
     impls = [impl for trait in ITERATION if (impl := impl_with(cx, trait, type_, ()))]
     for impl in impls:

@@ -70,7 +70,7 @@ class JsonOrText(Obligation):
                 # The other bounds were checked against a plain String.
                 if any(getattr(b, "trait", None) == "ToJson" for b in self.variable.bounds or ()):
                     report_encoded_mix(cx, self.variable.ref, span, None)
-        elif type_ != JSON and not (isinstance(type_, TCon) and fits_anything(type_)):
+        elif type_ != JSON and not fits_anything(type_):
             cx.mismatch(Failure("mismatch", JSON, type_), JSON, type_, span, labels=self.labels())
 
 

@@ -66,7 +66,7 @@ def _decide(cx: Context, type_: Type, span: Span) -> None:
     elif isinstance(pruned, TCon) and pruned.built_in == "Map":
         cx.unify(pruned.args[0], STRING, span)
         _decide(cx, pruned.args[1], span)
-    elif pruned not in (STRING, ANY) and not (isinstance(pruned, TCon) and fits_anything(pruned)):
+    elif pruned not in (STRING, ANY) and not fits_anything(pruned):
         cx.error(
             "E0001",
             f"expected String, Map or List, found {show(pruned)}",

@@ -66,7 +66,7 @@ class ComponentBound(Obligation):
         if isinstance(type_, TTuple):
             if self.component is not None:
                 self._settle_as(cx, type_, self.component, at)
-        elif isinstance(type_, TCon) and fits_anything(type_):
+        elif fits_anything(type_):
             self._fail(cx, at)
         elif isinstance(type_, TCon) and type_.built_in == "Tuple":
             cx.add_constraint(type_.args[0], self, at)

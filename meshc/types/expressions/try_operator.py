@@ -83,7 +83,7 @@ def _operand(cx: Context, node: tree.Try, operand: Type, kind: _Kind) -> TCon | 
     if isinstance(pruned, TVar):
         pruned = _wrap(cx, kind, cx.fresh())
         cx.unify(operand, pruned, node.operand.span)
-    if isinstance(pruned, TCon) and fits_anything(pruned):
+    if fits_anything(pruned):
         return None
     if _kind_of(pruned) is None or not isinstance(pruned, TCon) or not pruned.args:
         notes = hiding_notes(pruned, "Option", "Result")
@@ -116,7 +116,7 @@ def _mark(node: tree.Try) -> Span:
 def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon) -> None:
     """Check that the function's result type accepts the `Err` or `None` that `?` propagates."""
     result = prune(frame.result)
-    if isinstance(result, TCon) and fits_anything(result):
+    if fits_anything(result):
         return
     labels = result_origin(frame)
     if not labels and frame.ends:
@@ -265,7 +265,7 @@ def _ends_as(cx: Context, frame: Frame, end: ExitPoint, kind: _Kind) -> bool:
     if is_unit(cx, end) or unused:
         cx.typed.endings[end.node] = SUCCESS[kind]
         return cx.unify(frame.result, _wrap(cx, kind, UNIT), end.span) is None
-    if isinstance(actual, TVar) or (isinstance(actual, TCon) and fits_anything(actual)):
+    if isinstance(actual, TVar) or fits_anything(actual):
         actual = _wrap(cx, kind, cx.fresh())
     if _kind_of(actual) != kind:
         return False

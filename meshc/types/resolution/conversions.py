@@ -57,7 +57,7 @@ def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
     def resume(resolved: Type) -> None:
         converter = conversion(cx, callee, receiver, resolved, trait)
         if converter is None:
-            if not (isinstance(resolved, TCon) and fits_anything(resolved)):
+            if not fits_anything(resolved):
                 _report_none(cx, span, receiver, resolved, trait)
             return
         ref, type_ = converter

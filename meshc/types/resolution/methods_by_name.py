@@ -33,7 +33,6 @@ from meshc.types.resolution.trait_methods import (
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     ERROR,
-    TCon,
     TFun,
     TVar,
     Type,
@@ -153,7 +152,7 @@ class _Use:
         impls = [i for i in impls_with_method(cx, subject_type, node.name) if i.trait.key in keys]
         arity = len(self.type.params)
         candidates = [(i, o) for i in impls if (o := i.method(node.name, arity)) is not None]
-        if isinstance(subject_type, TCon) and fits_anything(subject_type):
+        if fits_anything(subject_type):
             self._fit(ERROR)
         elif len({impl.trait.key for impl in impls}) > 1:
             is_ambiguous(cx, node, subject_type, impls)

@@ -65,7 +65,7 @@ def call_on(
 ) -> Type:
     """Check a method call on a receiver of known type, and return the result type."""
     name = callee.name
-    if isinstance(receiver_type, TCon) and fits_anything(receiver_type):
+    if fits_anything(receiver_type):
         infer_all(cx, env, arguments)
         return ERROR
     field = field_type(cx, receiver_type, name)

@@ -254,9 +254,9 @@ SHARED_ENCODINGS = ("Json", "DateTime")
 """The types that share a class with String or Int, but have another encoding in JSON."""
 
 
-def fits_anything(con: TCon) -> bool:
-    """Return whether `con` unifies with every type, and satisfies every bound."""
-    return con.built_in in ANYTHING and con is not UNINHABITED
+def fits_anything(type_: Type) -> bool:
+    """Return whether a pruned type unifies with every type, and satisfies every bound."""
+    return type_.__class__ is TCon and type_.built_in in ANYTHING and type_ is not UNINHABITED
 
 
 def list_of(item: Type) -> TCon:
