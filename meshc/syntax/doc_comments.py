@@ -22,7 +22,7 @@ def _comment_lines(gap: str) -> list[str]:
             break
         pieces.append(gap[pos:mark])
         if gap.startswith("#=", mark):
-            pos = block_comment_end(gap, mark)
+            pos = block_comment_end(gap, mark) or len(gap)
         else:
             end = _LINE_END.search(gap, mark)
             pos = end.start() if end else len(gap)
@@ -30,13 +30,13 @@ def _comment_lines(gap: str) -> list[str]:
     return [line.strip(" \t") for line in _LINE_END.split("".join(pieces))]
 
 
-def block_comment_end(gap: str, mark: int) -> int:
-    """Return the offset after the block comment that starts at `mark`. Block comments nest."""
+def block_comment_end(gap: str, mark: int) -> int | None:
+    """Return the offset after the block comment at `mark`, or None if it is open. Comments nest."""
     depth, pos = 1, mark + 2
     while depth:
         m = _BLOCK_EDGE.search(gap, pos)
         if m is None:
-            return len(gap)
+            return None
         depth += 1 if m.group() == "#=" else -1
         pos = m.end()
     return pos

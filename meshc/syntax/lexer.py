@@ -15,6 +15,7 @@ import re
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
+from meshc.syntax.doc_comments import block_comment_end
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.literals import ESCAPE, LiteralError, unicode_value
 from meshc.syntax.token_kinds import CODE, FIELDS, KEYWORDS, NAMES_AFTER_DOT, OPERATORS
@@ -64,7 +65,6 @@ _MASTER = re.compile(
 )
 _TEXT = {'"': re.compile(_PLAIN, re.DOTALL | re.VERBOSE)}
 _TEXT['"""'] = re.compile(_HEREDOC, re.DOTALL | re.VERBOSE)
-_COMMENT_EDGE = re.compile(r"#=|=#")
 _WORD = re.compile(r"\w+")
 _CALL_FOLLOWS = re.compile(r"[ \t]*\(")
 _TYPE_FOLLOWS = re.compile(r"[ \t]*::")
@@ -213,7 +213,7 @@ class _Scanner:
                 self.check_regex_flags(start, pos)
                 add_kind(_REGEX)
             elif group == 10:
-                pos = self.block_comment(m.start(10), pos)
+                pos = self.block_comment(m.start(10))
                 continue
             elif group == 11:
                 continue
@@ -221,9 +221,7 @@ class _Scanner:
                 pos = self.unclosed_string(modes[0].string_index)
                 continue
             else:
-                add_kind(_EOF)
-                add_start(pos)
-                add_end(pos)
+                self.add(_EOF, pos, pos)
                 return
             add_start(start)
             add_end(pos)
@@ -373,23 +371,18 @@ class _Scanner:
         m = _LINE_END.search(self.text, offset)
         return m.start() if m is not None else len(self.text)
 
-    def block_comment(self, start: int, pos: int) -> int:
-        depth = 1
-        while depth:
-            m = _COMMENT_EDGE.search(self.text, pos)
-            if m is None:
-                self.problems.report(
-                    "unterminated block comment",
-                    start,
-                    start + 2,
-                    label="this comment is never closed",
-                    help="`#=` opens a block comment that ends with `=#`; "
-                    "begin a ruler with `# ==` instead",
-                )
-                return self.line_end(start)
-            depth += 1 if m.group() == "#=" else -1
-            pos = m.end()
-        return pos
+    def block_comment(self, start: int) -> int:
+        if (end := block_comment_end(self.text, start)) is not None:
+            return end
+        self.problems.report(
+            "unterminated block comment",
+            start,
+            start + 2,
+            label="this comment is never closed",
+            help="`#=` opens a block comment that ends with `=#`; "
+            "begin a ruler with `# ==` instead",
+        )
+        return self.line_end(start)
 
     def check_slot(self, start: int, end: int) -> None:
         digits = self.text[start + 1 : end - 1]

@@ -314,11 +314,6 @@ def _actor_call(cx: TreeBuilder, n: Node) -> Expr:
     return Spawn(cx.span(n), args[0], args[1:])
 
 
-@rule("field")
-def _field(cx: TreeBuilder, n: Node) -> FieldInit:
-    return FieldInit(cx.span(n), cx.word(n.start), cx.token_span(n.start), cx.walk(n.children[2]))
-
-
 @rule("shorthand")
 def _shorthand(cx: TreeBuilder, n: Node) -> FieldInit:
     name, span = cx.word(n.start), cx.token_span(n.start)
@@ -403,8 +398,8 @@ def _json(cx: TreeBuilder, n: Node) -> Expr:
     return Json(cx.span(n), tuple(cx.optional_spread(n.children[1].children[1])))
 
 
-@rule("json_field")
-def _json_field(cx: TreeBuilder, n: Node) -> FieldInit:
+@rule("field", "json_field")
+def _field(cx: TreeBuilder, n: Node) -> FieldInit:
     name = cx.word(n.start)
     if name.startswith('"'):
         name = cx.string_at(n.start)

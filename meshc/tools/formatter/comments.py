@@ -109,7 +109,7 @@ class Comments:
                 newlines += 1
                 continue
             if piece == "#=":
-                at = block_comment_end(gap, piece_match.start())
+                at = block_comment_end(gap, piece_match.start()) or len(gap)
             text = _LINE_END.sub("\n", gap[piece_match.start() : at]).rstrip(" \t")
             line.append((text, offset + piece_match.start(), offset + at))
         finish(at_token=self.last != following and kind not in _JOINING)
