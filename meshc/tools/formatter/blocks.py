@@ -209,17 +209,6 @@ def _arrow(cx: Formatter, n: Node) -> Part:
     return row(arrow, format_body(cx, nodes, between=HARD))
 
 
-@rule("arm")
-def _arm(cx: Formatter, n: Node) -> Part:
-    pattern, guard, body = n.children
-    return cx.with_spaces(cx.part(pattern), guard, body)
-
-
-@rule("after")
-def _after(cx: Formatter, n: Node) -> Part:
-    return cx.join_with_spacing(n.children, "___")
-
-
 # ------------------------------------------------------------ control flow
 
 

@@ -26,11 +26,6 @@ _PREFIXES = kind_set("- ! not")
 # ------------------------------------------------------------ types
 
 
-@rule("type_args", "bound_args")
-def _type_args(cx: Formatter, n: Node) -> Part:
-    return format_list(cx, n)
-
-
 @rule("type_tuple")
 def _type_tuple(cx: Formatter, n: Node) -> Part:
     """Lay out `(A, B)?` or `() ! E`."""
@@ -61,16 +56,9 @@ def _pat_name(cx: Formatter, n: Node) -> Part:
     return row(cx.part(path), blank, cx.part(end))
 
 
-@rule("pat_tuple", "pat_args", "pat_list")
-def _pat_tuple(cx: Formatter, n: Node) -> Part:
-    return format_list(cx, n)
-
-
 @rule("pat_fields")
 def _pat_fields(cx: Formatter, n: Node) -> Part:
-    opening, fields, closing = n.children
-    shape = Shape(pad=" " if fields.children else "")
-    return format_bracketed(cx, opening, list_elements(cx, fields), closing, shape)
+    return format_list(cx, n, shape=Shape(pad=" "))
 
 
 # ------------------------------------------------------------ operators
@@ -164,8 +152,7 @@ def _paren(cx: Formatter, n: Node) -> Part:
 
 @rule("list")
 def _list(cx: Formatter, n: Node) -> Part:
-    opening, inside, closing = n.children
-    return format_bracketed(cx, opening, list_elements(cx, inside), closing, LITERAL)
+    return format_list(cx, n, shape=LITERAL)
 
 
 @rule("map")
@@ -194,9 +181,7 @@ def _map(cx: Formatter, n: Node) -> Part:
 
 @rule("json_body")
 def _json_body(cx: Formatter, n: Node) -> Part:
-    opening, fields, closing = n.children
-    shape = LITERAL._replace(pad=" " if fields.children else "")
-    return format_bracketed(cx, opening, list_elements(cx, fields), closing, shape)
+    return format_list(cx, n, shape=LITERAL._replace(pad=" "))
 
 
 @rule("struct_body")
@@ -205,7 +190,7 @@ def _struct_body(cx: Formatter, n: Node) -> Part:
     opening, fields, closing = n.children
     elements = list_elements(cx, fields)
     has_values = any(element[0][0].expr.name == "field" for element in elements)
-    shape = Shape(spread=has_values and len(elements) > 1, pad=" " if elements else "")
+    shape = Shape(spread=has_values and len(elements) > 1, pad=" ")
     return format_bracketed(cx, opening, elements, closing, shape)
 
 

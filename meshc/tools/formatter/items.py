@@ -26,9 +26,7 @@ from meshc.tools.formatter.document import (
 from meshc.tools.formatter.lists import (
     ARGUMENTS,
     LINES,
-    format_bracketed,
     format_list,
-    list_elements,
 )
 
 OFF, ON, SKIP = "# fmt: off", "# fmt: on", "# fmt: skip"
@@ -140,11 +138,6 @@ def _params(cx: Formatter, n: Node) -> Part:
     return format_list(cx, n, shape=ARGUMENTS)
 
 
-@rule("type_params", "variant_fields", "for_names", "setup_nothing")
-def _type_params(cx: Formatter, n: Node) -> Part:
-    return format_list(cx, n)
-
-
 @rule("deriving")
 def _deriving(cx: Formatter, n: Node) -> Part:
     return row(cx.part(n.children[0]), format_list(cx, n, 1))
@@ -152,8 +145,7 @@ def _deriving(cx: Formatter, n: Node) -> Part:
 
 @rule("name_block")
 def _name_block(cx: Formatter, n: Node) -> Part:
-    opening, names, closing = n.children
-    return format_bracketed(cx, opening, list_elements(cx, names), closing, LINES)
+    return format_list(cx, n, shape=LINES)
 
 
 @rule("python_code")

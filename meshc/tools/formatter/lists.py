@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 from parsimonious.nodes import Node
 
 from meshc.syntax.token_kinds import CODE
-from meshc.tools.formatter.context import Formatter
+from meshc.tools.formatter.context import Formatter, rule
 from meshc.tools.formatter.document import (
     HARD,
     SPREAD,
@@ -71,6 +71,8 @@ def list_elements(cx: Formatter, listed: Node) -> list[Element]:
     return [Element((node,), at) for node, at in zip(nodes, [*commas, last], strict=True)]
 
 
+@rule("type_args", "bound_args", "type_params", "variant_fields", "for_names", "setup_nothing")
+@rule("pat_tuple", "pat_args", "pat_list")
 def format_list(cx: Formatter, n: Node, at: int = 0, shape: Shape = INLINE) -> Part:
     """Lay out the list `"(" x? ")"` that starts at child `at` of `n`."""
     opening, members, closing = n.children[at : at + 3]
