@@ -51,6 +51,15 @@ def descendants(node: tree.Node) -> Iterator[tree.Node]:
         stack.extend(children(at))
 
 
+def preorder(*roots: tree.Node) -> Iterator[tree.Node]:
+    """Yield `roots` and their descendants in source order, each node before its children."""
+    stack = list(reversed(roots))
+    while stack:
+        node = stack.pop()
+        yield node
+        stack.extend(reversed(children(node)))
+
+
 def _add(items: tuple[object, ...], nodes: list[tree.Node]) -> None:
     for item in items:
         if isinstance(item, tree.Node):

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 
 from meshc.diagnostics.diagnostic import Diagnostic, Label
 from meshc.syntax import tree
-from meshc.syntax.walk import children
+from meshc.syntax.walk import preorder
 from meshc.tools.ide.symbols import Symbol
 from meshc.tools.ide.workspace import Analysis
 from meshc.types.environment.refs import Ref, VariantRef
@@ -83,10 +83,7 @@ def _mailbox(
     roots: tuple[tree.Node, ...],
 ) -> Mailbox:
     receives = tuple(
-        node
-        for root in roots
-        for node in _below(root)
-        if isinstance(node, tree.Receive | tree.Messages)
+        node for node in preorder(*roots) if isinstance(node, tree.Receive | tree.Messages)
     )
     takes: set[str] = set()
     takes_all = not receives
@@ -109,14 +106,6 @@ def _variants(pattern: tree.Pattern, refs: dict[tree.Node, Ref]) -> Iterator[Var
         ref = refs.get(pattern)
         if isinstance(ref, VariantRef):
             yield ref
-
-
-def _below(root: tree.Node) -> Iterator[tree.Node]:
-    stack = [root]
-    while stack:
-        node = stack.pop()
-        yield node
-        stack.extend(reversed(list(children(node))))
 
 
 def send_sites(typed: TypedModule) -> Iterator[SendSite]:

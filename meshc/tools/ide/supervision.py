@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshc.syntax import tree
-from meshc.syntax.walk import children
+from meshc.syntax.walk import descendants
 from meshc.tools.ide.symbols import Symbol
 from meshc.tools.ide.workspace import Workspace
 from meshc.types.environment.refs import SupervisorRef
@@ -60,11 +60,8 @@ def _draw(
 
 def _started_supervisor(typed: TypedModule, start: tree.Expr | None) -> tuple[str, str] | None:
     """Return the module and name of the supervisor that `start` starts, or None."""
-    stack: list[tree.Node] = [start] if start is not None else []
-    while stack:
-        node = stack.pop()
+    for node in descendants(start) if start is not None else ():
         ref = typed.refs.get(node)
         if isinstance(ref, SupervisorRef):
             return ref.module, ref.name
-        stack.extend(children(node))
     return None

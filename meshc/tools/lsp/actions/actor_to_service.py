@@ -8,10 +8,10 @@ from itertools import pairwise
 from meshc.source import Source, Span
 from meshc.syntax import tree
 from meshc.syntax.branching import branch_blocks
+from meshc.syntax.walk import preorder
 from meshc.tools.formatter import format_source
 from meshc.tools.ide.symbols import Symbol
 from meshc.tools.lsp.actions.code_action import REWRITE, CodeAction, Edit, apply_edits, indent_at
-from meshc.tools.lsp.actions.nodes import below
 from meshc.tools.lsp.actions.quick_fixes import whole_lines, written_type
 from meshc.tools.lsp.projects import View
 from meshc.types.declarations.services import client_name
@@ -97,7 +97,7 @@ class _Conversion:
         open_ = {n.span for n in outside if n.symbol == actor_symbol}
         open_ |= {n.span for n in outside if n.symbol in self.handlers and n.role != "definition"}
         edits: list[Edit] = []
-        for node in below(*self.view.analysis.module.tree.items):
+        for node in preorder(*self.view.analysis.module.tree.items):
             if isinstance(node, tree.Spawn) and node.target.span in open_:
                 open_.discard(node.target.span)
                 args = ", ".join(map(self.source_text, node.args))
@@ -195,11 +195,11 @@ class _Handler:
             raise _NotPossible
         self.symbol = occurrence.symbol
         self.args = list(pattern.args or ()) if isinstance(pattern, tree.PConstructor) else []
-        bound = {n.name for n in below(*self.args) if isinstance(n, tree.PName)}
+        bound = {n.name for n in preorder(*self.args) if isinstance(n, tree.PName)}
         if bound & set(state):
             raise _NotPossible
         self.reply_sends: set[tree.Send] = set()
-        sends = [n for n in below(arm.body) if isinstance(n, tree.Send) and len(n.args) == 2]
+        sends = [n for n in preorder(arm.body) if isinstance(n, tree.Send) and len(n.args) == 2]
         for at, arg in enumerate(self.args):
             uses = {
                 n.span

@@ -23,15 +23,6 @@ def nodes_at(analysis: Analysis, span: Span) -> list[tree.Node]:
     return enclosing[::-1]
 
 
-def below(*roots: tree.Node) -> Iterator[tree.Node]:
-    """Yield `roots` and their descendants in pre-order."""
-    stack = list(reversed(roots))
-    while stack:
-        node = stack.pop()
-        yield node
-        stack.extend(reversed(list(children(node))))
-
-
 def results(block: tree.Block) -> Iterator[tree.Node]:
     """Yield the expressions in tail position of a block."""
     stack: list[tree.Node] = [block]

@@ -10,14 +10,15 @@ from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.diagnostics.suggest import Replacement
 from meshc.source import Span
 from meshc.syntax import tree
+from meshc.syntax.walk import preorder
 from meshc.tools.lsp.actions.code_action import PLACEHOLDER, QUICK_FIX, CodeAction, indent_at
-from meshc.tools.lsp.actions.nodes import below, nodes_at, results
+from meshc.tools.lsp.actions.nodes import nodes_at, results
 from meshc.tools.lsp.features.auto_import import import_edit
 from meshc.tools.lsp.projects import View
 from meshc.types.constraints.errors import UNWRAP
 from meshc.types.environment.declarations import StructInfo
 from meshc.types.terms.print import show
-from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
+from meshc.types.terms.term import TCon, TVar, Type, all_subterms, prune
 
 
 def quick_fixes(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
@@ -126,17 +127,9 @@ def written_type(type_: Type | None) -> str | None:
     """Format a type as an annotation, or return None if it is not fully inferred."""
     if type_ is None:
         return None
-    stack = [type_]
-    while stack:
-        part = prune(stack.pop())
+    for part in all_subterms([type_]):
         if isinstance(part, TVar) or (isinstance(part, TCon) and part.built_in == "<error>"):
             return None
-        if isinstance(part, TCon):
-            stack.extend(part.args)
-        elif isinstance(part, TTuple):
-            stack.extend(part.items)
-        elif isinstance(part, TFun):
-            stack.extend((*part.params, part.result))
     return re.sub(r"\b(?:[A-Z]\w*\.)+(?=[A-Z])", "", show(type_))
 
 
@@ -311,7 +304,7 @@ def _handle_message(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     for item in view.analysis.module.tree.items:
         if not isinstance(item, tree.ActorDef):
             continue
-        receive = next((n for n in below(item) if isinstance(n, tree.Receive)), None)
+        receive = next((n for n in preorder(item) if isinstance(n, tree.Receive)), None)
         if (
             receive is None
             or not receive.arms

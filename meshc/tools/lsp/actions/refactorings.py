@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from meshc.source import Span
 from meshc.syntax import tree
-from meshc.syntax.walk import children
+from meshc.syntax.walk import descendants
 from meshc.tools.ide.symbol_info import signatures
 from meshc.tools.ide.symbols import Symbol
 from meshc.tools.lsp.actions.actor_to_service import to_service
@@ -203,9 +203,7 @@ def _runs_before(statement: tree.Statement, use: Span) -> bool:
 
     That is the case if a call precedes the use, or if the use is inside a closure or a loop.
     """
-    stack: list[tree.Node] = [statement]
-    while stack:
-        node = stack.pop()
+    for node in descendants(statement):
         if (
             isinstance(node, tree.Closure | tree.Loop)
             and node.span.start <= use.start < node.span.end
@@ -217,7 +215,6 @@ def _runs_before(statement: tree.Statement, use: Span) -> bool:
             and node.span.end <= use.start
         ):
             return True
-        stack.extend(children(node))
     return False
 
 

@@ -6,8 +6,9 @@ from collections.abc import Iterator
 
 from meshc.source import Span
 from meshc.syntax import tree
+from meshc.syntax.walk import preorder
 from meshc.tools.lsp.actions.code_action import REWRITE, CodeAction, Edit, indent_at
-from meshc.tools.lsp.actions.nodes import below, results
+from meshc.tools.lsp.actions.nodes import results
 from meshc.tools.lsp.actions.quick_fixes import written_type
 from meshc.tools.lsp.projects import View
 from meshc.types.terms.term import TCon, prune
@@ -78,10 +79,10 @@ def _more_fields(view: View, service: tree.ServiceDef, struct: tree.StructDef) -
     states = {
         literal: part.state.name
         for part in service.handlers
-        for literal in below(part.body)
+        for literal in preorder(part.body)
         if isinstance(part.state, tree.PName | tree.PAs)
     }
-    for node in below(*view.analysis.module.tree.items):
+    for node in preorder(*view.analysis.module.tree.items):
         if isinstance(node, tree.StructLiteral) and _is_called(node.name, struct.name):
             state = states.get(node)
             value = f"{state}.{name}" if state is not None else "0"

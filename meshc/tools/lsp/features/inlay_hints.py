@@ -6,7 +6,7 @@ from typing import Any
 
 from meshc.source import Span
 from meshc.syntax import tree
-from meshc.syntax.walk import children
+from meshc.syntax.walk import descendants
 from meshc.tools.lsp.projects import View
 from meshc.types.environment.functions import Functions
 from meshc.types.terms.print import show
@@ -22,18 +22,16 @@ _TYPE = 1
 def inlay_hints(view: View, within: Span) -> list[dict[str, Any]]:
     """Return type hints for unannotated function results and non-literal `let` values."""
     candidates = []
-    stack: list[tree.Node] = [
+    items = [
         item
         for item in view.analysis.module.tree.items
         if item.span.start < within.end and item.span.end > within.start
     ]
-    while stack:
-        node = stack.pop()
+    for node in (node for item in reversed(items) for node in descendants(item)):
         if isinstance(node, tree.Let) and node.annotation is None:
             candidates.append(_let(view, node))
         elif isinstance(node, tree.FunctionDef) and node.result is None:
             candidates.append(_result(view, node))
-        stack.extend(children(node))
     hints = [hint for hint in candidates if hint is not None]
     # Remove duplicates: each test contains a copy of its enclosing setup blocks.
     unique = {(h["position"]["line"], h["position"]["character"]): h for h in hints}

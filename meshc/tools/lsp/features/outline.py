@@ -7,7 +7,7 @@ from typing import Any
 
 from meshc.source import Span
 from meshc.syntax import tree
-from meshc.syntax.walk import children
+from meshc.syntax.walk import preorder
 from meshc.tools.ide.supervision import child_summary
 from meshc.tools.lsp.projects import View
 
@@ -51,10 +51,8 @@ def _symbols(view: View, nodes: Iterable[tree.Node]) -> Iterator[dict[str, Any]]
         elif isinstance(node, tree.StructField):
             place = Span(node.span.start, node.span.start + len(node.name))
             yield _symbol(view, node, node.name, _FIELD, place)
-        elif isinstance(node, tree.Let):
-            for pattern in (node.pattern,):
-                if isinstance(pattern, tree.PName):
-                    yield _symbol(view, node, pattern.name, _CONSTANT, pattern.span)
+        elif isinstance(node, tree.Let) and isinstance(node.pattern, tree.PName):
+            yield _symbol(view, node, node.pattern.name, _CONSTANT, node.pattern.span)
 
 
 def _symbol(view: View, node: tree.Node, name: str, kind: int, selection: Span) -> dict[str, Any]:
@@ -105,12 +103,9 @@ def folding_ranges(view: View) -> list[dict[str, Any]]:
             if kind is not None:
                 ranges[first]["kind"] = kind
 
-    stack: list[tree.Node] = list(reversed(source_tree.items))
-    while stack:
-        node = stack.pop()
+    for node in preorder(*source_tree.items):
         if not isinstance(node, tree.Block | tree.Clause):
             fold(*node.span)
-        stack.extend(reversed(list(children(node))))
     imports = [item for item in source_tree.items if isinstance(item, tree.Import)]
     if len(imports) > 1:
         fold(imports[0].span.start, imports[-1].span.end, "imports")
