@@ -50,11 +50,12 @@ def describe(analysis: Analysis, name: Occurrence) -> Description | None:
         return _module(analysis, symbol)
     if symbol.kind == "function" and symbol.is_of_library:
         return _library(symbol.name)
-    interface = _interface(analysis, symbol.module)
-    if interface is None:
+    typed = _module_of(analysis, symbol.module)
+    if typed is None:
         return _built_in(symbol)
+    interface = typed.interface
     if symbol.kind in TYPES:
-        return _type(analysis, symbol)
+        return _type(typed, symbol)
     if symbol.kind == "field":
         info = interface.types.get(symbol.owner)
         if isinstance(info, StructInfo) and symbol.name in info.fields:
@@ -64,7 +65,7 @@ def describe(analysis: Analysis, name: Occurrence) -> Description | None:
     if symbol.kind == "variant":
         return _variant(interface, symbol)
     if symbol.kind in ("actor", "service", "supervisor"):
-        return _process(analysis, interface, symbol)
+        return _process(analysis, typed, symbol)
     if symbol.kind == "client":
         return _client(analysis, interface, symbol)
     overloads = signatures(analysis, symbol)
@@ -128,9 +129,10 @@ def signatures(analysis: Analysis, symbol: Symbol) -> list[Signature]:
     """Return one signature per overload, in order of increasing arity."""
     if symbol.is_of_library and symbol.kind == "function":
         return [library_signature(function) for function in library_functions(symbol.name)]
-    interface = _interface(analysis, symbol.module)
-    if interface is None:
+    typed = _module_of(analysis, symbol.module)
+    if typed is None:
         return []
+    interface = typed.interface
     if symbol.kind == "function" and symbol.name in interface.functions:
         overloads = interface.functions[symbol.name].overloads
         return [_overload(symbol.name, overloads[arity]) for arity in sorted(overloads)]
@@ -240,11 +242,6 @@ def _module_of(analysis: Analysis, module: str) -> TypedModule | None:
     return analysis.typed if module == analysis.scope.name else analysis.modules.get(module)
 
 
-def _interface(analysis: Analysis, module: str) -> Interface | None:
-    typed = _module_of(analysis, module)
-    return typed.interface if typed is not None else None
-
-
 def _built_in(symbol: Symbol) -> Description | None:
     if symbol.kind == "variant" and symbol.owner in BUILT_IN_SUMS:
         scheme = BUILT_IN_SUMS[symbol.owner].variants[symbol.name].scheme
@@ -258,17 +255,11 @@ def _built_in(symbol: Symbol) -> Description | None:
     return None
 
 
-def _source_of(analysis: Analysis, module: str) -> tuple[str, tree.Module] | None:
-    typed = _module_of(analysis, module)
-    return (typed.source.text, typed.tree) if typed is not None else None
-
-
-def _type(analysis: Analysis, symbol: Symbol) -> Description | None:
-    parsed_source = _source_of(analysis, symbol.module)
-    for item in parsed_source[1].items if parsed_source is not None else ():
+def _type(typed: TypedModule, symbol: Symbol) -> Description | None:
+    for item in typed.tree.items:
         kinds = (tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef)
-        if isinstance(item, kinds) and item.name == symbol.name and parsed_source is not None:
-            return Description(parsed_source[0][slice(*item.span)], item.doc or "")
+        if isinstance(item, kinds) and item.name == symbol.name:
+            return Description(typed.source.text[slice(*item.span)], item.doc or "")
     return None
 
 
@@ -298,15 +289,14 @@ def _client(analysis: Analysis, interface: Interface, symbol: Symbol) -> Descrip
     return Description(header, signature.doc)
 
 
-def _process(analysis: Analysis, interface: Interface, symbol: Symbol) -> Description | None:
+def _process(analysis: Analysis, typed: TypedModule, symbol: Symbol) -> Description | None:
     if symbol.kind == "actor":
-        actor = interface.actors.get(symbol.name)
-        if actor is None:
+        if symbol.name not in typed.interface.actors:
             return None
         signature = signatures(analysis, symbol)[0]
         return Description(f"actor {header_of(signature)}", signature.doc)
     if symbol.kind == "service":
-        service = interface.services.get(symbol.name)
+        service = typed.interface.services.get(symbol.name)
         if service is None:
             return None
         lines = [f"{service_decorators(service)}service {symbol.name}"]
@@ -314,16 +304,13 @@ def _process(analysis: Analysis, interface: Interface, symbol: Symbol) -> Descri
             client = Symbol("client", symbol.module, name, symbol.name)
             lines += [f"  {header_of(overload)}" for overload in signatures(analysis, client)]
         return Description("\n".join(lines), service.definition.doc or "")
-    parsed_source = _source_of(analysis, symbol.module)
-    for item in parsed_source[1].items if parsed_source is not None else ():
+    for item in typed.tree.items:
         if isinstance(item, tree.SupervisorDef) and item.name == symbol.name:
             return Description(f"supervisor {symbol.name}", item.doc or "")
     return None
 
 
 def _module(analysis: Analysis, symbol: Symbol) -> Description:
-    parsed_source = _source_of(analysis, symbol.module) if symbol.module else None
-    return Description(
-        f"module {symbol.module or symbol.name}",
-        (parsed_source[1].doc or "") if parsed_source is not None else "",
-    )
+    typed = _module_of(analysis, symbol.module)
+    doc = typed.tree.doc if typed is not None else None
+    return Description(f"module {symbol.module or symbol.name}", doc or "")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from functools import cached_property
 from typing import Any
 
 from meshc.modules.scope import ModuleScope
@@ -30,7 +31,6 @@ from meshc.types.environment.refs import (
     VariantRef,
     target_of,
 )
-from meshc.types.environment.traits import TraitInfo
 from meshc.types.terms.term import Scheme, TCon, Type, monotype
 from meshrt.library.types import LIBRARY_TYPES
 
@@ -45,7 +45,6 @@ class SymbolResolver:
     def __init__(self, scope: ModuleScope, modules: Mapping[str, Interface]) -> None:
         self.scope = scope
         self.modules = modules
-        self._methods: dict[tuple[str, str], Symbol] | None = None
 
     # ------------------------------------------------------------ type checker references
 
@@ -56,27 +55,19 @@ class SymbolResolver:
         return symbol(self, ref) if symbol is not None else None
 
     def _of_function(self, ref: FunctionRef) -> Symbol:
-        return self._method(ref) or Symbol("function", ref.module, ref.name)
+        return self._methods.get((ref.module, ref.name)) or Symbol("function", ref.module, ref.name)
+
+    @cached_property
+    def _methods(self) -> dict[tuple[str, str], Symbol]:
+        """The interface method that a function implements, by the function's module and name."""
+        return dict(_implementations(self.modules.values()))
 
     def _of_trait(self, key: str, method: str) -> Symbol:
-        trait = self.trait_by_key(key)
-        module = trait.module if trait is not None and trait.module is not None else ""
-        return Symbol("method", module, method, key)
-
-    def _method(self, ref: FunctionRef) -> Symbol | None:
-        """Return the interface method that a function implements, or None."""
-        if self._methods is None:
-            self._methods = dict(_implementations(self.modules.values()))
-        return self._methods.get((ref.module, ref.name))
+        traits = (trait for other in self.modules.values() for trait in other.traits.values())
+        module = next((trait.module for trait in traits if trait.key == key), None)
+        return Symbol("method", module or "", method, key)
 
     # ------------------------------------------------------------ names in source code
-
-    def trait_by_key(self, key: str) -> TraitInfo | None:
-        for interface in self.modules.values():
-            for trait in interface.traits.values():
-                if trait.key == key:
-                    return trait
-        return None
 
     def type_named(self, path: tuple[str, ...]) -> Symbol | None:
         """Resolve the name of a type or interface, like the type checker's `find_type`."""
@@ -127,13 +118,8 @@ class SymbolResolver:
 
     def service(self, name: str) -> Symbol | None:
         """Resolve a name to a service, or return None."""
-        if name in self.modules[self.scope.name].services:
-            return Symbol("service", self.scope.name, name)
-        if name in self.scope.names:
-            module = self.scope.names[name]
-            if name in self.modules[module].services:
-                return Symbol("service", module, name)
-        for module in self.scope.qualified:
+        imported = [self.scope.names[name]] if name in self.scope.names else []
+        for module in (self.scope.name, *imported, *self.scope.qualified):
             if name in self.modules[module].services:
                 return Symbol("service", module, name)
         return None

@@ -70,11 +70,9 @@ class TokenIndex:
                 spans.append(self.span(at))
         return spans
 
-    def before(self, offset: int, count: int = 1) -> int:
-        """Return the index of the `count`th token before `offset`, not counting newlines."""
-        at = self.index(offset)
-        while at > 0 and count:
+    def before(self, offset: int) -> int:
+        """Return the index of the last token before `offset` that is not a newline, or else 0."""
+        at = self.index(offset) - 1
+        while at > 0 and self.kinds[at] == _NL:
             at -= 1
-            if self.kinds[at] != _NL:
-                count -= 1
-        return at
+        return max(at, 0)
