@@ -188,9 +188,12 @@ class _Walk:
 
     # ------------------------------------------------------------ definitions
 
-    def header(self, node: Any, kind: str) -> None:
-        """Record the name of a top-level definition."""
+    def header(self, node: Any, kind: str, scope: Scope) -> Scope:
+        """Record the name and the type parameters of a definition, and return its own scope."""
         self.add(node.name_span, self.global_(kind, node.name), DEFINITION, node)
+        inner = dict(scope)
+        self.type_parameters(node, inner)
+        return inner
 
     def type_parameters(self, node: Any, scope: Scope) -> None:
         if getattr(node, "type_params", ()):
@@ -206,9 +209,7 @@ class _Walk:
                 self.add(span, Symbol("interface", "", self.words.text[span.start : span.end]))
 
     def struct(self, node: tree.StructDef, scope: Scope) -> None:
-        self.header(node, "struct")
-        inner = dict(scope)
-        self.type_parameters(node, inner)
+        inner = self.header(node, "struct", scope)
         for field in () if node.is_data else node.fields:
             span = Span(field.span.start, field.span.start + len(field.name))
             self.add(span, self.global_("field", field.name, node.name), DEFINITION, field)
@@ -217,9 +218,7 @@ class _Walk:
         self.deriving(node)
 
     def sum(self, node: tree.SumDef, scope: Scope) -> None:
-        self.header(node, "sum")
-        inner = dict(scope)
-        self.type_parameters(node, inner)
+        inner = self.header(node, "sum", scope)
         for variant in node.variants:
             symbol = self.global_("variant", variant.name, node.name)
             self.add(variant.name_span, symbol, DEFINITION, variant)
@@ -228,15 +227,11 @@ class _Walk:
         self.deriving(node)
 
     def alias(self, node: tree.AliasDef, scope: Scope) -> None:
-        self.header(node, "alias")
-        inner = dict(scope)
-        self.type_parameters(node, inner)
+        inner = self.header(node, "alias", scope)
         self.visit(node.target, inner)
 
     def interface(self, node: tree.InterfaceDef, scope: Scope) -> None:
-        self.header(node, "interface")
-        inner = dict(scope)
-        self.type_parameters(node, inner)
+        inner = self.header(node, "interface", scope)
         trait = self.meanings.modules[self.name].traits.get(node.name)
         key = trait.key if trait is not None else node.name
         for method in node.methods:
@@ -267,7 +262,7 @@ class _Walk:
             self.function_parts(method, dict(scope))
 
     def function(self, node: tree.FunctionDef, scope: Scope) -> None:
-        self.header(node, "function")
+        self.add(node.name_span, self.global_("function", node.name), DEFINITION, node)
         self.visit(node.durable, {})
         self.function_parts(node, dict(scope))
 
@@ -288,19 +283,15 @@ class _Walk:
         self.visit_all((*node.args, *(type_ for _, type_ in node.associated)), scope)
 
     def actor(self, node: tree.ActorDef, scope: Scope) -> None:
-        self.header(node, "actor")
-        inner = dict(scope)
-        self.type_parameters(node, inner)
+        inner = self.header(node, "actor", scope)
         self.visit_all(node.bounds, inner)
         self.visit_all(node.params, inner)
         self.visit(node.body, inner)
         self.visit(node.terminate, inner)
 
     def service(self, node: tree.ServiceDef, scope: Scope) -> None:
-        self.header(node, "service")
+        scope = self.header(node, "service", scope)
         self.visit(node.sharded, {})
-        scope = dict(scope)
-        self.type_parameters(node, scope)
         self.visit_all(node.bounds, scope)
         for function in node.functions:
             if node.has_start:
@@ -341,9 +332,7 @@ class _Walk:
             self.parameter(tree.Param(node.state.span, node.state, None), scope)
 
     def supervisor(self, node: tree.SupervisorDef, scope: Scope) -> None:
-        self.header(node, "supervisor")
-        inner = dict(scope)
-        self.type_parameters(node, inner)
+        inner = self.header(node, "supervisor", scope)
         self.visit_all((*node.bounds, *node.params), inner)
         self.scopes.append((node.span, inner))
         for child in node.children:
