@@ -78,11 +78,12 @@ def module_name(relative: str) -> str:
     `pricing//utils.mpl` becomes `pricing.Utils`.
     """
     package, _, path = relative.rpartition(PACKAGE_SEPARATOR)
-    name = ".".join(map(_pascal, path.removesuffix(".mpl").split("/")))
+    name = ".".join(map(pascal_case, path.removesuffix(".mpl").split("/")))
     return f"{package}.{name}" if package else name
 
 
-def _pascal(part: str) -> str:
+def pascal_case(part: str) -> str:
+    """Convert a name such as `tax_rate` to `TaxRate`."""
     return "".join(word[:1].upper() + word[1:] for word in part.split("_"))
 
 
@@ -311,7 +312,7 @@ def _path_of(root: str, module: list[str]) -> tuple[str, ...] | None:
             names = sorted(os.listdir(os.path.join(root, *parts)))
         except OSError:
             return None
-        same = [name for name in names if _pascal(name) == part + suffix]
+        same = [name for name in names if pascal_case(name) == part + suffix]
         if not same:
             return None
         parts = (*parts, same[0])

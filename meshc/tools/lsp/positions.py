@@ -37,6 +37,10 @@ class Positions:
     def range(self, span: Span | tuple[int, int]) -> dict[str, Any]:
         return {"start": self.position(span[0]), "end": self.position(span[1])}
 
+    def edit(self, span: Span | tuple[int, int], text: str) -> dict[str, Any]:
+        """Return the LSP edit that replaces `span` with `text`."""
+        return {"range": self.range(span), "newText": text}
+
     def offset(self, position: dict[str, int]) -> int:
         """Convert an LSP position to an offset, clamped to the end of the line or document."""
         line, units = position["line"], position["character"]

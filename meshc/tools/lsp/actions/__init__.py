@@ -15,7 +15,7 @@ from typing import Any
 
 from meshc.source import Span
 from meshc.tools.ide.unused_names import UNUSED
-from meshc.tools.lsp.actions.code_action import ORGANIZE_IMPORTS, CodeAction, Edit, compiles
+from meshc.tools.lsp.actions.code_action import ORGANIZE_IMPORTS, CodeAction, compiles
 from meshc.tools.lsp.actions.quick_fixes import import_removals, quick_fixes
 from meshc.tools.lsp.actions.refactorings import rewriting
 from meshc.tools.lsp.features.diagnostics import findings
@@ -64,20 +64,10 @@ def _offers(view: View, span: Span, kinds: list[str] | None) -> Iterator[CodeAct
 def _to_lsp_action(view: View, offer: CodeAction) -> dict[str, Any]:
     changes = {}
     if offer.edits:
-        changes[view.uri] = _edits(view.positions, offer.edits)
+        changes[view.uri] = [view.positions.edit(*edit) for edit in offer.edits]
     for relative, edits in offer.others.items():
         analysis = view.project.workspace.analysis(relative)
         assert analysis is not None
         positions = view.projects.positions(analysis.source)
-        changes[view.projects.uri_of(analysis.source)] = _edits(positions, edits)
-    lsp_action: dict[str, Any] = {
-        "title": offer.title,
-        "kind": offer.kind,
-        "edit": {"changes": changes},
-    }
-    return lsp_action
-
-
-def _edits(positions: Any, edits: Any) -> list[dict[str, Any]]:
-    text_edits: list[Edit] = list(edits)
-    return [{"range": positions.range(span), "newText": text} for span, text in text_edits]
+        changes[view.projects.uri_of(analysis.source)] = [positions.edit(*edit) for edit in edits]
+    return {"title": offer.title, "kind": offer.kind, "edit": {"changes": changes}}

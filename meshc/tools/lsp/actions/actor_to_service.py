@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import pairwise
 
+from meshc.discovery import pascal_case
 from meshc.source import Source, Span
 from meshc.syntax import tree
 from meshc.syntax.branching import branch_blocks
@@ -41,7 +42,7 @@ class _Conversion:
         self.view = view
         self.text = view.text
         self.actor = actor
-        self.name = "".join(part[:1].upper() + part[1:] for part in actor.name.split("_"))
+        self.name = pascal_case(actor.name)
         self.handlers: dict[Symbol, _Handler] = {}
 
     def edits(self) -> list[Edit] | None:

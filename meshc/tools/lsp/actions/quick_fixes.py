@@ -8,6 +8,7 @@ from typing import Any, cast
 
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.diagnostics.suggest import Replacement
+from meshc.discovery import pascal_case
 from meshc.source import Span
 from meshc.syntax import tree
 from meshc.syntax.walk import preorder
@@ -82,12 +83,7 @@ def _write_function(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     )
     if call is None or not isinstance(call.callee, tree.Name) or call.callee.name[:1].isupper():
         return
-    types = [view.analysis.typed.types.get(arg) for arg in call.args]
-    names = _names_for(call.args)
-    params = ", ".join(
-        name if (text := written_type(type_)) is None else f"{name} :: {text}"
-        for name, type_ in zip(names, types, strict=True)
-    )
+    params = _parameters(view, call.args)
     around = nodes[-1]
     result_type = _expected_annotation(view, nodes, call)
     arrow = f" -> {result_type}" if result_type else ""
@@ -110,8 +106,8 @@ def _expected_annotation(view: View, nodes: list[tree.Node], call: tree.Call) ->
     return None
 
 
-def _names_for(args: tuple[tree.Expr, ...]) -> list[str]:
-    """Choose parameter names, reusing the names of arguments that are variables."""
+def _parameters(view: View, args: tuple[tree.Expr, ...]) -> str:
+    """Return annotated parameters for `args`, reusing the names of those that are variables."""
     names: list[str] = []
     for at, arg in enumerate(args):
         name = (
@@ -120,7 +116,8 @@ def _names_for(args: tuple[tree.Expr, ...]) -> list[str]:
             else "abcdefgh"[at % 8]
         )
         names.append(name if name not in names else f"{name}{at}")
-    return names
+    types = [written_type(view.analysis.typed.types.get(arg)) for arg in args]
+    return ", ".join(f"{n} :: {t}" if t else n for n, t in zip(names, types, strict=True))
 
 
 def written_type(type_: Type | None) -> str | None:
@@ -149,12 +146,8 @@ def _write_handler(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     first = 0 if view.analysis.typed.interface.services[service.name].is_keyless else 1
     if len(call.args) < first or (not service.has_start and call.callee.name == "start"):
         return
-    name = "".join(part[:1].upper() + part[1:] for part in call.callee.name.split("_"))
-    args = call.args[first:]
-    typed = [written_type(view.analysis.typed.types.get(arg)) for arg in args]
-    params = ", ".join(
-        f"{n} :: {t}" if t else n for n, t in zip(_names_for(args), typed, strict=True)
-    )
+    name = pascal_case(call.callee.name)
+    params = _parameters(view, call.args[first:])
     reply_type = _expected_annotation(view, nodes, call)
     result = f" :: {reply_type}" if reply_type else ""
     text = f"\n  call {name}({params}){result} do |state|\n    (state, {PLACEHOLDER})\n  end\n"

@@ -47,9 +47,5 @@ def _lens(
     start = view.positions.position(span[0])
     command: dict[str, Any] = {"title": title, "command": ""}
     if places:
-        command = {
-            "title": title,
-            "command": "mesh.showPlaces",
-            "arguments": [view.uri, start, places],
-        }
+        command |= {"command": "mesh.showPlaces", "arguments": [view.uri, start, places]}
     return {"range": {"start": start, "end": start}, "command": command}

@@ -20,7 +20,7 @@ from meshc.syntax.walk import children
 from meshc.tools.ide.decorators import describe_option, options_at, python_option_at
 from meshc.tools.ide.entity_views import entity_at, indexed_before
 from meshc.tools.ide.members import Member, members_of_module, members_of_value
-from meshc.tools.ide.symbol_info import Signature, header_of, library_signature, signatures
+from meshc.tools.ide.symbol_info import header_of, library_signature, signatures
 from meshc.tools.ide.symbols import Symbol
 from meshc.tools.ide.token_index import TokenIndex
 from meshc.tools.lsp.features.auto_import import import_edit
@@ -122,7 +122,7 @@ def _items(view: View, words: TokenIndex, start: int) -> Iterator[dict[str, Any]
     yield from _module(view)
     yield from _library(view)
     yield from _elsewhere(view)
-    yield from ({"label": word, "kind": _KEYWORD, "sortText": f"8{word}"} for word in KEYWORDS)
+    yield from (_item(word, _KEYWORD, 8) for word in KEYWORDS)
 
 
 def _item(label: str, kind: int, rank: int, detail: str = "", doc: str = "") -> dict[str, Any]:
@@ -280,12 +280,9 @@ def _symbol_item(view: View, name: str, symbol: Symbol | None, rank: int) -> dic
     if symbol is None:
         return _item(name, _VARIABLE, rank)
     overloads = signatures(view.analysis, symbol)
-    kind = _FUNCTION if overloads else _STRUCT
-    return _item(name, kind, rank, _detail(overloads), overloads[0].doc if overloads else "")
-
-
-def _detail(overloads: list[Signature]) -> str:
-    return header_of(overloads[0]) if overloads else ""
+    if not overloads:
+        return _item(name, _STRUCT, rank)
+    return _item(name, _FUNCTION, rank, header_of(overloads[0]), overloads[0].doc)
 
 
 def _locals(view: View, offset: int) -> Iterator[dict[str, Any]]:
@@ -350,9 +347,7 @@ def _library(view: View) -> Iterator[dict[str, Any]]:
             if " " not in name:
                 function = LIBRARY[library_name]
                 yield _item(name, _FUNCTION, 3, function.heading, library_signature(function).doc)
-        yield from (
-            {"label": word, "kind": _KEYWORD, "sortText": f"8{word}"} for word in TEST_WORDS
-        )
+        yield from (_item(word, _KEYWORD, 8) for word in TEST_WORDS)
 
 
 def _elsewhere(view: View) -> Iterator[dict[str, Any]]:
@@ -364,6 +359,5 @@ def _elsewhere(view: View) -> Iterator[dict[str, Any]]:
             continue
         for export in sorted(exports_of(analysis.modules[name].tree).public - names_in_scope):
             item = _symbol_item(view, export, analysis.meanings.resolve_import(name, export), 5)
-            span, text = import_edit(analysis, path, export)
-            edit = {"range": view.positions.range(span), "newText": text}
+            edit = view.positions.edit(*import_edit(analysis, path, export))
             yield {**item, "additionalTextEdits": [edit], "labelDetails": {"description": path}}

@@ -33,9 +33,7 @@ def reindent_edits(view: View, offset: int) -> list[dict[str, Any]] | None:
     present = line.removesuffix(word)
     if indent == present:
         return None
-    positions = view.positions
-    span = {"start": positions.position(start), "end": positions.position(start + len(present))}
-    return [{"range": span, "newText": indent}]
+    return [view.positions.edit((start, start + len(present)), indent)]
 
 
 def _open_block(text: str) -> int | None:

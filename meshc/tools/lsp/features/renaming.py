@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from meshc.discovery import pascal_case
 from meshc.modules.exports import library_modules
 from meshc.syntax.token_kinds import KEYWORDS
 from meshc.tools.ide.stored_names import keep_stored_name
@@ -46,7 +47,8 @@ def rename(view: View, offset: int, new: str) -> dict[str, Any]:
         spelling = analysis.source.text[slice(*place.span)]
         text = new
         if symbol.kind == "client":
-            text = _pascal(new) if spelling[:1].isupper() else client_name(new)
+            handler = new if is_handler else pascal_case(new)
+            text = handler if spelling[:1].isupper() else client_name(new)
         elif spelling != old:
             # Skip other spellings, such as `self`.
             continue
@@ -60,7 +62,7 @@ def rename(view: View, offset: int, new: str) -> dict[str, Any]:
             else:
                 edits.insert(0, (span, decorator))
         changes.setdefault(view.projects.uri_of(analysis.source), []).extend(
-            {"range": positions.range(span), "newText": replacement} for span, replacement in edits
+            positions.edit(*edit) for edit in edits
         )
     return {"changes": changes}
 
@@ -85,12 +87,6 @@ def _name(view: View, offset: int) -> Occurrence:
     if symbol.kind == "function" and symbol.name == "main":
         raise ResponseError("`main` is the entry point and cannot be renamed")
     return name
-
-
-def _pascal(name: str) -> str:
-    if name[:1].isupper():
-        return name
-    return "".join(part[:1].upper() + part[1:] for part in name.split("_"))
 
 
 def _check_free(occurrences: list[tuple[Analysis, Occurrence]], symbol: Symbol, new: str) -> None:
