@@ -63,13 +63,13 @@ def run(program: str, seed: int, count: int, directory: Path) -> None:
     first = lsp_diagnostics(projects.view(uri))
     for version in range(1, count + 1):
         text = original if random.random() < 0.25 else edited(random, text)
-        projects.change_document(uri, version, text)
+        projects.open_document(uri, version, text)
         try:
             send_all_requests(projects, uri, random, text)
         except Exception as failure:
             failure.add_note(f"{program} {seed} {version}")
             raise
-    projects.change_document(uri, count + 1, original)
+    projects.open_document(uri, count + 1, original)
     assert lsp_diagnostics(projects.view(uri)) == first, (
         f"{program} {seed}: diagnostics changed after restoring the original source"
     )

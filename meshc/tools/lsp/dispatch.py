@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import cached_property
 from typing import Any
 
 from meshc.source import Span
@@ -34,7 +35,6 @@ class Request:
     def __init__(self, projects: Projects, params: Any) -> None:
         self.params: dict[str, Any] = params if isinstance(params, dict) else {}
         self.projects = projects
-        self._view: View | None = None
 
     def get(self, *path: str, of: type = dict) -> Any:
         """Return a nested parameter. Raises ResponseError if it is missing or not of type `of`."""
@@ -45,11 +45,9 @@ class Request:
             raise ResponseError(f"`{'.'.join(path)}` is missing", INVALID_PARAMS)
         return parameter
 
-    @property
+    @cached_property
     def view(self) -> View:
-        if self._view is None:
-            self._view = self.projects.view(self.get("textDocument", "uri", of=str))
-        return self._view
+        return self.projects.view(self.get("textDocument", "uri", of=str))
 
     @property
     def offset(self) -> int:

@@ -101,18 +101,11 @@ class Projects:
     # ------------------------------------------------------------ documents
 
     def open_document(self, uri: str, version: int | None, text: str) -> None:
-        """Add a document that the editor has opened."""
+        """Add a document that the editor has opened, or replace it after a change."""
         path = path_of(uri)
         self._changes += 1
         self.open[path] = Document(uri, path, version, text, self._changes)
         self._put(path, text)
-
-    def change_document(self, uri: str, version: int | None, text: str) -> None:
-        """Replace the text of an open document."""
-        document = self.open[path_of(uri)]
-        self._changes += 1
-        document.version, document.text, document.changed = version, text, self._changes
-        self._put(document.path, text)
 
     def close_document(self, uri: str) -> None:
         """Close a document, and revert to the file's contents on disk."""

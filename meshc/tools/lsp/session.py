@@ -11,6 +11,7 @@ import gc
 import json
 import sys
 import traceback
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from meshc.tools.lsp.protocol import (
@@ -51,7 +52,6 @@ class _Session:
         self.cancelled: set[Any] = set()
         self.is_ready = False
         self.watches = False
-        self.loaded_projects: Projects | None = None
         self.encoding = "utf-16"
         self.is_shut_down = False
         self.dirty = False
@@ -153,26 +153,24 @@ class _Session:
         self.is_ready = True
         return result
 
-    @property
+    @cached_property
     def projects(self) -> Projects:
         """The editor's projects.
 
         The first access imports the compiler and the standard library. They stay alive until exit,
         so they are excluded from garbage collection.
         """
-        if self.loaded_projects is not None:
-            return self.loaded_projects
         from meshc.modules.exports import library_modules
         from meshc.tools.lsp import dispatch
         from meshc.tools.lsp.projects import Projects
 
         assert dispatch
         library_modules()
-        self.loaded_projects = Projects(self.encoding)
+        projects = Projects(self.encoding)
         gc.collect()
         gc.freeze()
         gc.disable()
-        return self.loaded_projects
+        return projects
 
     def notice(self, method: str, params: Any) -> None:
         if not self.is_ready:
@@ -225,7 +223,7 @@ class _Session:
             else:
                 start, end = Positions(text, self.encoding).span(change["range"])
                 text = text[:start] + change["text"] + text[end:]
-        self.projects.change_document(uri, version, text)
+        self.projects.open_document(document.uri, version, text)
         self.edits += 1
 
     # ------------------------------------------------------------ diagnostics
