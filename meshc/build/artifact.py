@@ -23,6 +23,7 @@ import zipfile
 from collections.abc import Sequence
 from importlib.util import MAGIC_NUMBER
 from io import BytesIO
+from shlex import quote
 from types import CodeType
 
 from meshc import __version__
@@ -179,7 +180,7 @@ def write_runnable(program: Program, output: str, packages: Sequence[str] = ()) 
             # A fixed timestamp keeps builds reproducible.
             target.writestr(zipfile.ZipInfo(path, _EPOCH), data)
     script = _SHELL_SCRIPT.format(
-        built=_shell_quoted(sys.executable),
+        built=quote(sys.executable),
         guard=_ownership_guard(sys.executable),
         major=sys.version_info.major,
         minor=sys.version_info.minor,
@@ -214,10 +215,6 @@ def _ownership_guard(python: str) -> str:
     path = python
     while (parent := os.path.dirname(path)) != path:
         if os.path.isdir(parent) and is_shared(os.stat(parent)):
-            guard += f" && [ -O {_shell_quoted(path)} ] && [ ! -L {_shell_quoted(path)} ]"
+            guard += f" && [ -O {quote(path)} ] && [ ! -L {quote(path)} ]"
         path = parent
     return guard
-
-
-def _shell_quoted(text: str) -> str:
-    return "'" + text.replace("'", "'\\''") + "'"

@@ -5,10 +5,11 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from meshc.build.pipeline import Analysis, CompilationFailed, analyse_program
+from meshc.build.pipeline import CompilationFailed, analyse_program
 from meshc.discovery import MAIN, MANIFEST, ProjectError, discover
 from meshc.reporting.reporter import Reporter
 from meshc.tools.docsite.generate import write_site
+from meshc.types.typed import TypedModule
 
 
 def site(directory: str, project: str | None, *, no_color: bool = False) -> int:
@@ -19,19 +20,14 @@ def site(directory: str, project: str | None, *, no_color: bool = False) -> int:
     reporter = Reporter(no_color=no_color)
     if project is None and any(os.path.isfile(name) for name in (*MAIN, MANIFEST)):
         project = "."
-    analysis: Analysis | None = None
-    title = ""
-    if project is not None:
-        try:
-            analysis = analyse_program(discover(project), needs_main=False)
-        except CompilationFailed as failed:
-            return reporter.failure(str(failed), failed.diagnostics)
-        except ProjectError as error:
-            return reporter.project_error(error)
-        title = Path(project).resolve().stem
-    modules = [] if analysis is None else analysis.modules
     try:
+        title, modules = "", list[TypedModule]()
+        if project is not None:
+            modules = analyse_program(discover(project), needs_main=False).modules
+            title = Path(project).resolve().stem
         count = write_site(Path(directory), title, modules)
+    except CompilationFailed as failed:
+        return reporter.failure(str(failed), failed.diagnostics)
     except ProjectError as error:
         return reporter.project_error(error)
     except OSError as error:

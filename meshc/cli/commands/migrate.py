@@ -214,10 +214,7 @@ class _Run:
 
     def functions(self, path: str) -> Any:
         """Compile and load a migration file, and return its `up` and `down` functions."""
-        try:
-            inputs = discover(path)
-        except ProjectError as error:
-            raise _Failed(str(error)) from None
+        inputs = discover(path)
         entry = next(file for file in inputs.files if file.display_path == path)
         entry.data += _ENTRY
         key = key_of(inputs)
@@ -241,8 +238,6 @@ class _Run:
 
         try:
             program, warnings = compile_program(inputs)
-        except ProjectError as error:
-            raise _Failed(str(error)) from None
         except CompilationFailed as failed:
             entry.data = entry.data.removesuffix(_ENTRY)
             if check(inputs, self.reporter, needs_main=False):

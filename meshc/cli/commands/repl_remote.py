@@ -6,6 +6,7 @@ import getpass
 import secrets
 import socket
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Any
 
 import trio
@@ -63,21 +64,17 @@ class RemoteEvaluator:
     def interrupt(self) -> None:
         """Interrupt the current evaluation on the node."""
         if scheduler.token is not None:
-            scheduler.token.run_sync_soon(scheduler.nursery.start_soon, self._stop)
+            scheduler.token.run_sync_soon(
+                lambda: scheduler.nursery.start_soon(self._quietly, "stop")
+            )
 
     async def close(self) -> None:
         """Close the remote session."""
         await self._quietly("close")
 
-    async def _stop(self) -> None:
-        await self._quietly("stop")
-
     async def _quietly(self, action: str) -> None:
-        with trio.move_on_after(_SECONDS):
-            try:
-                await self._request(action)
-            except AdminRequestError:
-                return
+        with trio.move_on_after(_SECONDS), suppress(AdminRequestError):
+            await self._request(action)
 
     async def _request(self, action: str, text: str = "", data: bytes = b"") -> tuple[Any, ...]:
         arguments = (self._name, action, text, data)

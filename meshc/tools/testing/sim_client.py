@@ -185,8 +185,7 @@ class SimClient:
             if verdict.result is not None and path.startswith(prefix):
                 verdict.result = verdict.result.replacing(path, path.removeprefix(prefix))
         for name, (held, position) in verdict.sometimes.items():
-            if position is not None:
-                verdict.sometimes[name] = held, (position[0].removeprefix(prefix), position[1])
+            verdict.sometimes[name] = held, self._relative(position)
         if verdict.first_truncated is not None:
             verdict.first_truncated = verdict.first_truncated.replacing(prefix, "")
         for coverage in filter(
@@ -195,9 +194,8 @@ class SimClient:
             for run, reason in coverage.blocked_runs.items():
                 coverage.blocked_runs[run] = reason.replace(prefix, "")
         for index, truncation in enumerate(verdict.truncations):
-            if (at := truncation.position) is not None:
-                at = at[0].removeprefix(prefix), at[1]
-                verdict.truncations[index] = truncation._replace(position=at)
+            at = self._relative(truncation.position)
+            verdict.truncations[index] = truncation._replace(position=at)
 
     def _record(
         self, verdict: Verdict, record: test.Record, call_site: Position | None, test_seeds: int

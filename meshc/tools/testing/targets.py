@@ -15,6 +15,7 @@ from meshc.discovery import (
     ProjectError,
     discover,
     project_root,
+    read_file,
 )
 from meshc.modules.project import written_entry
 
@@ -97,13 +98,8 @@ def project_modules(root: str) -> Inputs:
 
 def program_of(project: Inputs, file: str) -> Inputs:
     """Return the inputs with `file` as the entry file. Raises ProjectError if it is unreadable."""
-    try:
-        with open(file, "rb") as opened:
-            data = opened.read()
-    except OSError as error:
-        raise ProjectError(f"Failed to read '{file}': {error.strerror or error}") from None
     relative = os.path.relpath(file, project.root).replace(os.sep, "/")
-    files = [*project.files, InputFile(relative, file, data)]
+    files = [*project.files, InputFile(relative, file, read_file(file, file))]
     return Inputs(project.root, False, project.manifest, files, relative)
 
 
