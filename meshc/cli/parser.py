@@ -95,6 +95,12 @@ def whole_number(description: str, maximum: int = 10**9 - 1) -> Callable[[str], 
     return convert
 
 
+def add_number(parser: Parser, option: str, default: int, text: str) -> None:
+    """Add an option whose value is a positive integer N. The help `text` ends with the default."""
+    convert, text = whole_number("a positive integer"), f"{text} (default: {default})"
+    parser.add_argument(option, type=convert, default=default, metavar="N", help=text)
+
+
 def duration(text: str) -> int:
     """Convert a duration such as `15m` to milliseconds. This is an argparse type."""
     if not re.fullmatch(r"[0-9]{1,9}[smhd]", text):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from meshc.cli.parser import Parser, UsageError, non_empty_text, whole_number
+from meshc.cli.parser import Parser, UsageError, add_number, non_empty_text, whole_number
 
 HELP = "inspect, repair and upgrade stored entities"
 DESCRIPTION = (
@@ -38,13 +38,7 @@ def add_options(parser: Parser) -> None:
         elif name != "views":
             _add_selection(action, name)
         if name in ("upgrade", "delete"):
-            action.add_argument(
-                "--timeout-ms",
-                type=whole_number("a positive integer"),
-                default=15_000,
-                metavar="N",
-                help="fail after N milliseconds without progress (default: 15000)",
-            )
+            add_number(action, "--timeout-ms", 15_000, "fail after N milliseconds without progress")
         if name not in ("upgrade", "set-package"):
             changes = name in ("retry", *_DESTRUCTIVE_ACTIONS)
             action.add_argument(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from meshc.cli.parser import Parser, UsageError, whole_number
+from meshc.cli.parser import Parser, UsageError, add_number
 
 HELP = "format source files"
 DESCRIPTION = (
@@ -23,20 +23,8 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--diff", action="store_true", help="like --check, but print a diff of the changes"
     )
-    parser.add_argument(
-        "--line-width",
-        type=whole_number("a positive integer"),
-        default=100,
-        metavar="N",
-        help="maximum line width (default: 100)",
-    )
-    parser.add_argument(
-        "--indent-size",
-        type=whole_number("a positive integer"),
-        default=2,
-        metavar="N",
-        help="spaces per indentation level (default: 2)",
-    )
+    add_number(parser, "--line-width", 100, "maximum line width")
+    add_number(parser, "--indent-size", 2, "spaces per indentation level")
     parser.add_argument("--no-color", action="store_true", help="disable coloured output")
 
 

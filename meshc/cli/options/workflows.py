@@ -7,6 +7,7 @@ import argparse
 from meshc.cli.parser import (
     Parser,
     UsageError,
+    add_number,
     duration,
     non_empty_text,
     unicode_text,
@@ -69,7 +70,7 @@ def _add_list(action: Parser) -> None:
     action.add_argument(
         "--count", action="store_true", help="count the runs by workflow and status instead"
     )
-    _add_limit(action, 100, "show at most N runs")
+    add_number(action, "--limit", 100, "show at most N runs")
     action.add_argument(
         "--after", metavar="CURSOR", help="continue a list that has printed this cursor as `next`"
     )
@@ -77,7 +78,7 @@ def _add_list(action: Parser) -> None:
 
 def _add_show(action: Parser) -> None:
     _add_run(action, None)
-    _add_limit(action, 100, "show at most N operations, signals and children")
+    add_number(action, "--limit", 100, "show at most N operations, signals and children")
     action.add_argument(
         "--from",
         dest="first",
@@ -124,13 +125,15 @@ def _add_change(action: Parser, name: str) -> None:
             help="skip the compensations, for a run whose compensation or replay fails",
         )
     _add_timeout(action)
-    _add_limit(action, 20, "show at most N runs; the action still applies to all that match")
+    add_number(
+        action, "--limit", 20, "show at most N runs; the action still applies to all that match"
+    )
     action.add_argument("--yes", action="store_true", help="do not ask for confirmation")
     action.add_argument("--dry-run", action="store_true", help="only show what would be changed")
 
 
 def _add_queues(action: Parser) -> None:
-    _add_limit(action, 5, "show the N deepest keys of each step with per:")
+    add_number(action, "--limit", 5, "show the N deepest keys of each step with per:")
 
 
 def _add_name(action: Parser) -> None:
@@ -148,7 +151,7 @@ def _add_step(action: Parser) -> None:
 
 def _add_schedules(action: Parser) -> None:
     _add_workflow(action, "?")
-    _add_limit(action, 100, "show at most N schedules")
+    add_number(action, "--limit", 100, "show at most N schedules")
     action.add_argument(
         "--after", type=unicode_text, default="", metavar="NAME", help="start after this name"
     )
@@ -163,8 +166,10 @@ def _add_check(action: Parser) -> None:
     action.add_argument(
         "project", metavar="PROJECT", help="the new build: a project directory or a .mpl file"
     )
-    _add_limit(action, 100, "name at most N runs for each finding, unless --json is set")
-    _add_timeout(action, 10_000, "report a replay that takes N milliseconds of CPU time")
+    add_number(action, "--limit", 100, "name at most N runs for each finding, unless --json is set")
+    add_number(
+        action, "--timeout-ms", 10_000, "report a replay that takes N milliseconds of CPU time"
+    )
 
 
 def _add_workflow(action: Parser, count: str | None) -> None:
@@ -210,16 +215,8 @@ def _add_filters(action: Parser, statuses: tuple[str, ...]) -> None:
         action.add_argument(option, type=convert, metavar=metavar, help=f"select the runs {text}")
 
 
-def _add_limit(action: Parser, default: int, text: str) -> None:
-    help = f"{text} (default: {default})"
-    action.add_argument("--limit", type=_POSITIVE, default=default, metavar="N", help=help)
-
-
-def _add_timeout(
-    action: Parser, default: int = 3000, text: str = "wait N milliseconds for the effect"
-) -> None:
-    help = f"{text} (default: {default})"
-    action.add_argument("--timeout-ms", type=_POSITIVE, default=default, metavar="N", help=help)
+def _add_timeout(action: Parser) -> None:
+    add_number(action, "--timeout-ms", 3000, "wait N milliseconds for the effect")
 
 
 def _tag(text: str) -> tuple[str, str]:
