@@ -11,7 +11,6 @@ from meshc.bindings.conversions import InboundConversions
 from meshc.bindings.names import Renaming, public_name
 from meshc.bindings.type_hints import hint
 from meshc.lower.core import Lowerer
-from meshc.lower.pyast.names import Locals
 from meshc.syntax import tree
 from meshc.types.terms.term import Type
 
@@ -70,7 +69,7 @@ class FunctionBuilder:
         self.is_request = is_request
         self.is_service = is_service
         self.awaits = module.awaits and crosses_threads
-        self.f = Lowerer(module, Locals(module.names, None), None, False)
+        self.f = Lowerer(module)
         self.first = first and self.f.names.claim(first)
         self.argument_names = [self.f.names.claim("given") for _ in parameters]
         self.options = {self.f.names.claim("given"): option for option in options}

@@ -16,7 +16,6 @@ from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.global_names import plan
 from meshc.lower.pyast.names import Globals, slot_name
 from meshc.modules.naming import ENTRY, python_name
-from meshc.ranges.analysis import Ranges
 from meshc.syntax import tree
 from meshc.syntax.soft_keywords import is_test_file
 from meshc.types.typed import TypedModule
@@ -101,10 +100,6 @@ class _Module:
             names=self.names,
             python=AstBuilder(typed.source),
             own_exports=plan(typed),
-            others={},
-            constants={},
-            ranges=Ranges(),
-            cycles=[],
             paths=paths,
             error_types=errors,
             names_by_module={typed.name: python_names},

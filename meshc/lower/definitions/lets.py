@@ -17,7 +17,6 @@ from meshc.effects.facts import let_unit
 from meshc.lower.core import DISCARD, Lowerer, ModuleContext, Statements
 from meshc.lower.expressions.blocks import let
 from meshc.lower.pyast.global_names import bound_names
-from meshc.lower.pyast.names import Locals
 
 
 def top_level_lets(module: ModuleContext) -> Statements:
@@ -34,7 +33,7 @@ def _lazy_lets(module: ModuleContext) -> Statements:
     out: Statements = []
     for number, node in enumerate(typed.globals):
         before = py.at(node.span)
-        f = Lowerer(module, Locals(module.names, None), None, False)
+        f = Lowerer(module)
         body: Statements = []
         let(f, node, DISCARD, body)
         names = bound_names(node.pattern, typed.refs)
@@ -60,7 +59,7 @@ def _lazy_lets(module: ModuleContext) -> Statements:
 def _initializer(module: ModuleContext) -> Statements:
     """Return `__mesh_init__`, which evaluates top-level `let`s after imports, before `main`."""
     typed, py = module.typed, module.python
-    f = Lowerer(module, Locals(module.names, None), None, False)
+    f = Lowerer(module)
     out: Statements = []
     names: list[str] = []
     renamed: dict[str, str] = {}

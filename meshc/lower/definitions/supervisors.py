@@ -12,7 +12,6 @@ import ast
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.dictionaries.parameters import add_dictionaries, declare_dictionaries
 from meshc.lower.expressions.functions import name_params
-from meshc.lower.pyast.names import Locals
 from meshc.syntax import tree
 from meshc.types.dictionaries.passing import parameters
 
@@ -28,7 +27,7 @@ _SHUTDOWN = 5000
 def supervisor(module: ModuleContext, node: tree.SupervisorDef) -> ast.stmt:
     """Return the actor function for a supervisor definition."""
     py = module.python
-    f = Lowerer(module, Locals(module.names, None), (module.typed.name, node.name), True)
+    f = Lowerer(module, (module.typed.name, node.name), True)
     before = py.at(node.span)
     params = name_params(f, [tree.Clause(node.span, node.params, None, tree.Block(node.span, ()))])
     taken = declare_dictionaries(f, parameters(module.typed.interface.supervisors[node.name].type))

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.foreign.descriptors import field_descriptors
 from meshc.lower.json.encoders import declaration, struct_encoder, variant_encoder
-from meshc.lower.pyast.names import Locals, slot_name
+from meshc.lower.pyast.names import slot_name
 from meshc.lower.pyast.native_types import has_plain_fields, is_plain_sum
 from meshc.lower.shapes import optional_shapes, struct_shape, variant_shape
 from meshc.modules.naming import stored_name_of
@@ -168,7 +168,7 @@ def _default_functions(module: ModuleContext, definition: Struct) -> Statements:
     out: Statements = []
     for field in definition.definition.fields:
         if field.default is not None:
-            f = Lowerer(module, Locals(module.names, None), None, False)
+            f = Lowerer(module)
             body: Statements = []
             body.append(py.return_(f.value(field.default, body)))
             name = module.own_exports.names["default", definition.ref.name, field.name]

@@ -22,7 +22,6 @@ from meshc.lower.dictionaries.references import (
 )
 from meshc.lower.foreign.descriptors import class_of
 from meshc.lower.foreign.names import parse_expression, resolve_dotted
-from meshc.lower.pyast.names import Locals
 from meshc.types.dictionaries.passing import parameters
 from meshc.types.environment.refs import Dictionary, DynamicMethodRef, TraitRef
 from meshc.types.environment.traits import ImplInfo
@@ -32,7 +31,7 @@ from meshrt.library.types import LIBRARY_TYPES
 
 def impls(module: ModuleContext) -> Statements:
     """Return the statements that register a module's impls."""
-    f = Lowerer(module, Locals(module.names, None), None, False)
+    f = Lowerer(module)
     out: Statements = []
     for impl, info in zip(module.typed.impls, module.typed.interface.impls, strict=True):
         before = f.py.at(impl.definition.span)

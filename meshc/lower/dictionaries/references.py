@@ -22,7 +22,7 @@ from meshc.lower.dictionaries.zero_values import by_result_type, by_result_value
 from meshc.lower.foreign.messages import scope_for_callee, sender_value
 from meshc.lower.json.decoders import static_value
 from meshc.lower.json.encoders import ENCODING, encoding_function
-from meshc.lower.pyast.names import Locals, mangle
+from meshc.lower.pyast.names import mangle
 from meshc.syntax import tree
 from meshc.types.constraints.impl_lookup import trait_name
 from meshc.types.constraints.json import JSON_TRAITS
@@ -207,7 +207,7 @@ def _define_instance(
     global_name = module.instances[name] = module.names.claim(
         mangle("_".join(words).replace(".", "_"))
     )
-    f = Lowerer(module, Locals(module.names, None), None, False)
+    f = Lowerer(module)
     py = f.py
     taken = declare_dictionaries(f, inputs)
     params = [py.name(param) for param, _ in taken]
@@ -265,7 +265,7 @@ def _part_dictionaries(f: Lowerer, instance: Instance) -> ast.expr:
 
 def _has_default(f: Lowerer, dictionary: Dictionary) -> bool:
     """Return whether lookup by class runs the same code, provided that it does for the inputs."""
-    resolved, outer = f.module.typed.resolved, Lowerer(f.module, f.names, None, False)
+    resolved, outer = f.module.typed.resolved, Lowerer(f.module)
     return all(
         resolved[part].has_default
         if part in resolved

@@ -33,7 +33,6 @@ from meshc.lower.dictionaries.references import (
 from meshc.lower.expressions import functions, literals
 from meshc.lower.expressions.remote_entry_points import entry_keys, identity_of, is_entry_point
 from meshc.lower.function_identity import typed_source
-from meshc.lower.pyast.names import Locals
 from meshc.lower.pyast.queries import loaded_names
 from meshc.syntax import tree
 from meshc.syntax.walk import descendants
@@ -143,7 +142,7 @@ def name(f: Lowerer, node: tree.Name | tree.Field, out: Statements) -> ast.expr:
 
 def registrations(module: ModuleContext) -> Statements:
     """Return the code that registers the factories, and identifies the named function values."""
-    f, py = Lowerer(module, Locals(module.names, None), None, False), module.python
+    f, py = Lowerer(module), module.python
     calls = [_identified(f, target(f, ref), identity_of(f, ref)) for ref in module.named_values]
     rows = {
         digest: accepting(f, py.name(factory.definition.name), [*map(py.constant, factory.keys)])
@@ -197,7 +196,7 @@ def _lift(
     source = typed_source(module.typed, roots, own)
     captured = {key: f.env[key] for key in source.captures if key in f.env}
     in_scope = _dictionary_names(f.dictionary_scope)
-    inner = Lowerer(module, Locals(module.names, None), None, False)
+    inner = Lowerer(module)
     inner.dictionary_scope = f.dictionary_scope
     inner.names.used.update(in_scope)
     params, arguments = [], []

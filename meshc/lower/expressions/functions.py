@@ -38,7 +38,6 @@ from meshc.lower.loops.tail_modulo_cons import is_cons_step, prepend_collected, 
 from meshc.lower.matching.decision_tree import Arm
 from meshc.lower.matching.strategy import choose
 from meshc.lower.matching.unpacking import can_unpack, declare_targets
-from meshc.lower.pyast.names import Locals
 from meshc.lower.pyast.queries import loaded_names
 from meshc.lower.pyast.rewriting import as_generator
 from meshc.lower.pyast.walking import walk
@@ -69,7 +68,7 @@ def function(module: ModuleContext, definition: Function) -> ast.stmt:
     """Lower a top-level function with all its clauses."""
     unit = (module.typed.name, definition.name, definition.arity)
     suspends = unit in module.effects.suspending
-    f = Lowerer(module, Locals(module.names, None), unit, suspends)
+    f = Lowerer(module, unit, suspends)
     role = "body" if definition.kind else "fn"
     name = module.own_exports.names[(role, definition.name, definition.arity)]
     ref = FunctionRef(*unit)
@@ -115,7 +114,7 @@ def clauses_as(
     dictionaries: Sequence[Dictionary] = (),
 ) -> ast.FunctionDef:
     """Lower auxiliary clauses, such as a service's `init`, to a global function."""
-    f = Lowerer(module, Locals(module.names, None), unit, unit in module.effects.suspending)
+    f = Lowerer(module, unit, unit in module.effects.suspending)
     taken = declare_dictionaries(f, dictionaries)
     result = _define(f, name, clauses, None, title)
     add_dictionaries(f, result.args, taken)
@@ -138,7 +137,7 @@ def process_function(
     With `void`, the result is unused and a failed `?` crashes the process, as in an actor.
     `stored` are the dictionaries that the process's service holds, and `passed` are parameters.
     """
-    f = Lowerer(module, Locals(module.names, None), unit, unit in module.effects.suspending)
+    f = Lowerer(module, unit, unit in module.effects.suspending)
     f.has_me = True
     if void:
         f.void, f.try_failure_handler = True, END_PROCESS
@@ -163,7 +162,7 @@ def actor(module: ModuleContext, definition: Actor) -> ast.stmt:
     node = definition.definition
     unit = (module.typed.name, node.name)
     suspends = unit in module.effects.suspending
-    f = Lowerer(module, Locals(module.names, None), unit, suspends)
+    f = Lowerer(module, unit, suspends)
     f.has_me = f.void = True
     f.try_failure_handler = END_PROCESS
     name = module.own_exports.names[("actor", node.name)]
@@ -357,7 +356,7 @@ def _lambda(
 
 
 def _child(f: Lowerer, unit: Unit | None, suspends: bool) -> Lowerer:
-    child = Lowerer(f.module, Locals(f.module.names, f.names), unit, suspends)
+    child = Lowerer(f.module, unit, suspends, f.names)
     child.env = dict(f.env)
     child.dictionary_scope = f.dictionary_scope
     return child

@@ -9,7 +9,6 @@ from typing import TypeGuard
 from meshc.lower.core import Lowerer
 from meshc.lower.dictionaries.parameters import add_dictionaries, declare_dictionaries
 from meshc.lower.dictionaries.references import accepting, dictionary_keys, suspends, target
-from meshc.lower.pyast.names import Locals
 from meshc.modules import naming
 from meshc.types.dictionaries.passing import parameters
 from meshc.types.environment.refs import ActorRef, FunctionRef, Ref, SupervisorRef
@@ -65,7 +64,7 @@ def entry_of(f: Lowerer, ref: ActorRef | SupervisorRef | FunctionRef) -> ast.exp
     """Return the Python callable that runs `ref` as a process. Its first parameter is `me`."""
     function = target(f, ref)
     if not (isinstance(ref, ActorRef) or suspends(f, ref)):
-        py, inner = f.py, Lowerer(f.module, Locals(f.module.names, None), None, False)
+        py, inner = f.py, Lowerer(f.module)
         params = [inner.names.claim(f"arg{i + 1}") for i in range(ref.arity)]
         taken = declare_dictionaries(inner, parameters(_type_of(f, ref)))
         arguments = py.arguments(["me", *params])
