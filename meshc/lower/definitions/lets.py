@@ -62,7 +62,7 @@ def _initializer(module: ModuleContext) -> Statements:
     f = Lowerer(module)
     out: Statements = []
     names: list[str] = []
-    renamed: dict[str, str] = {}
+    renamed: dict[str, ast.expr] = {}
     selected = module.effects.replayed_lets
     for node in typed.globals:
         if selected is not None and node not in selected:
@@ -73,14 +73,12 @@ def _initializer(module: ModuleContext) -> Statements:
             python_name = module.own_exports.names[("let", name)]
             names.append(python_name)
             if python_name != name:
-                renamed[python_name] = name
+                renamed[python_name] = py.constant(name)
             out.append(py.assign(python_name, f.env[name].value))
         py.back(before)
     body: Statements = [*([py.global_(sorted(set(names)))] if names else []), *out]
     statements: Statements = [py.function("__mesh_init__", py.arguments([]), body)]
     if renamed:
         # The panic for reading a `let` before its initialization needs the Mesh name.
-        keys: list[ast.expr | None] = [py.constant(python_name) for python_name in renamed]
-        values: list[ast.expr] = [py.constant(name) for name in renamed.values()]
-        statements.append(py.assign("__mesh_lets__", ast.Dict(keys, values, **py.place)))
+        statements.append(py.assign("__mesh_lets__", py.dict_(renamed)))
     return statements

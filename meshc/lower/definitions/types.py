@@ -153,8 +153,7 @@ def _field_tables(module: ModuleContext, info: StructInfo) -> Statements:
         out.append(py.assign("mesh_stored_fields", names))
     for attribute, table in (("mesh_optional", optional), ("mesh_defaults", defaults)):
         if table:
-            keys: list[ast.expr | None] = [py.constant(name) for name in table]
-            out.append(py.assign(attribute, ast.Dict(keys, [*table.values()], **py.place)))
+            out.append(py.assign(attribute, py.dict_(table)))
     return out
 
 

@@ -71,14 +71,11 @@ def _implement(f: Lowerer, impl: Impl) -> ast.stmt:
     if impl.target.module != f.module.typed.name:
         # In the REPL, an earlier input defines the type. The runtime finds it by name.
         f.module.import_module(impl.target.module)
-    keys: list[ast.expr | None] = []
-    values: list[ast.expr] = []
+    methods = {}
     for method, ref in impl.methods.items():
         function = target(f, ref)
-        keys.append(py.constant(method))
-        values.append(suspending(f, function) if suspends(f, ref) else function)
-    methods = ast.Dict(keys, values, **py.place)
-    arguments = [py.constant(impl.target.stored_name), py.constant(impl.trait), methods]
+        methods[method] = suspending(f, function) if suspends(f, ref) else function
+    arguments = [py.constant(impl.target.stored_name), py.constant(impl.trait), py.dict_(methods)]
     return py.expression(py.call(f.runtime("meshrt.values", "implement"), arguments))
 
 
@@ -86,16 +83,15 @@ def class_dictionaries(module: ModuleContext) -> Statements:
     """Return the statements that define the default dictionaries of the module's interfaces."""
     py, out = module.python, []
     for trait in module.typed.interface.traits.values():
-        receivers = ast.Dict([], [], **py.place)
+        receivers = {}
         for name, method in trait.methods.items():
             if method.has_self:
                 # A method that may suspend takes the process first.
                 ref = TraitRef(trait.key, name, 0)
-                receivers.keys.append(py.constant(name))
-                receivers.values.append(py.constant(int(module.effects.trait_suspends(ref))))
+                receivers[name] = py.constant(int(module.effects.trait_suspends(ref)))
         maker = module.runtime(DICTIONARIES, "ClassDictionary")
         name = module.own_exports.names["table", trait.extension or trait.key]
-        out.append(py.assign(name, py.call(maker, [py.constant(trait.name), receivers])))
+        out.append(py.assign(name, py.call(maker, [py.constant(trait.name), py.dict_(receivers)])))
     return out
 
 

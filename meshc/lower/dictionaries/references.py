@@ -236,23 +236,21 @@ def _define_instance(
 
 def _methods(f: Lowerer, dictionary: Dictionary) -> ast.expr:
     instance, type_ = f.module.typed.resolved[dictionary], dictionary.type
-    methods = ast.Dict([], [], **f.py.place)
+    methods = {}
     if dictionary.trait in DERIVED and isinstance(type_, TCon) and type_.module is not None:
         info = f.module.effects.modules[type_.module].interface.types[type_.name]
         assert isinstance(info, StructInfo)
         for name in DERIVED[dictionary.trait].methods:
             ref = StaticRef(type_.module, type_.name, name, schema_constants(info).get(name))
-            methods.keys.append(f.py.constant(name))
-            methods.values.append(static_value(f, ref, None))
+            methods[name] = static_value(f, ref, None)
     for name, method in instance.methods.items():
         # A lambda reads its dictionaries when it is called, so they can refer to each other.
         value = target(f, method)
         # Only a remote REPL can dispatch to an impl that suspends although its method does not.
         slot = TraitRef(instance.trait, name, 0)
         is_wrapped = suspends(f, method) and (holds_values(slot.trait) or not suspends(f, slot))
-        methods.keys.append(f.py.constant(name))
-        methods.values.append(suspending(f, value) if is_wrapped else value)
-    return methods
+        methods[name] = suspending(f, value) if is_wrapped else value
+    return f.py.dict_(methods)
 
 
 def _part_dictionaries(f: Lowerer, instance: Instance) -> ast.expr:

@@ -150,8 +150,7 @@ def registrations(module: ModuleContext) -> Statements:
         for digest in factory.digests
     }
     if rows:
-        table = ast.Dict([*map(py.constant, rows)], [*rows.values()], **py.place)
-        calls.append(py.call(f.runtime(_REFERENCES, "register_factories"), [table]))
+        calls.append(py.call(f.runtime(_REFERENCES, "register_factories"), [py.dict_(rows)]))
     return [*map(py.expression, calls)]
 
 

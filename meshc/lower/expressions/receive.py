@@ -132,7 +132,7 @@ class _Arms:
             then.append(py.assign(self.message, py.name(self.system)))
         if discarded:
             kind = py.attribute(py.name(self.message), "kind")
-            then.append(py.if_(self._is_in(kind, py.constant(discarded)), [py.continue_()]))
+            then.append(py.if_(py.compare(kind, "in", py.constant(discarded)), [py.continue_()]))
         if not then:
             return []
         return [py.if_(self._was_system("is not") if self.system else self._is_system(), then)]
@@ -155,7 +155,9 @@ class _Arms:
         py = self.f.py
         if condition == OF_MESSAGE_TYPE:
             kind = py.attribute(py.name(self.system), "kind")
-            return py.any_of([self._was_system("is"), self._is_in(kind, self._accepted_kinds())])
+            return py.any_of(
+                [self._was_system("is"), py.compare(kind, "in", self._accepted_kinds())]
+            )
         has_parts = self.f.runtime(_SYSTEM_MESSAGES, "has_system_parts")
         return py.call(has_parts, [py.name(self.message), py.constant(condition)])
 
@@ -165,9 +167,6 @@ class _Arms:
 
     def _was_system(self, operator: str) -> ast.expr:
         return self.f.py.compare(self.f.py.name(self.system), operator, self.f.py.constant(None))
-
-    def _is_in(self, kind: ast.expr, kinds: ast.expr) -> ast.expr:
-        return ast.Compare(kind, [ast.In()], [kinds], **self.f.py.place)
 
     def _accepted_kinds(self) -> ast.expr:
         """Return the values of `SystemMessage.kind` whose content has the message type."""

@@ -40,7 +40,7 @@ def simpler_call(f: Lowerer, name: str, values: list[ast.expr]) -> ast.expr | No
         case "List.contains", [items, item] if is_plain_type(f.type_of(item)) and (
             is_stable(item) or is_stable(items) or is_unobservable(as_python(items))
         ):
-            return ast.Compare(item, [ast.In()], [python_list(f, items)], **py.place)
+            return py.compare(item, "in", python_list(f, items))
         case "List.frequencies", [items] if is_plain_key(_item(f, items), f.module.effects):
             counted = f.runtime("meshrt.std.list_groups", "frequencies_of")
             entries = py.call(counted, [python_list(f, items)])

@@ -142,7 +142,7 @@ def _or_default(
         return decoded
     py = module.python
     default = py.call(module.own_exports.names["default", info.name, name], [])
-    is_present = ast.Compare(py.constant(name), [ast.In()], [py.name(source)], **py.place)
+    is_present = py.compare(py.constant(name), "in", py.name(source))
     return py.choose(is_present, decoded, default)
 
 

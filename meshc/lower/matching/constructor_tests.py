@@ -121,7 +121,7 @@ def test_for_any(
     if len(heads) > 1 and heads[0].kind in LITERALS:
         items = [py.constant(head.of) for head in heads]
         place = ast.Set(items, **py.place) if len(items) > _MAX_TUPLE_LITERALS else py.tuple_(items)
-        return ast.Compare(value, [ast.In()], [place], **py.place)
+        return py.compare(value, "in", place)
     return py.any_of([test_for(f, head, value, is_open=is_open, cls=cls) for head in heads])
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import ast
 import sys
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any, TypeAlias
 
 from meshc.lower.pyast.facts import (
@@ -40,6 +40,7 @@ COMPARISONS: dict[str, type[ast.cmpop]] = {
     ">=": ast.GtE,
     "is": ast.Is,
     "is not": ast.IsNot,
+    "in": ast.In,
 }
 # Because of NaN, `not a < b` differs from `a >= b`. Float orderings therefore use subclasses, which
 # `_OPPOSITES` does not contain. They keep the base class's name so that `ast.unparse` accepts them.
@@ -231,9 +232,10 @@ class AstBuilder:
     def list_(self, items: list[ast.expr]) -> ast.expr:
         return ast.List(items, LOAD, **self.place)
 
-    def dict_(self) -> ast.expr:
-        """Return an empty dict display."""
-        return ast.Dict([], [], **self.place)
+    def dict_(self, entries: Mapping[Any, ast.expr] | None = None) -> ast.expr:
+        """Return a dict display whose keys are constants."""
+        entries = entries or {}
+        return ast.Dict([*map(self.constant, entries)], [*entries.values()], **self.place)
 
     def subscript(self, value: ast.expr, index: ast.expr) -> ast.expr:
         return ast.Subscript(value, index, LOAD, **self.place)
@@ -269,14 +271,7 @@ class AstBuilder:
 
     def assign_many(self, names: list[str], values: list[ast.expr]) -> ast.stmt:
         """Return a parallel assignment, which evaluates all values before binding any name."""
-        if len(names) == 1:
-            return self.assign(names[0], values[0])
-        targets: list[ast.expr] = [ast.Name(n, STORE, **self.place) for n in names]
-        return ast.Assign(
-            [ast.Tuple(targets, STORE, **self.place)],
-            ast.Tuple(values, LOAD, **self.place),
-            **self.place,
-        )
+        return self.unpack(names, values[0] if len(values) == 1 else self.tuple_(values))
 
     def unpack(self, names: Names, value: ast.expr) -> ast.stmt:
         """Return an unpacking assignment. A single name is bound to the whole value."""
@@ -380,20 +375,10 @@ class AstBuilder:
     def global_(self, names: list[str]) -> ast.stmt:
         return ast.Global(names, **self.place)
 
-    def arguments(
-        self, names: list[str], keyword_defaults: list[tuple[str, ast.expr]] | None = None
-    ) -> ast.arguments:
-        """Return a parameter list with positional parameters and keyword-only defaults."""
-        keyword_defaults = keyword_defaults or []
-        return ast.arguments(
-            posonlyargs=[],
-            args=[ast.arg(n, None, None, **self.place) for n in names],
-            vararg=None,
-            kwonlyargs=[ast.arg(n, None, None, **self.place) for n, _ in keyword_defaults],
-            kw_defaults=[v for _, v in keyword_defaults],
-            kwarg=None,
-            defaults=[],
-        )
+    def arguments(self, names: list[str]) -> ast.arguments:
+        """Return a list of positional parameters."""
+        args = [ast.arg(name, None, None, **self.place) for name in names]
+        return ast.arguments(posonlyargs=[], args=args, kwonlyargs=[], kw_defaults=[], defaults=[])
 
     def function(self, name: str, args: ast.arguments, body: list[ast.stmt]) -> ast.FunctionDef:
         node: Any = ast.FunctionDef(
@@ -410,13 +395,7 @@ class AstBuilder:
 
     def async_function(self, name: str, body: list[ast.stmt]) -> ast.stmt:
         """Return an async function without parameters."""
-        function = self.function(name, self.arguments([]), body)
-        parts = {
-            field: getattr(function, field)
-            for field in function._fields
-            if hasattr(function, field)
-        }
-        return ast.AsyncFunctionDef(**parts, **self.place)
+        return ast.AsyncFunctionDef(**vars(self.function(name, self.arguments([]), body)))
 
     def class_(self, name: str, base: str, body: list[ast.stmt]) -> ast.stmt:
         node: Any = ast.ClassDef(
