@@ -32,7 +32,7 @@ def _rules_of(node: tree.Expr) -> Rules:
             return Rules(value=literals.atom)
         case tree.Regex():
             return Rules(value=literals.regex)
-        case tree.Name():
+        case tree.Name() | tree.Field():
             return Rules(value=function_values.name)
         case tree.SelfValue():
             return Rules(value=calls.self_value)
@@ -58,8 +58,6 @@ def _rules_of(node: tree.Expr) -> Rules:
             return Rules(value=calls.send)
         case tree.Link():
             return Rules(value=calls.link)
-        case tree.Field():
-            return Rules(value=function_values.name)
         case tree.Index():
             return Rules(value=literals.index)
         case tree.Try():

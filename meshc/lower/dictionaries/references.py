@@ -99,7 +99,7 @@ def bare_reference(f: Lowerer, node: tree.Name | tree.Field) -> tuple[ast.expr, 
             # reported at the position of its iterable.
             value = f.py.name(value.id)
         if dictionaries:
-            value = applied(f, node, value, dictionaries, colour)
+            value = applied(f, arity_of(f, node), value, dictionaries, colour)
         return value, colour
     if isinstance(ref, StaticRef):
         return static_value(f, ref, f.type_of(node)), False
@@ -130,7 +130,7 @@ def bare_reference(f: Lowerer, node: tree.Name | tree.Field) -> tuple[ast.expr, 
         starter = f.runtime("meshrt.process.core.spawning", "ActorStarter")
         value = f.py.call(starter, [value, *dictionaries])
     elif dictionaries:
-        value = applied(f, node, value, dictionaries, colour)
+        value = applied(f, arity_of(f, node), value, dictionaries, colour)
     return value, colour
 
 
@@ -399,26 +399,21 @@ def _overloaded_function(
     return f.py.lambda_(f.py.arguments(names), call)
 
 
-def applied(
-    f: Lowerer, node: tree.Expr, function: ast.expr, dictionaries: list[ast.expr], colour: bool
-) -> ast.expr:
-    """Wrap the function that `node` names in a lambda, which adds the arguments `dictionaries`."""
+def arity_of(f: Lowerer, node: tree.Expr) -> int:
+    """Return the number of parameters of the function that `node` evaluates to."""
     type_ = f.type_of(node)
     assert isinstance(type_, TFun)
-    count = len(type_.params) + (1 if colour else 0)
+    return len(type_.params)
+
+
+def applied(
+    f: Lowerer, arity: int, function: ast.expr, dictionaries: list[ast.expr], colour: bool
+) -> ast.expr:
+    """Wrap a function in a lambda, which adds the arguments `dictionaries`."""
+    count = arity + (1 if colour else 0)
     names = [f.names.claim(f"arg{i}") for i in range(1, count + 1)]
     values = [*(f.py.name(name) for name in names), *dictionaries]
     return f.py.lambda_(f.py.arguments(names), f.py.call(function, values))
-
-
-def _partially_applied(f: Lowerer, ref: FunctionRef, dictionaries: list[ast.expr]) -> ast.expr:
-    """Partially apply a function to its dictionary arguments."""
-    py = f.py
-    colour = suspends(f, ref)
-    names = [f.names.claim("process")] if colour else []
-    names += [f.names.claim(f"arg{at + 1}") for at in range(ref.arity)]
-    call = py.call(target(f, ref), [*map(py.name, names), *dictionaries])
-    return py.lambda_(py.arguments(names), call)
 
 
 def suspending(f: Lowerer, value: ast.expr) -> ast.expr:
@@ -479,7 +474,7 @@ def target(f: Lowerer, ref: Ref | PartialRef) -> ast.expr:
             return _overloaded_function(f, ref.function, ref.passed, None)
         passed = _passed_values(f, ref.passed)
         if passed and isinstance(ref.function, FunctionRef):
-            return _partially_applied(f, ref.function, passed)
+            return applied(f, ref.function.arity, target(f, ref.function), passed, suspends(f, ref))
         return target(f, ref.function)
     if isinstance(ref, FunctionRef):
         return f.py.name(module.definition(ref.module, ("fn", ref.name, ref.arity)))

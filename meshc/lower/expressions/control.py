@@ -284,21 +284,11 @@ def _comprehension(
     if isinstance(statement, ast.If) and not statement.orelse and len(statement.body) == 1:
         conditions.append(statement.test)
         statement = statement.body[0]
-    if not (isinstance(statement, ast.Expr) and isinstance(statement.value, ast.Call)):
-        return None
-    call = statement.value
-    function = call.func
-    if not (
-        isinstance(function, Changing)
-        and function.attr == "append"
-        and isinstance(function.value, ast.Name)
-        and function.value.id == acc
-    ):
-        return None
-    item = call.args[0]
-    if any(contains_yield(e) for e in (item, iterable, *conditions)):
-        return None
-    return f.py.comprehension(item, targets, iterable, conditions)
+    match statement:
+        case ast.Expr(ast.Call(Changing(ast.Name(name), "append"), [item])) if name == acc:
+            if not any(contains_yield(e) for e in (item, iterable, *conditions)):
+                return f.py.comprehension(item, targets, iterable, conditions)
+    return None
 
 
 def break_(f: Lowerer, node: tree.Break, dest: Destination, out: Statements) -> None:

@@ -24,6 +24,7 @@ from meshc.lower.dictionaries.parameters import add_dictionaries
 from meshc.lower.dictionaries.references import (
     accepting,
     applied,
+    arity_of,
     bare_reference,
     dictionaries_of,
     keys_for,
@@ -66,7 +67,7 @@ def closure(
     if not f.module.may_send(node):
         value = functions.closure(f, node, out, bound)
         return suspending(f, value) if colour else value
-    title = f"closure at {f.module.typed.name}:{f.module.lines(node.span)[0]}", _arity(f, node)
+    title = f"closure at {f.module.typed.name}:{f.module.lines(node.span)[0]}", arity_of(f, node)
     own = parameters(f.module.typed.generic_lets[bound]) if bound else ()
     return _lift(
         f, [node], [title], own, lambda g, body: [(functions.closure(g, node, body, bound), colour)]
@@ -78,7 +79,7 @@ def alias(f: Lowerer, bound: tree.PName, node: tree.Name | tree.Field) -> ast.ex
     if not f.module.may_send(node):
         return functions.alias(f, bound, node)
     own = parameters(f.module.typed.generic_lets[bound])
-    title = bound.name, _arity(f, node)
+    title = bound.name, arity_of(f, node)
     return _lift(f, [node], [title], own, lambda g, _: [(functions.alias(g, bound, node), False)])
 
 
@@ -129,7 +130,7 @@ def name(f: Lowerer, node: tree.Name | tree.Field, out: Statements) -> ast.expr:
     is_held = isinstance(ref, LocalRef | GlobalRef) and not typed.dictionaries.get(node)
     is_sent = not is_held and isinstance(f.type_of(node), TFun) and f.module.may_send(node)
     if is_sent and not is_entry_point(ref, f):
-        title = typed.source.text[slice(*node.span)], _arity(f, node)
+        title = typed.source.text[slice(*node.span)], arity_of(f, node)
         return _lift(f, [node], [title], (), lambda g, _: [_eta_expanded(g, node)])
     value, colour = bare_reference(f, node)
     if is_sent and is_entry_point(ref, f):
@@ -154,17 +155,11 @@ def registrations(module: ModuleContext) -> Statements:
     return [*map(py.expression, calls)]
 
 
-def _arity(f: Lowerer, node: tree.Expr) -> int:
-    type_ = f.type_of(node)
-    assert isinstance(type_, TFun)
-    return len(type_.params)
-
-
 def _eta_expanded(f: Lowerer, node: tree.Name | tree.Field) -> tuple[ast.expr, bool]:
     """Return a new function for a name, because other uses may have other identities."""
     value, colour = bare_reference(f, node)
     if not isinstance(value, ast.Lambda):
-        value = applied(f, node, value, [], colour)
+        value = applied(f, arity_of(f, node), value, [], colour)
         ref = f.ref(node)
         if f.module.effects.portable and (
             isinstance(ref, VariantRef)

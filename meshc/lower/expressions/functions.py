@@ -105,22 +105,6 @@ def _ends_in_branches(clause: tree.Clause) -> bool:
     return any(isinstance(statement, tree.Branching) for statement in last)
 
 
-def clauses_as(
-    module: ModuleContext,
-    name: str,
-    clauses: Sequence[tree.Clause],
-    unit: Unit,
-    title: str,
-    dictionaries: Sequence[Dictionary] = (),
-) -> ast.FunctionDef:
-    """Lower auxiliary clauses, such as a service's `init`, to a global function."""
-    f = Lowerer(module, unit, unit in module.effects.suspending)
-    taken = declare_dictionaries(f, dictionaries)
-    result = _define(f, name, clauses, None, title)
-    add_dictionaries(f, result.args, taken)
-    return result
-
-
 def process_function(
     module: ModuleContext,
     name: str,
@@ -128,17 +112,19 @@ def process_function(
     unit: Unit,
     *,
     void: bool = False,
+    takes_me: bool = True,
     title: str = "",
     stored: Sequence[Dictionary] = (),
     passed: Sequence[Dictionary] = (),
 ) -> ast.FunctionDef:
-    """Lower clauses to a function that always takes the current process as its first parameter.
+    """Lower clauses to a function that takes the current process as its first parameter.
 
+    Without `takes_me`, it has that parameter only if it may suspend.
     With `void`, the result is unused and a failed `?` crashes the process, as in an actor.
     `stored` are the dictionaries that the process's service holds, and `passed` are parameters.
     """
     f = Lowerer(module, unit, unit in module.effects.suspending)
-    f.has_me = True
+    f.has_me |= takes_me
     if void:
         f.void, f.try_failure_handler = True, END_PROCESS
     prologue, taken = load_dictionaries(f, stored), declare_dictionaries(f, passed)

@@ -102,8 +102,7 @@ def tuple_(f: Lowerer, node: tree.Tuple, out: Statements) -> ast.expr:
 def list_(f: Lowerer, node: tree.List, out: Statements) -> ast.expr:
     if not node.items:
         return f.py.name(f.runtime("meshrt.values", "EMPTY_LIST"))
-    list_class = f.py.name(f.runtime("meshrt.values.collections.list", "List"))
-    return f.py.operation(list_class, "adopt", [f.py.list_(f.values(node.items, out))])
+    return f.adopt_list(f.py.list_(f.values(node.items, out)))
 
 
 def map_(f: Lowerer, node: tree.Map, out: Statements) -> ast.expr:

@@ -200,10 +200,7 @@ def static_call(f: Lowerer, ref: StaticRef, type_: Type | None, values: list[ast
     if ref.constant is not None:
         if isinstance(ref.constant, str):
             return py.constant(ref.constant)
-        texts = py.list_([py.constant(text) for text in ref.constant])
-        return py.operation(
-            py.name(f.runtime("meshrt.values.collections.list", "List")), "adopt", [texts]
-        )
+        return f.adopt_list(py.list_([py.constant(text) for text in ref.constant]))
     if ref.name == "from_row":
         decode = _function(module, ref.module, "from_row", ref.type_name)
         return py.call(module.runtime("meshrt.sql.row_decoding", "decode_row"), [*values, decode])

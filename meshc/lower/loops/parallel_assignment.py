@@ -60,9 +60,7 @@ def _is_movable(value: ast.expr) -> bool:
 def _appending(f: Lowerer, name: str, value: ast.expr) -> ast.expr:
     """Return `name + rest` if `value` is a string that starts with `name`, otherwise `value`."""
     match value:
-        case ast.JoinedStr([ast.FormattedValue(first), *rest]) if (
-            rest and is_name(first, name) and f.module.is_enabled("sequence-assignments")
-        ):
+        case ast.JoinedStr([ast.FormattedValue(first), *rest]) if rest and is_name(first, name):
             before = f.py.move_to(value)
             value = f.py.binary(first, "+", f.py.f_string([*map(_part, rest)]))
             f.py.back(before)

@@ -16,6 +16,7 @@ import ast
 from collections.abc import Sequence, Set
 
 from meshc.lower.pyast.queries import loaded_names
+from meshc.lower.pyast.rewriting import contains
 from meshc.lower.pyast.walking import walk
 
 Live = Set[str]
@@ -55,7 +56,8 @@ def _block(body: Sequence[ast.stmt], live: Live, on_break: Live, on_continue: Li
                 live = loaded_names(node) | (live - _assigned_names(target))
             case _:
                 names = {part.id for part in walk(node) if isinstance(part, ast.Name)}
-                live = names | live | on_break | on_continue if _jumps(node) else names | live
+                has_jump = contains([node], (ast.Break, ast.Continue))
+                live = names | live | on_break | on_continue if has_jump else names | live
     return live
 
 
@@ -64,7 +66,3 @@ def _assigned_names(target: ast.expr) -> Live:
     if isinstance(target, ast.Tuple):
         return {name for part in target.elts for name in _assigned_names(part)}
     return {target.id} if isinstance(target, ast.Name) else _NONE
-
-
-def _jumps(node: ast.stmt) -> bool:
-    return any(isinstance(part, ast.Break | ast.Continue) for part in walk(node))

@@ -50,16 +50,10 @@ def _titles(module: TypedModule) -> dict[str, str]:
                 title = mesh_name.rpartition(" for ")[2]
             case ("actor" | "supervisor", title):
                 pass
-            case ("init", service):
-                title = f"{service}.init"
-            case ("upgrade", service, _):
-                title = f"{service}.upgrade"
-            case ("view", service):
-                title = f"{service}.view"
+            case ("init" | "upgrade" | "view" | "terminate" as part, service, *_):
+                title = f"{service}.{part}"
             case ("messages", service):
                 title = f"{service}.receive"
-            case ("terminate", service):
-                title = f"{service}.terminate"
             case ("handler", str(service), str(client)):
                 title = f"{service}.{handlers[service, client]}"
             case _:

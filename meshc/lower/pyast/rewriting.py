@@ -125,12 +125,8 @@ def jumps(statements: Statements) -> bool:
         if isinstance(node, ast.Continue | ast.Break):
             return True
         if isinstance(node, ast.stmt) and not isinstance(node, _FUNCTIONS + _LOOPS):
-            stack.extend(n for n in parts_of(node) if _may_jump(n))
+            stack.extend(parts_of(node))
     return False
-
-
-def _may_jump(node: ast.AST) -> bool:
-    return isinstance(node, ast.stmt | ast.ExceptHandler)
 
 
 def exits(statements: Statements) -> bool:

@@ -692,20 +692,8 @@ def _as_extension(py: AstBuilder, loop: ast.For) -> ast.stmt | None:
 
     `for node in fresh: queue.append(node)` becomes `queue.extend(fresh)`.
     """
-    [first, *others] = loop.body
-    call = first.value if isinstance(first, ast.Expr) else None
-    if others or loop.orelse or not isinstance(call, ast.Call):
-        return None
-    function, target = call.func, loop.target
-    if not (isinstance(function, Changing) and function.attr == "append"):
-        return None
-    if not (
-        isinstance(target, ast.Name) and len(call.args) == 1 and is_name(call.args[0], target.id)
-    ):
-        return None
-    if not isinstance(function.value, ast.Name) or mentions(loop.iter, function.value.id):
-        return None
-    before = py.move_to(loop)
-    extension = py.change(function.value, "extend", [as_python(loop.iter)])
-    py.back(before)
-    return extension
+    match loop.body:
+        case [ast.Expr(ast.Call(Changing(ast.Name() as items, "append"), [ast.Name(item)]))]:
+            if is_name(loop.target, item) and not (loop.orelse or mentions(loop.iter, items.id)):
+                return py.change(items, "extend", [as_python(loop.iter)])
+    return None
