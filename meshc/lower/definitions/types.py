@@ -7,7 +7,7 @@ from collections.abc import Iterable
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.foreign.descriptors import field_descriptors
-from meshc.lower.json.encoders import declaration, struct_encoder, variant_encoder
+from meshc.lower.json.encoders import struct_encoder, variant_encoder
 from meshc.lower.pyast.names import slot_name
 from meshc.lower.pyast.native_types import has_plain_fields, is_plain_sum
 from meshc.lower.shapes import optional_shapes, struct_shape, variant_shape
@@ -31,20 +31,20 @@ def struct(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
     ]
     if slots != list(ref.fields):
         facts.append(py.assign("mesh_fields", py.tuple_([py.constant(n) for n in ref.fields])))
-    info = declaration(module, ref.name)
-    if isinstance(info, StructInfo):
-        facts += _field_tables(module, info)
-        facts += _descriptors(module, info, info.fields.values())
-        if info.bound_class is not None:
-            facts.append(py.assign("mesh_bound_class", py.constant(info.bound_class)))
-        if info.codec is not None:
-            facts.append(py.assign("mesh_codec", py.constant(info.codec)))
-        if has_plain_fields(info):
-            facts.append(py.assign("mesh_plain", py.constant(True)))
+    info = module.typed.interface.types[ref.name]
+    assert isinstance(info, StructInfo)
+    facts += _field_tables(module, info)
+    facts += _descriptors(module, info, info.fields.values())
+    if info.bound_class is not None:
+        facts.append(py.assign("mesh_bound_class", py.constant(info.bound_class)))
+    if info.codec is not None:
+        facts.append(py.assign("mesh_codec", py.constant(info.codec)))
+    if has_plain_fields(info):
+        facts.append(py.assign("mesh_plain", py.constant(True)))
     name = module.own_exports.names[("struct", ref.name)]
     base = module.runtime("meshrt.values", "Struct")
     result = py.class_(
-        name, base, [*facts, *_init(module, slots), *struct_encoder(module, definition)]
+        name, base, [*facts, *_init(module, slots), *struct_encoder(module, definition, info)]
     )
     functions = _default_functions(module, definition)
     py.back(before)
@@ -56,9 +56,10 @@ def sum_type(module: ModuleContext, definition: Sum) -> list[ast.stmt]:
     before = py.at(definition.definition.span)
     out: list[ast.stmt] = []
     type_name = definition.definition.name
-    info = declaration(module, type_name)
+    info = module.typed.interface.types[type_name]
+    assert isinstance(info, SumInfo)
     base = module.runtime("meshrt.values", "Variant")
-    is_plain = isinstance(info, SumInfo) and is_plain_sum(info, module.effects)
+    is_plain = is_plain_sum(info, module.effects)
     for variant in definition.variants:
         slots = [f"_{i}" for i in range(variant.arity)]
         body: Statements = [
@@ -69,15 +70,11 @@ def sum_type(module: ModuleContext, definition: Sum) -> list[ast.stmt]:
             _derives(module, definition.derives),
             py.assign("mesh_tag", py.constant(variant.tag)),
             py.assign("mesh_arity", py.constant(variant.arity)),
-            *(
-                _shape(module, variant_shape(info, variant.name))
-                + _descriptors(module, info, info.variants[variant.name].payload)
-                if isinstance(info, SumInfo)
-                else ()
-            ),
+            *_shape(module, variant_shape(info, variant.name)),
+            *_descriptors(module, info, info.variants[variant.name].payload),
             *([py.assign("mesh_plain", py.constant(True))] if is_plain else []),
             *_init(module, slots),
-            *variant_encoder(module, definition, variant.name),
+            *variant_encoder(module, definition, info, variant.name),
         ]
         name = module.own_exports.names[("variant", type_name, variant.name)]
         if variant.arity:

@@ -83,8 +83,7 @@ def derived_functions(module: ModuleContext) -> list[ast.stmt]:
     """Return the derived decoders of the types that a module defines."""
     py = module.python
     out: list[ast.stmt] = []
-    interface = module.typed.interface
-    for info in interface.types.values() if interface is not None else ():
+    for info in module.typed.interface.types.values():
         if not isinstance(info, StructInfo | SumInfo) or info.definition is None:
             continue
         before = py.at(info.definition.span)

@@ -187,10 +187,9 @@ def encoding_function(f: Lowerer, callee: tree.Expr) -> ast.expr:
 # ---------------------------------------------------------------- derived methods
 
 
-def struct_encoder(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
+def struct_encoder(module: ModuleContext, definition: Struct, info: StructInfo) -> list[ast.stmt]:
     """Return the `mesh_to_json` method of a struct, if it derives Json."""
-    info = declaration(module, definition.ref.name)
-    if "Json" not in definition.derives or not isinstance(info, StructInfo):
+    if "Json" not in definition.derives:
         return []
     py = module.python
     params = encoder_parameters(info.variables, parameter_names(info.definition), "encode")
@@ -204,10 +203,9 @@ def struct_encoder(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
     return [_method(module, params, _text_of(module, _object(members)))]
 
 
-def variant_encoder(module: ModuleContext, definition: Sum, name: str) -> list[ast.stmt]:
+def variant_encoder(module: ModuleContext, definition: Sum, info: SumInfo, name: str) -> Statements:
     """Return the `mesh_to_json` method of a variant, if its type derives Json."""
-    info = declaration(module, definition.definition.name)
-    if "Json" not in definition.derives or not isinstance(info, SumInfo):
+    if "Json" not in definition.derives:
         return []
     py = module.python
     params = encoder_parameters(info.variables, definition.definition.type_params, "encode")
@@ -220,12 +218,6 @@ def variant_encoder(module: ModuleContext, definition: Sum, name: str) -> list[a
     return [_method(module, params, _text_of(module, _merge_constants(pieces)))]
 
 
-def declaration(module: ModuleContext, name: str) -> StructInfo | SumInfo | None:
-    interface = module.typed.interface
-    info = interface.types.get(name) if interface is not None else None
-    return info if isinstance(info, StructInfo | SumInfo) else None
-
-
 def encoder_parameters(
     variables: Sequence[TVar], names: Sequence[str], prefix: str
 ) -> dict[TVar, str]:
@@ -235,10 +227,8 @@ def encoder_parameters(
 
 def _method(module: ModuleContext, params: Parameters, result: ast.expr) -> ast.stmt:
     py = module.python
-    default = _runtime(module, "json_value") if params else None
     arguments = py.arguments(["self", *params.values()])
-    if default is not None:
-        arguments.defaults = [default] * len(params)
+    arguments.defaults = [_runtime(module, "json_value") for _ in params]
     return py.function("mesh_to_json", arguments, [py.return_(result)])
 
 
