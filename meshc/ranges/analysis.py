@@ -147,7 +147,7 @@ class _Analysis:
                     direct_callees[target] = None
         others: list[tree.Node] = [let.value for let in self.module.globals]
         others += [definition.clause for definition in self._definitions()]
-        others += [definition for _, definition in self._blocks()]
+        others += self._blocks()
         callees.update(_callees(others, self.module))
         targets: list[Ref | None] = [r for n, r in self.refs.items() if n not in callees]
         keys = {self.key(target) for target in targets}
@@ -157,7 +157,7 @@ class _Analysis:
         """Return runners for all code outside top-level functions, such as actors and methods."""
         runners: list[Callable[[], Value]] = []
         interpreter = self._interpreter
-        for _, block in self._blocks():
+        for block in self._blocks():
             runners.append(lambda block=block: interpreter.value(block, {}))  # type: ignore[misc]
         for clause in (*(definition.clause for definition in self._definitions()), *self._sendable):
             runners.append(lambda of=clause: interpreter.inner(of, {}))  # type: ignore[misc]
@@ -176,18 +176,17 @@ class _Analysis:
         clauses = [d for method in module.methods for d in method.clauses]
         return clauses + [d for service in module.services for d in service.definition.functions]
 
-    def _blocks(self) -> list[tuple[tuple[tree.Param, ...], tree.Block]]:
-        """Return the bodies of actors and handlers, with their parameters."""
-        blocks: list[tuple[tuple[tree.Param, ...], tree.Block]] = []
+    def _blocks(self) -> list[tree.Block]:
+        """Return the bodies of actors and handlers."""
+        blocks: list[tree.Block] = []
         for actor in self.module.actors:
-            definition = actor.definition
-            blocks.append((definition.params, definition.body))
-            if definition.terminate is not None:
-                blocks.append((definition.params, definition.terminate))
+            blocks.append(actor.definition.body)
+            if actor.definition.terminate is not None:
+                blocks.append(actor.definition.terminate)
         for service in self.module.services:
-            blocks += [(h.definition.params, h.definition.body) for h in service.handlers]
+            blocks += [handler.definition.body for handler in service.handlers]
             if service.definition.terminate is not None:
-                blocks.append(((), service.definition.terminate.body))
+                blocks.append(service.definition.terminate.body)
         return blocks
 
     def key(self, ref: Ref | None) -> Key | None:
@@ -265,25 +264,20 @@ class _Analysis:
         return value
 
     def _result(self) -> Ranges:
-        intervals: dict[tree.Node, Interval] = {}
-        inexact: set[tree.Node] = set()
-        exact: set[tree.Node] = set()
+        facts = RangeFacts()
         for unit in self._units:
             if unit in self._unknowns.pending:
                 self._run(unit)
             for node, (low, high) in unit.notes.intervals.items():
-                before = intervals.get(node)
-                if before is not None:
-                    low, high = min(low, before[0]), max(high, before[1])
-                intervals[node] = low, high
+                facts.note(node, low, high)
             for node, is_exact in unit.notes.exact.items():
-                (exact if is_exact else inexact).add(node)
+                facts.note_division(node, is_exact)
         bounded = {
             node: interval
-            for node, interval in intervals.items()
+            for node, interval in facts.intervals.items()
             if interval != FULL and interval[0] <= interval[1]
         }
-        return Ranges(bounded, exact - inexact)
+        return Ranges(bounded, {node for node, is_exact in facts.exact.items() if is_exact})
 
     # -- callbacks of the interpreter
 

@@ -252,15 +252,7 @@ def refine_value(value: AbstractValue, interval: Interval) -> AbstractValue:
     (of,) = value.sums
     if len(of.terms) != 1 or of.low != of.high or not fits(of.interval()):
         return AbstractValue(low, high, value.sums)
-    (term,) = of.terms
-    first, last = low - of.low, high - of.low
-    if term.sign < 0:
-        first, last = -last, -first
-    first, last = max(first, term.low), min(last, term.high)
-    if first > last:
-        return AbstractValue(low, high, value.sums)
-    sums = (Sum((term._replace(low=first, high=last),), of.low, of.high),)
-    return AbstractValue(low, high, sums)
+    return AbstractValue(low, high, (_clip_sum(of, low, high),))
 
 
 def contents(value: AbstractValue) -> AbstractValue:

@@ -143,9 +143,7 @@ class Unknowns:
             elif growth > _GROWTH_LIMIT or len(self._others(unknown)) > _LARGE_GROUP:
                 self._extend_group(unknown, FULL)
             else:
-                wide = widen_interval(interval, (low, high))
-                assert wide is not None
-                self._change(unknown, wide)
+                self._change(unknown, widen_interval(interval, (low, high)))
 
     def _extend_group(self, unknown: int, bounds: Interval) -> None:
         """Extend all non-empty unknowns in the group of `unknown` to cover `bounds`.

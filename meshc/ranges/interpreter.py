@@ -131,10 +131,8 @@ class Interpreter:
                 matches = self.bind(param.pattern, value, env) and matches
             if not matches:
                 continue
-            if clause.guard is not None:
-                self.value(clause.guard, env)
             inside = dict(env)
-            if clause.guard is None or self.assume(clause.guard, inside, True):
+            if self._may_hold(clause.guard, inside):
                 result = join(result, self.value(clause.body, inside))
             self._exclude(clause, left, env)
         return result
@@ -248,7 +246,7 @@ class Interpreter:
     def _is_exact(node: tree.Binary, env: Env) -> bool:
         if not isinstance(node.left, tree.Name) or not isinstance(node.right, tree.Int):
             return False
-        return _is_divisible(env, node.left.name, node.right.value)
+        return node.right.value in env.get(("divisors", node.left.name), ())
 
     def _list(self, node: tree.List, env: Env) -> Value:
         parts = [self.part(item, env) for item in node.items]
@@ -399,9 +397,7 @@ class Interpreter:
         for arm in node.arms:
             inside = dict(env)
             self.bind(arm.pattern, ANYTHING, inside)
-            if arm.guard is not None:
-                self.value(arm.guard, inside)
-                self.assume(arm.guard, inside, True)
+            self._may_hold(arm.guard, inside)
             result = join(result, self.value(arm.body, inside))
         if node.timeout is not None:
             self.value(node.timeout, env)
@@ -410,9 +406,8 @@ class Interpreter:
         return result
 
     def _while(self, node: tree.While, env: Env) -> Value:
-        self.value(node.condition, env)
         inside = dict(env)
-        if self.assume(node.condition, inside, True):
+        if self._may_hold(node.condition, inside):
             self.value(node.body, inside)
         return ANYTHING
 
@@ -431,13 +426,9 @@ class Interpreter:
             self.bind(node.pattern, of, inside)
             if isinstance(node.pattern, tree.PTuple) and _is_numbered(source, self.module):
                 self.bind(node.pattern.items[0], AbstractValue(*SIZE), inside)
-        if of.low <= of.high or not self.is_list_of_ints(source):
-            runs = True
-            if node.guard is not None:
-                self.value(node.guard, inside)
-                runs = self.assume(node.guard, inside, True)
-            if runs:
-                result = self.value(node.body, inside)
+        has_items = of.low <= of.high or not self.is_list_of_ints(source)
+        if has_items and self._may_hold(node.guard, inside):
+            result = self.value(node.body, inside)
         if result is None or not self.may_hold_ints(node):
             return NOTHING
         return contents(result)
@@ -527,6 +518,13 @@ class Interpreter:
         return None if left is None else refine_value(value, left)
 
     # -- conditions
+
+    def _may_hold(self, guard: tree.Expr | None, env: Env) -> bool:
+        """Evaluate a guard, if any, and refine `env` with it. Return False if it cannot hold."""
+        if guard is None:
+            return True
+        self.value(guard, env)
+        return self.assume(guard, env, True)
 
     def assume(self, condition: tree.Expr, env: Env, holds: bool) -> bool:
         """Refine `env` given that `condition` equals `holds`. Return False if impossible."""
@@ -714,13 +712,8 @@ class Interpreter:
             else:
                 for param in clause.params:
                     self.bind(param.pattern, ANYTHING, inside)
-            if not matches:
-                continue
-            if clause.guard is not None:
-                self.value(clause.guard, inside)
-                if not self.assume(clause.guard, inside, True):
-                    continue
-            returned.append(self.value(clause.body, inside))
+            if matches and self._may_hold(clause.guard, inside):
+                returned.append(self.value(clause.body, inside))
         self._closures.pop()
         return join(*returned)
 
@@ -730,18 +723,9 @@ class Interpreter:
         inside = _map_known(env, contents)
         for param in clause.params:
             self.bind(param.pattern, ANYTHING, inside)
-        possible = True
-        if clause.guard is not None:
-            self.value(clause.guard, inside)
-            possible = self.assume(clause.guard, inside, True)
-        if possible:
+        if self._may_hold(clause.guard, inside):
             self.value(clause.body, inside)
         self._closures.pop()
-
-
-def _is_divisible(env: Env, name: str, divisor: int) -> bool:
-    """Return whether a dominating condition shows that `divisor` divides the variable `name`."""
-    return divisor in env.get(("divisors", name), ())
 
 
 def _forget(name: str, env: Env) -> None:

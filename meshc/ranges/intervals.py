@@ -57,10 +57,8 @@ _UPPER = (-1, *_THRESHOLDS, INT_MAX)
 _LOWER = (*(-n for n in reversed(_THRESHOLDS)), 1)
 
 
-def widen_interval(before: Interval | None, grown: Interval | None) -> Interval | None:
+def widen_interval(before: Interval, grown: Interval) -> Interval:
     """Widen with thresholds: move each bound that grew since `before` to the next threshold."""
-    if before is None or grown is None:
-        return grown
     low, high = grown
     if low < before[0]:
         low = max((n for n in _LOWER if n <= low), default=INT_MIN)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshc.syntax import tree
 from meshc.syntax.branching import branch_blocks, selectors
-from meshc.syntax.walk import children
+from meshc.syntax.walk import children, descendants
 from meshc.types.terms.term import UNIT
 from meshc.types.typed import TypedModule
 
@@ -42,10 +42,5 @@ def full_lists(module: TypedModule) -> frozenset[tree.For]:
 
 def _skips(body: tree.Node) -> bool:
     """Return whether a loop body contains a `continue`."""
-    stack = [body]
-    while stack:
-        node = stack.pop()
-        if isinstance(node, tree.LoopExit) and not isinstance(node, tree.Break):
-            return True
-        stack.extend(children(node))
-    return False
+    exits = (node for node in descendants(body) if isinstance(node, tree.LoopExit))
+    return any(not isinstance(node, tree.Break) for node in exits)
