@@ -2,7 +2,7 @@
 
 A request to a run takes one of three paths. A body records it as an operation, an entity's handler
 stores it with its turn, and any other process sends it and waits for the commit. Only the
-last path has a timeout, which is the argument `seconds`.
+last path has a timeout.
 """
 
 from __future__ import annotations
@@ -128,11 +128,11 @@ def try_cancel(me: Process, run: Run) -> Generator[Any, Any, bool]:
     return (yield from cancel(me, run)) is None
 
 
-def cancel(me: Process, run: Run, *, seconds: float = client.TIMEOUT) -> Later:
+def cancel(me: Process, run: Run) -> Later:
     """Implement `Workflow.cancel`, and return the reply to `CancelRun`."""
     if (execution := EXECUTIONS.get(me)) is not None:
         return execution.cancel(me, _address(run))
-    return _send(me, _address(run), CancelRun(), seconds)
+    return _send(me, _address(run), CancelRun(), client.TIMEOUT)
 
 
 def resume(me: Process, run: Run) -> Later:
@@ -158,16 +158,14 @@ def timed_out(_failure: EntityCallFailed) -> Any:
     return outcomes.TIMED_OUT
 
 
-def status(
-    me: Process, run: Run, on_timeout: OnTimeout = timed_out, *, seconds: float = client.TIMEOUT
-) -> Later:
+def status(me: Process, run: Run, on_timeout: OnTimeout = timed_out) -> Later:
     """Implement `Workflow.status`."""
     address = _address(run)
     if (execution := EXECUTIONS.get(me)) is not None:
         return (yield from execution.status(me, run))
     _reject_uncommitted(me, address)
     try:
-        record = yield from _read_status(me, address, seconds)
+        record = yield from _read_status(me, address)
     except EntityCallFailed as failure:
         if failure.is_permanent:
             raise
@@ -175,18 +173,16 @@ def status(
     return outcomes.status_of(record)
 
 
-def _read_status(
-    me: Process, address: Address, seconds: float
-) -> Generator[Any, Any, Record | None]:
+def _read_status(me: Process, address: Address) -> Generator[Any, Any, Record | None]:
     if (cluster := current_client()) is not None:
-        return gateway.read_run(me, cluster, address, None, seconds)
-    return client.read_record(me, current_driver(), address, ReadStatus(), seconds)
+        return gateway.read_run(me, cluster, address, None)
+    return client.read_record(me, current_driver(), address, ReadStatus())
 
 
 def check_arguments(me: Process, run: Run, digest: bytes) -> Generator[Any, Any, None]:
     """Fail like a conflicting start if the run exists, and its arguments have another digest."""
     address = _address(run)
-    record = yield from _read_status(me, address, client.TIMEOUT)
+    record = yield from _read_status(me, address)
     if record is not None and not is_same_content(record.start.digest, digest):
         text = f"the run `{run.id}` exists, and {REUSED_RUN_ID}"
         raise client.call_failure(address.type, StartRun.TAG, REFUSED, text)

@@ -92,12 +92,7 @@ def ask(me: Process, cluster: Client, request: Request, type: str, function: str
 
 
 def change_run(
-    me: Process,
-    cluster: Client,
-    address: Address,
-    change: Change,
-    id: bytes | None,
-    seconds: float = client.TIMEOUT,
+    me: Process, cluster: Client, address: Address, change: Change, id: bytes | None, seconds: float
 ) -> Generator[Any, Any, object]:
     """Change a run through a node, and return the reply. Raises `EntityCallFailed`."""
     fields = (*address, change.TAG, encode_term(change.to_term()), id)
@@ -119,14 +114,14 @@ def change_run(
 
 
 def read_run(
-    me: Process, cluster: Client, address: Address, ms: int | None, seconds: float = client.TIMEOUT
+    me: Process, cluster: Client, address: Address, ms: int | None
 ) -> Generator[Any, Any, Record | None]:
     """Return the record of a run through a node, or None if it does not exist.
 
-    Unless `ms` is None, wait for that many milliseconds until the run is settled. Otherwise
-    the timeout is `seconds`. Raises `EntityCallFailed`, with `UNAVAILABLE` after a timeout.
+    Unless `ms` is None, wait for that many milliseconds until the run is settled.
+    Raises `EntityCallFailed`, with `UNAVAILABLE` after a timeout.
     """
-    timeout = seconds if ms is None else max(ms / 1000, client.ROUND_TRIP)
+    timeout = client.TIMEOUT if ms is None else max(ms / 1000, client.ROUND_TRIP)
     request = Request("workflow.read", (*address, ms), timeout, Delivery.REPEATABLE)
     reply = yield from ask(me, cluster, request, address.type, "status" if ms is None else "await")
     return None if reply is None else Record.from_term(decode_term(reply))

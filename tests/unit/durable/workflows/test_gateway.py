@@ -141,10 +141,10 @@ def test_node_rejects_requests_that_no_client_may_send(program: Program, node: G
 def test_unanswered_requests_end_at_their_timeout(program: Program) -> None:
     run = program.run(receive).run
     program.disconnect_store()
-    deadline = program.seconds + 1
-    assert program.call(Suspending(partial(api.status, seconds=0.1)), run) == TIMEOUT
+    deadline = program.seconds + 2 * client.TIMEOUT + 1
+    assert program.call(Suspending(api.status), run) == TIMEOUT
     with pytest.raises(EntityCallFailed):
-        program.call(Suspending(partial(api.cancel, seconds=0.1)), run)
+        program.call(Suspending(api.cancel), run)
     assert program.seconds < deadline
 
 

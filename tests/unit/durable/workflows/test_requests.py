@@ -256,7 +256,7 @@ def test_request_gives_up_on_a_start_that_no_node_handles(program: Program) -> N
     with program.holding_casts():
         run = program.do(program.counter(lambda _count: start("a", flow)))
         with pytest.raises(EntityCallFailed, match="no node has handled the start"):
-            program.call(Suspending(partial(api.cancel, seconds=0.1)), run)
+            program.call(Suspending(api.cancel), run)
 
 
 @pytest.mark.parametrize(("part", "field"), [("writer", "error"), ("host", "store_conflict")])
