@@ -54,6 +54,7 @@ from meshrt.process.core.process import Process
 from meshrt.values.structs.workflows import Run
 
 T = TypeVar("T")
+_Query = Callable[[SqlStore], Awaitable[T]]
 
 TIMEOUT: Final = CALL_TIMEOUT / 1000
 """The seconds that a request or a query may take."""
@@ -168,11 +169,19 @@ def deliver(
     return persistently(me, driver, partial(send, me, driver, address, request, seconds))
 
 
-def query(
-    me: Process, driver: Driver, function: Callable[[SqlStore], Awaitable[T]]
-) -> Generator[Any, Any, T]:
+def query(me: Process, driver: Driver, function: _Query[T]) -> Generator[Any, Any, T]:
     """Run a query until it succeeds, and return its result. Raises `Stopped`."""
     return persistently(me, driver, partial(driver.query, me, function, TIMEOUT))
+
+
+def try_query(
+    me: Process, driver: Driver, query: _Query[T], type: str, handler: str, seconds: float = TIMEOUT
+) -> Generator[Any, Any, T]:
+    """Run a query once. Raises the `call_failure` of `type` and `handler`."""
+    try:
+        return (yield from driver.query(me, query, seconds))
+    except StoreError as error:
+        raise call_failure(type, handler, statuses.UNAVAILABLE, str(error)) from None
 
 
 def to_existing(
@@ -196,12 +205,9 @@ def to_existing(
         except EntityCallFailed as failure:
             if not (may_exist and is_not_found(failure)):
                 raise
-        try:
-            # If there is no such cast, it may have been handled since the request.
-            has_start = partial(_has_cast, address, StartRun.TAG)
-            may_exist = yield from driver.query(me, has_start, TIMEOUT)
-        except StoreError as error:
-            raise call_failure(address.type, "status", statuses.UNAVAILABLE, str(error)) from None
+        # If there is no such cast, it may have been handled since the request.
+        has_start = partial(_has_cast, address, StartRun.TAG)
+        may_exist = yield from try_query(me, driver, has_start, address.type, "status")
         if may_exist:
             if monotonic() >= deadline:
                 text = "no node has handled the start of the run"
@@ -247,11 +253,9 @@ def is_resuming(me: Process, driver: Driver, address: Address) -> Generator[Any,
 
     A command or a handler only stores the resumption, so a read can overtake it.
     """
-    try:
-        if (yield from driver.query(me, partial(_has_cast, address, ResumeRun.TAG), TIMEOUT)):
-            return True
-    except StoreError as error:
-        raise call_failure(address.type, "status", statuses.UNAVAILABLE, str(error)) from None
+    has_resumption = partial(_has_cast, address, ResumeRun.TAG)
+    if (yield from try_query(me, driver, has_resumption, address.type, "status")):
+        return True
     # The cast may have been handled since the first read.
     record = yield from read_record(me, driver, address, ReadStatus())
     return record is not None and record.state != BLOCKED

@@ -17,7 +17,6 @@ from meshrt.cluster.clients.client.requests import Delivery, Request
 from meshrt.cluster.clients.gateway.operations import malformed, timeout_of
 from meshrt.cluster.clients.gateway.permissions import authorize
 from meshrt.cluster.terms.stored import decode_term, encode_term
-from meshrt.cluster.wire.statuses import UNAVAILABLE
 from meshrt.durable.entities.interface.runtime import (
     MAX_NAME,
     Driver,
@@ -25,7 +24,7 @@ from meshrt.durable.entities.interface.runtime import (
     current_driver,
     encode_name,
 )
-from meshrt.durable.store.interface import StoreError, encode_key
+from meshrt.durable.store.interface import encode_key
 from meshrt.durable.store.queries import run_lists
 from meshrt.durable.store.tables import SqlStore
 from meshrt.durable.workflows import client
@@ -130,10 +129,7 @@ def _send(me: Process, read: _Read) -> Generator[Any, Any, Any]:
 
 
 def _query(me: Process, driver: Driver, read: _Read, seconds: float) -> Generator[Any, Any, Any]:
-    try:
-        return (yield from driver.query(me, partial(_perform, read), seconds))
-    except StoreError as error:
-        raise client.call_failure(read.type, read.function, UNAVAILABLE, str(error)) from None
+    return client.try_query(me, driver, partial(_perform, read), read.type, read.function, seconds)
 
 
 async def _perform(read: _Read, store: SqlStore) -> tuple[tuple[Listed, ...] | int, bytes | None]:

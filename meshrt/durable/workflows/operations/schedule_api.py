@@ -26,7 +26,6 @@ from meshrt.durable.entities.interface.runtime import (
 )
 from meshrt.durable.entities.interface.turns import turn_of
 from meshrt.durable.schema.registry import call_schema_text
-from meshrt.durable.store.interface import StoreError
 from meshrt.durable.workflows import client
 from meshrt.durable.workflows.engine.execution import EXECUTIONS
 from meshrt.durable.workflows.operations import gateway
@@ -137,10 +136,8 @@ def _read(
     rows: list[tuple[str, str, str, str, int]] = []
     while True:
         read = partial(read_page, workflow=workflow, after=after)
-        try:
-            page, after = yield from driver.query(me, read, deadline - monotonic())
-        except StoreError as error:
-            raise client.call_failure(TYPE, _LIST, statuses.UNAVAILABLE, str(error)) from None
+        left = deadline - monotonic()
+        page, after = yield from client.try_query(me, driver, read, TYPE, _LIST, left)
         for name, state in page.items():
             request = state.request
             rows.append((name, request.workflow, request.cron, request.zone, state.due))
