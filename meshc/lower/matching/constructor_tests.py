@@ -27,11 +27,12 @@ def part(f: Lowerer, place: Place, bound_parts: Mapping[Place, ast.expr]) -> ast
         at -= 1
     result = bound_parts[place[:at]]
     for step in place[at:]:
-        result = _step(f, result, *step)
+        result = part_at(f, result, *step)
     return result
 
 
-def _step(f: Lowerer, value: ast.expr, kind: str, of: object) -> ast.expr:
+def part_at(f: Lowerer, value: ast.expr, kind: str, of: object) -> ast.expr:
+    """Return the part of `value` at one step of an access path."""
     py = f.py
     if kind == "same":
         return value
