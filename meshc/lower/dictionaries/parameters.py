@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Sequence
+from copy import copy
 from dataclasses import replace
 
 from meshc.lower.core import DictionaryScope, Lowerer
@@ -42,39 +43,25 @@ from meshc.types.terms.term import (
 
 DICTIONARIES = "meshrt.values.dictionaries"
 
+# The names of the parameters for the traits in `EVIDENCE`, in that order.
+_EVIDENCE_NAMES = ("message_type", "decode", "encode", "zero", "type_name", "descriptor")
+
 DictionaryParams = list[tuple[str, Dictionary]]
 """Dictionary parameters, each with its Python name."""
 
 
 def declare_dictionaries(f: Lowerer, dictionaries: Sequence[Dictionary]) -> DictionaryParams:
     """Allocate names for a function's dictionary parameters and bring them into scope in `f`."""
-    dictionaries = f.module.emitted(dictionaries)
-    methods, decoders = dict(f.dictionary_scope.methods), dict(f.dictionary_scope.decoders)
-    encoders, zeros = dict(f.dictionary_scope.encoders), dict(f.dictionary_scope.zeros)
-    printed = dict(f.dictionary_scope.printed)
-    descriptors, sent = dict(f.dictionary_scope.descriptors), dict(f.dictionary_scope.sent)
+    scope = f.dictionary_scope = DictionaryScope._make(map(copy, f.dictionary_scope))
     taken: DictionaryParams = []
-    for dictionary in dictionaries:
-        variable = dictionary.type
-        assert isinstance(variable, TVar)
-        if dictionary.trait not in EVIDENCE:
-            name = methods[dictionary] = f.names.claim(_base_name(dictionary))
-        elif dictionary.trait == "FromJson":
-            name = decoders[variable] = f.names.claim("decode")
-        elif dictionary.trait == "ToJson":
-            name = encoders[variable] = f.names.claim("encode")
-        elif dictionary.trait == CONCRETE:
-            name = printed[variable] = f.names.claim("type_name")
-        elif dictionary.trait == DESCRIPTOR:
-            name = descriptors[variable] = f.names.claim("descriptor")
-        elif dictionary.trait == SENT:
-            name = sent[variable] = f.names.claim("message_type")
+    for dictionary in f.module.emitted(dictionaries):
+        assert isinstance(dictionary.type, TVar)
+        if dictionary.trait in EVIDENCE:
+            at = EVIDENCE.index(dictionary.trait)
+            name = scope.evidence()[at][dictionary.type] = f.names.claim(_EVIDENCE_NAMES[at])
         else:
-            name = zeros[variable] = f.names.claim("zero")
+            name = scope.methods[dictionary] = f.names.claim(_base_name(dictionary))
         taken.append((name, dictionary))
-    f.dictionary_scope = DictionaryScope(
-        methods, decoders, encoders, zeros, printed, descriptors, sent, f.dictionary_scope.received
-    )
     f.dictionary_params = [name for name, _ in taken]
     return taken
 
