@@ -166,10 +166,11 @@ def command_store(setting: str | None, *, read_only: bool) -> SqlStore:
     store = server_store(setting, read_only=read_only)
     if isinstance(store, PostgresStore):
         store.lock_timeout = _COMMAND_LOCK_TIMEOUT
-    elif setting is None:
-        _check_default_path()
-        store = _DefaultStore(STORE.default_path, read_only=read_only)
-    store = store or SqliteStore(_sqlite_path(setting), read_only=read_only)
+    elif store is None:
+        if setting is None:
+            _check_default_path()
+        store = SqliteStore(_sqlite_path(setting), read_only=read_only)
+        store.creates_directory = setting is None
     store.may_create = False
     store.timeout = _COMMAND_TIMEOUT
     return store
@@ -184,19 +185,12 @@ def _reject_default_for_client(setting: str | None) -> None:
         )
 
 
-class _DefaultStore(SqliteStore):
-    """The SQLite store of a command, if `MESH_STORE` is not set."""
-
-    def create_file(self) -> bool:
-        _create_directory(self.path)
-        return super().create_file()
-
-
 class _LocalStore(SqliteProcessStore):
     """The SQLite store of a program. It checks the settings before it creates anything."""
 
     def __init__(self, setting: str | None, seed: str, peer_hosts: Iterable[str]) -> None:
         super().__init__(_sqlite_path(setting))
+        self.creates_directory = setting is None
         self._setting = setting
         self._seed = seed
         self._peer_hosts = list(peer_hosts)
@@ -209,17 +203,6 @@ class _LocalStore(SqliteProcessStore):
             for host in self._peer_hosts:
                 await _check_host(PEERS, host)
         return await super().open()
-
-    def create_file(self) -> bool:
-        # A missing directory in `MESH_STORE` is an error, because it may be an unmounted volume.
-        if self._setting is None:
-            _create_directory(self.path)
-        return super().create_file()
-
-
-def _create_directory(path: str) -> None:
-    with suppress(FileExistsError):
-        os.mkdir(os.path.dirname(path), 0o700)
 
 
 def _sqlite_path(setting: str | None) -> str:

@@ -145,6 +145,8 @@ class SqliteStore(SqlStore):
         self.path = path if path == MEMORY else os.path.abspath(path)
         super().__init__(f"the store {self.path}")
         self._database = Database(self.path, read_only, clock)
+        # A missing directory in `MESH_STORE` is an error, because it may be an unmounted volume.
+        self.creates_directory = False
 
     async def _transact(self, request: Request, allowance: float) -> Reply:
         return self._database.run(*request)
@@ -220,6 +222,9 @@ class SqliteStore(SqlStore):
 
     def create_file(self) -> bool:
         """Create an empty file unless there is one, and return whether it did. Raises `OSError`."""
+        if self.creates_directory:
+            with suppress(FileExistsError):
+                os.mkdir(os.path.dirname(self.path), 0o700)
         # SQLite would make the file readable by all users. Its WAL files copy the permissions.
         with suppress(FileExistsError):
             os.close(os.open(self.path, os.O_CREAT | os.O_EXCL | os.O_WRONLY, 0o600))
