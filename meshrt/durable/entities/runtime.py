@@ -75,7 +75,7 @@ class Sandbox:
 
     def __init__(self) -> None:
         wall_clock.stop()
-        self.store = opening.memory_store(wall_clock.now)
+        self.store = opening.MemoryStore(wall_clock.now)
 
 
 _driver: Final[RunLocal[Driver]] = RunLocal()

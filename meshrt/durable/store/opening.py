@@ -101,7 +101,7 @@ def may_exist() -> bool:
 
 
 class MemoryStore(SqliteStore):
-    """The store of a test.
+    """The in-memory store of a test, whose time is `clock()`. Its operations never suspend.
 
     Attributes:
         errors: The errors of the stored messages that have failed.
@@ -109,7 +109,7 @@ class MemoryStore(SqliteStore):
         last_message: The entity type and the handler of the message that was stored last.
     """
 
-    def __init__(self, clock: Callable[[], int] | None) -> None:
+    def __init__(self, clock: Callable[[], int] | None = None) -> None:
         super().__init__(MEMORY, clock=clock)
         self.errors: list[str] = []
         self.rounds = 0
@@ -136,11 +136,6 @@ class MemoryStore(SqliteStore):
             ORDER BY due LIMIT 1"""
         rows = [row for name in types for row in await self.select(sql, name, after)]
         return min([limit, *[due for (due,) in rows]])
-
-
-def memory_store(clock: Callable[[], int] | None = None) -> MemoryStore:
-    """Return an empty store in memory, whose time is `clock()`. Its operations never suspend."""
-    return MemoryStore(clock)
 
 
 async def existing_store(setting: str | None, *, read_only: bool) -> SqlStore:

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from meshrt.durable.store.conformance.rows import published_view, state
 from meshrt.durable.store.interface import Column, ViewDefinition, encode_key
-from meshrt.durable.store.opening import memory_store
+from meshrt.durable.store.opening import MemoryStore
 from meshrt.sql.parameters import instant_parameter
 from meshrt.sql.sqlite.database import Database
 from meshrt.sql.timestamps import parse_timestamp, sqlite_timestamp, timestamp_text
@@ -115,7 +115,7 @@ def test_view_of_entities_sorts_and_searches_by_its_index() -> None:
     definition = ViewDefinition("sale", "Int", (Column("at", "DateTime", False),), (("at",),), "")
     times = (datetime.fromisoformat(text) - datetime(1970, 1, 1) for text in reversed(STORED))
     rows = [(encode_key(n), (time // timedelta(microseconds=1),)) for n, time in enumerate(times)]
-    store: Any = memory_store()
+    store: Any = MemoryStore()
     database = Database(":memory:", strict=True)
 
     async def fill() -> None:

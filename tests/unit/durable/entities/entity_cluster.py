@@ -23,7 +23,7 @@ from meshrt.durable.entities.rules.turn import Behaviour, Handler, Turn
 from meshrt.durable.entities.views.hosting import ViewHosting
 from meshrt.durable.entities.writer import Writer
 from meshrt.durable.store.interface import Message, StoreError, StoreUnavailable, encode_key
-from meshrt.durable.store.opening import memory_store
+from meshrt.durable.store.opening import MemoryStore
 from meshrt.durable.store.shards import shard_of
 from meshrt.values.panic import Panic
 
@@ -295,7 +295,7 @@ class Cluster:
         self.types = {each.name: each for each in types}
         self.random = Random(seed)
         self.settings = Settings(1.0, max_entities)
-        self.store = memory_store(lambda: EPOCH + int(self.now * 1000) + self.skew)
+        self.store = MemoryStore(lambda: EPOCH + int(self.now * 1000) + self.skew)
         self.skew = 0
         self.nodes: dict[str, Node] = {}
         self.now = 1.0

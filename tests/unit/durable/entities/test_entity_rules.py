@@ -28,7 +28,7 @@ from meshrt.durable.store.interface import (
     StoreUnavailable,
     encode_key,
 )
-from meshrt.durable.store.opening import memory_store
+from meshrt.durable.store.opening import MemoryStore
 from meshrt.durable.store.sqlite import store as sqlite
 from meshrt.durable.store.tables import PURGE_LIMIT
 from tests.support.environment import only_variables
@@ -575,7 +575,7 @@ def test_program_shares_its_store_only_with_dead_ones(cluster: Cluster) -> None:
 
 def test_node_with_another_store_is_refused(cluster: Cluster, pair: tuple[Node, Node]) -> None:
     stranger = cluster.start("n3")
-    stranger.host.on_store_opened(complete((other := memory_store()).open()))
+    stranger.host.on_store_opened(complete((other := MemoryStore()).open()))
     complete(other.aclose())
     stranger.store.error = StoreUnavailable("keeps it out of the cluster's store")
     status, text = ask(stranger, "get")

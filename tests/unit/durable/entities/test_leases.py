@@ -13,7 +13,7 @@ from meshrt.durable.entities.rules.host import Host
 from meshrt.durable.entities.rules.leases import Leases
 from meshrt.durable.entities.rules.settings import Settings
 from meshrt.durable.entities.writer import Writer
-from meshrt.durable.store.opening import memory_store
+from meshrt.durable.store.opening import MemoryStore
 from tests.support.tiers import sampled_seeds
 
 TICK = 0.05
@@ -71,7 +71,7 @@ class Cluster:
     def __init__(self) -> None:
         self.time = 100.0
         self.ids = count(1)
-        self.store = memory_store()
+        self.store = MemoryStore()
         self.grants: list[tuple[str, int]] = []
         self.nodes = [Node(self, name) for name in "abc"]
         self.run(1)

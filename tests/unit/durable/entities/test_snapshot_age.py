@@ -9,7 +9,7 @@ import pytest
 import trio
 
 from meshrt.durable.entities.backlog import SnapshotTally
-from meshrt.durable.store.opening import memory_store
+from meshrt.durable.store.opening import MemoryStore
 from meshrt.durable.store.postgres.store import PostgresStore
 from meshrt.durable.store.tables import OldestSnapshot
 
@@ -21,7 +21,7 @@ async def ages(tally: SnapshotTally, store: Any) -> list[float]:
 
 def test_sqlite_has_no_age() -> None:
     clock: Any = None
-    assert trio.run(ages, SnapshotTally(clock), memory_store()) == []
+    assert trio.run(ages, SnapshotTally(clock), MemoryStore()) == []
 
 
 def test_snapshot_with_a_hidden_start_ages_from_its_first_sighting() -> None:

@@ -25,7 +25,7 @@ from meshrt.durable.store.conformance.suite import CHECKS, Check, scratch_for
 from meshrt.durable.store.interface import (
     Version,
 )
-from meshrt.durable.store.opening import memory_store
+from meshrt.durable.store.opening import MemoryStore
 from meshrt.durable.store.postgres.store import PostgresStore
 from meshrt.durable.store.sqlite.store import SqliteProcessStore, SqliteStore
 from meshrt.durable.store.tables import SqlStore
@@ -93,7 +93,7 @@ def distributed_store(request: pytest.FixtureRequest, engine: str) -> Callable[[
 def connect(request: pytest.FixtureRequest, tmp_path: Path) -> Callable[[], SqlStore]:
     """Return a function that connects to the test's store."""
     if request.param == "memory":
-        store = memory_store()
+        store = MemoryStore()
         return lambda: store
     if request.param in ("plain", "cockroach"):
         return distributed_store(request, request.param)
@@ -153,7 +153,7 @@ def test_checks_call_every_public_function_of_the_queries(monkeypatch: pytest.Mo
         watch(import_module(info.name), info.name)
     assert len(uncalled) > 80
     for check in CHECKS.values():
-        conformance(check)(repeat(memory_store()).__next__)
+        conformance(check)(repeat(MemoryStore()).__next__)
     assert uncalled == set(), "Add a check to meshrt/durable/store/conformance"
 
 

@@ -33,7 +33,7 @@ from meshrt.durable.store.interface import (
     ViewDefinition,
     encode_key,
 )
-from meshrt.durable.store.opening import memory_store
+from meshrt.durable.store.opening import MemoryStore
 from meshrt.durable.store.postgres.store import PostgresStore
 from meshrt.durable.store.queries import (
     message_counts,
@@ -72,7 +72,7 @@ BACKLOGS = {
 )
 def store(request: pytest.FixtureRequest) -> Iterator[SqlStore]:
     if request.param == "sqlite":
-        yield (store := memory_store())
+        yield (store := MemoryStore())
     elif request.param == "postgres":
         yield (store := PostgresStore(request.getfixturevalue("postgres")))
     else:

@@ -11,7 +11,7 @@ import trio
 from meshrt.durable.store.conformance.nodes import Node
 from meshrt.durable.store.conformance.rows import run_row
 from meshrt.durable.store.interface import JournalRow, tag_stream
-from meshrt.durable.store.opening import memory_store
+from meshrt.durable.store.opening import MemoryStore
 from meshrt.durable.store.postgres.store import PostgresStore
 from meshrt.durable.store.queries import run_lists
 from meshrt.durable.store.queries.run_lists import RunFilter
@@ -27,7 +27,7 @@ Run = tuple[bytes, str, bool, list[tuple[str, str]]]
 def store(request: pytest.FixtureRequest) -> Iterator[SqlStore]:
     is_sqlite = request.param == "sqlite"
     yield (
-        store := memory_store() if is_sqlite else PostgresStore(request.getfixturevalue("postgres"))
+        store := MemoryStore() if is_sqlite else PostgresStore(request.getfixturevalue("postgres"))
     )
     trio.run(store.aclose)
 
