@@ -1,4 +1,4 @@
-"""The queries that list and count runs. They also accept a schema without runs."""
+"""The queries that list and count runs."""
 
 from __future__ import annotations
 
@@ -60,13 +60,8 @@ class KeyPage(NamedTuple):
 
 
 async def run_types(store: SqlStore) -> list[str]:
-    """Return the entity types that have a run, with one statement for each."""
-    types: list[str] = []
-    # This skips from one type to the next, instead of reading the whole index.
-    sql = store.first_rows(f"{_SELECT} WHERE type > $1", "type, key", 1)
-    while rows := await store.select_records(ListedRun, sql, types[-1] if types else ""):
-        types.append(rows[0].type)
-    return types
+    """Return the entity types that have a run. It reads one run of each."""
+    return await store.distinct_types("_mesh_store_runs", "true")
 
 
 async def count(store: SqlStore, criteria: RunFilter) -> list[RunTotal]:
