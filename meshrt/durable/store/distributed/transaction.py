@@ -102,17 +102,14 @@ class DistributedTransaction(ServerTransaction):
         return self._read(sql, *parameters)
 
     def rows(self, table: Table) -> Iterator[Row]:
-        return self._rows(table, self._read)
-
-    def _rows(self, table: Table, read: Callable[..., list[Row]]) -> Iterator[Row]:
         parts = _parts(table)
-        pages = [self._pages(table, part, PAGE_ROWS // len(parts), read) for part in parts]
+        pages = [self._pages(table, part, PAGE_ROWS // len(parts), self._read) for part in parts]
         for row, part in heapq.merge(*pages):
             if row[-1]:
                 key = Parameters()
                 sql = f"""SELECT {table.sql_columns} FROM {table.sql_name} WHERE {part}
                     AND ({_keys(table).sql_columns}) = ({key.add(*row[: table.key_length])})"""
-                yield read(sql, *key)[0]
+                yield self._read(sql, *key)[0]
             else:
                 yield row[:-1]
 
