@@ -32,7 +32,7 @@ from meshrt.durable.entities.rules.caller import Call, ClientOrigin
 from meshrt.durable.entities.rules.protocol import CallFields
 from meshrt.durable.entities.runtime import TYPES, current_driver
 from meshrt.durable.schema.source_names import SOURCE_NAMES
-from meshrt.durable.store.interface import Member, Store, StoreUnavailable
+from meshrt.durable.store.interface import INTERNAL_PREFIX, Member, Store, StoreUnavailable
 from meshrt.durable.store.shards import shard_name
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.process import Process
@@ -50,14 +50,11 @@ Steps = Generator[Any, Any, Any]
 # The characters of a handler and its signature. A full batch of requests must fit into a message.
 _MAX_SIGNATURE: Final = 16_384
 
-# The start of the names of the runtime's entity types, whose handlers trust their arguments.
-_INTERNAL_PREFIX: Final = "@"
-
 
 def _definitions() -> Iterator[Definition]:
     actions: dict[str, dict[str, Action]] = {}
     for (type_, handler), name in SOURCE_NAMES.items():
-        if type_ in TYPES and not type_.startswith(_INTERNAL_PREFIX):
+        if type_ in TYPES and not type_.startswith(INTERNAL_PREFIX):
             members = actions.setdefault(type_, {"keys": Action("keys", type_, "")})
             if handler:
                 members[name] = Action("entity", type_, handler)
@@ -91,7 +88,8 @@ def _call(me: Process, connection: Connection, request: ClientRequest) -> Steps:
             raise malformed(request)
     if fields.delay.__class__ is bool or protocol.is_too_large(fields):
         raise malformed(request)
-    if type_.startswith(_INTERNAL_PREFIX) or len(name) + len(types) > _MAX_SIGNATURE:
+    # The handlers of the runtime's own entity types trust their arguments.
+    if type_.startswith(INTERNAL_PREFIX) or len(name) + len(types) > _MAX_SIGNATURE:
         raise malformed(request)
     deadline = time.monotonic() + timeout_of(request)
     if (claims := connection.peer.claims) is not None:
