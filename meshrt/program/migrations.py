@@ -22,10 +22,9 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
 
     from meshrt.process.api import Process
-    from meshrt.sql.database import Connection, Dialect
+    from meshrt.sql.database import Connection, Dialect, Session
     from meshrt.sql.database import Pool as AnyPool
     from meshrt.sql.execute import Running
-    from meshrt.sql.handle import Session
 
     Work = Callable[[Process, Pool], Running]
 

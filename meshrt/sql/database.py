@@ -45,6 +45,40 @@ if TYPE_CHECKING:
             """Return `Ok` with the number of affected rows, which may be 0."""
             ...
 
+    class Session(Connection, Protocol):
+        """A driver's connection, which runs statements sequentially."""
+
+        @property
+        def usable(self) -> bool:
+            """Whether the connection is still believed to work."""
+            ...
+
+        @property
+        def in_transaction(self) -> bool:
+            """Whether a transaction is open, or may be open after the pending statements."""
+            ...
+
+        @property
+        def is_aborted(self) -> bool:
+            """Whether the current transaction has failed and can only be rolled back."""
+            ...
+
+        def test(self, me: Process, seconds: float) -> Generator[Any, Any, bool]:
+            """Run a health check, and return whether the database responds within `seconds`."""
+            ...
+
+        def reset(self) -> None:
+            """Roll back any open transaction before the next statement runs."""
+            ...
+
+        def end(self) -> None:
+            """Close the connection after the queued statements have run."""
+            ...
+
+        def close(self) -> None:
+            """Close the connection immediately, if the driver supports that."""
+            ...
+
     class Pool(Connection, Protocol):
         """A connection pool. `query` and `execute` check out a connection for one statement."""
 

@@ -6,7 +6,7 @@ refers to a session until the handle is closed or checked in. After that, its st
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.process.core.scheduler import Posted, ready
 from meshrt.process.core.suspending import call
@@ -18,57 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
 
     from meshrt.process.api import Process
-    from meshrt.sql.database import Connection, Dialect
-
-
-class Session(Protocol):
-    """A driver's connection, which runs statements sequentially."""
-
-    @property
-    def dialect(self) -> Dialect: ...
-
-    @property
-    def usable(self) -> bool:
-        """Whether the connection is still believed to work."""
-        ...
-
-    @property
-    def in_transaction(self) -> bool:
-        """Whether a transaction is open, or may be open once the pending statements have run."""
-        ...
-
-    @property
-    def is_aborted(self) -> bool:
-        """Whether the current transaction has failed and can only be rolled back."""
-        ...
-
-    def query(
-        self, me: Process, sql: str, parameters: Sequence[str]
-    ) -> Generator[Any, Any, Variant]:
-        """Run a query. See `Connection.query`."""
-        ...
-
-    def execute(
-        self, me: Process, sql: str, parameters: Sequence[str]
-    ) -> Generator[Any, Any, Variant]:
-        """Run a statement. See `Connection.execute`."""
-        ...
-
-    def test(self, me: Process, seconds: float) -> Generator[Any, Any, bool]:
-        """Run a health check, and return whether the database responds within `seconds`."""
-        ...
-
-    def reset(self) -> None:
-        """Roll back any open transaction before the next statement runs."""
-        ...
-
-    def end(self) -> None:
-        """Close the connection after the queued statements have run."""
-        ...
-
-    def close(self) -> None:
-        """Close the connection immediately, if the driver supports that."""
-        ...
+    from meshrt.sql.database import Connection, Dialect, Session
 
 
 class _Closed:

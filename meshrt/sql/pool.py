@@ -29,8 +29,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterator, Sequence
 
     from meshrt.process.api import Process
-    from meshrt.sql.database import Connection, Dialect
-    from meshrt.sql.handle import Session
+    from meshrt.sql.database import Connection, Dialect, Session
 
     Opener = Callable[[Process, float], Generator[Any, Any, Variant]]
 

@@ -21,8 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
 
     from meshrt.process.api import Process
-    from meshrt.sql.database import Dialect
-    from meshrt.sql.handle import Session
+    from meshrt.sql.database import Dialect, Session
 
 # Any statement can follow a comment.
 _MAY_BEGIN: Final = re.compile(r"[\s;]*(?:begin|start|savepoint|--|/\*)", re.IGNORECASE)

@@ -23,8 +23,7 @@ if TYPE_CHECKING:
 
     from meshrt.process.api import Process
     from meshrt.process.core.timers import Timer
-    from meshrt.sql.database import Dialect
-    from meshrt.sql.handle import Session
+    from meshrt.sql.database import Dialect, Session
     from meshrt.sql.instrument import Steps
 
     Method = Callable[[Process, str, Sequence[str]], Steps]

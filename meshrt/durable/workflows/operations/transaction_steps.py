@@ -17,13 +17,13 @@ from meshrt.durable.workflows.rules.journal import serialize_value
 from meshrt.process.behaviours.step_key import KeyRefused
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending, call
-from meshrt.sql.handle import Handle, Nested, Session, message
+from meshrt.sql.handle import Handle, Nested, message
 from meshrt.sql.step_results import Steps, Undecided, run_once
 from meshrt.values import Err, Ok
 from meshrt.values.panic import Panic, RetryRequested
 
 if TYPE_CHECKING:
-    from meshrt.sql.database import Pool
+    from meshrt.sql.database import Pool, Session
 
 __mesh_preemptible__ = True
 
