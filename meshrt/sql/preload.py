@@ -44,10 +44,6 @@ class Association(NamedTuple):
         return "id" if self.kind == "belongs_to" else self.foreign_key
 
 
-class Unknown(Exception):
-    """An association that is missing from the metadata."""
-
-
 def preload(
     me: Process, pool: Pool, rows: List, paths: Sequence[str], metadata: Sequence[str]
 ) -> Running:
@@ -59,10 +55,9 @@ def preload(
     for path in sorted(paths, key=lambda path: path.count(".")):
         parents = path.split(".")
         name = parents.pop()
-        try:
-            association = _find(associations, parents, name)
-        except Unknown as unknown:
-            return Err(f"Repo.preload: {unknown}")
+        association = _find(associations, parents, name)
+        if isinstance(association, Err):
+            return association
         loaded = yield from _load(me, pool, association, _rows_at(rows, parents))
         if loaded.__class__ is Err:
             return loaded
@@ -70,17 +65,19 @@ def preload(
     return Ok(rows)
 
 
-def _find(associations: Sequence[Association], parents: Sequence[str], name: str) -> Association:
+def _find(
+    associations: Sequence[Association], parents: Sequence[str], name: str
+) -> Association | Err:
     owner = ""
     for parent in parents:
         parent_association = _find_association(associations, parent, owner)
         if parent_association is None:
-            raise Unknown(f"unknown parent association '{parent}' in nested path")
+            return Err(f"Repo.preload: unknown parent association '{parent}' in nested path")
         owner = parent_association.target
     association = _find_association(associations, name, owner)
     if association is None:
-        raise Unknown(
-            f"unknown association '{name}' -- check that the relationship metadata "
+        return Err(
+            f"Repo.preload: unknown association '{name}' -- check that the relationship metadata "
             "includes this association"
         )
     return association
