@@ -103,7 +103,6 @@ def _read(sql: str, strict: bool) -> Statement:
     first = ""
     calls = "->" in sql
     changes = False
-    begun = False
     before = ""
     serial: re.Match[str] | None = None
     tokens = _TOKEN.finditer(sql)
@@ -111,7 +110,7 @@ def _read(sql: str, strict: bool) -> Statement:
         kind = token.lastgroup
         text = token.group()
         if kind == "end":
-            if begun and _complete(first, sql[: token.end()]):
+            if first and _complete(first, sql[: token.end()]):
                 break
         elif kind == "placeholder":
             number = _number(text, highest, numbers)
@@ -135,8 +134,7 @@ def _read(sql: str, strict: bool) -> Statement:
             changes = changes or text.lower() in _CHANGES
         if kind != "comment":
             before = text
-        if kind != "comment" and kind != "end" and not begun:
-            begun = True
+        if kind != "comment" and kind != "end" and not first:
             first = text.lower()
         pieces.append(text)
     selects = first in ("select", "with") and not changes
