@@ -61,7 +61,7 @@ def test_process_is_found_by_the_text_of_its_typed_name() -> None:
         "x": "e",
     }
     pids = {name: SimpleNamespace(node=home) for name, home in homes.items()}
-    node: Any = SimpleNamespace(name="", whereis=pids.get, all_names=lambda: list(pids))
+    node: Any = SimpleNamespace(name="", whereis=pids.get, names=SimpleNamespace(table=pids))
 
     def home_of(text: str) -> Any:
         return json.loads(trio.run(handle_query, node, node, "process", (text, 1), False))["home"]

@@ -165,7 +165,7 @@ class SimulatedCluster:
             if not self.alive(pid):
                 raise Violation(f"{name} is {pid}, which has exited")
             owners = [
-                str(node) for node in self.living() if node.cluster._names.table.own_entry(name)
+                str(node) for node in self.living() if node.cluster.names.table.own_entry(name)
             ]
             if owners != [str(self.nodes[pid.node])]:
                 raise Violation(f"{name} is {pid}, but these nodes own an entry: {owners}")
@@ -210,14 +210,14 @@ class SimulatedCluster:
 
     def _audit_leftovers(self, node: SimulatedNode) -> None:
         cluster = node.cluster
-        names = cluster._names
+        names = cluster.names
         left = {
             "calls": node.open_calls,
             "ballots": names._ballots,
             "forwarded requests": names._forwarded,
             "locks": names._locks._holders,
             "lock queue entries": names._locks._queues,
-            "spawn requests": cluster._spawns._requests,
+            "spawn requests": cluster.spawns._requests,
             "function calls": cluster.calls._calls,
             "broken connections": cluster._membership.partitions.breaks,
             "joins": cluster._joins._joins,

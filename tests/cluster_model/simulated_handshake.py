@@ -91,7 +91,7 @@ class Accepting(Handshake):
         elif isinstance(event, Hello):
             peer = event.peer
             rejection = rejection_for(
-                self._node.cluster.admit(peer.name, peer.creation), self._node.name
+                self._node.cluster.sessions.admit(peer.name, peer.creation), self._node.name
             )
             if rejection is None:
                 self._acceptor.accept()
@@ -178,5 +178,7 @@ class Discovering(Handshake):
         if not self._over:
             super()._abort(text)
             for name, attempt in self._met:
-                self._node.cluster.dial_did_fail(name, attempt, outcome, text, self._node.now)
+                self._node.cluster.sessions.dial_failed(
+                    name, attempt, outcome, text, self._node.now
+                )
             self._node.flush()

@@ -229,16 +229,16 @@ class SimulatedNode:
         self.call(f"connect {name}", begin, then)
 
     def register(self, name: str, pid: PidTriple, then: Callable[[int], None]) -> None:
-        begin = lambda key: self.cluster.register(name, pid, key, self.now)  # noqa: E731
+        begin = lambda key: self.cluster.names.register(name, pid, key, self.now)  # noqa: E731
         self.call(f"register {name} {pid.node} {pid.number}", begin, then)
 
     def unregister(self, name: str, then: Callable[[int], None] = lambda code: None) -> None:
-        begin = lambda key: self.cluster.unregister(name, key, self.now)  # noqa: E731
+        begin = lambda key: self.cluster.names.unregister(name, key, self.now)  # noqa: E731
         self.call(f"unregister {name}", begin, then)
 
     def names(self) -> dict[str, PidTriple]:
         """Return this node's view of all global names."""
-        return dict(self.cluster.some_names(sys.maxsize)[0])
+        return dict(self.cluster.names.table.some(sys.maxsize))
 
     def watch_node(self, name: str) -> None:
         """Subscribe process 1 to the nodeup and nodedown events of a node."""
@@ -260,7 +260,7 @@ class SimulatedNode:
     def spawn_there(self, node: str, requester: int, *, linked: bool) -> None:
         self.call(
             f"spawn at {node}",
-            lambda key: self.cluster.spawn(
+            lambda key: self.cluster.spawns.start(
                 key, node, requester, linked, ("f", 0, "()"), (), self.now
             ),
             lambda _child: None,
@@ -373,7 +373,7 @@ class SimulatedNode:
         deadline = self.now + self.settings.connect_time
 
         def fail(outcome: Outcome, text: str) -> None:
-            self.cluster.dial_did_fail(effect.name, effect.attempt, outcome, text, self.now)
+            self.cluster.sessions.dial_failed(effect.name, effect.attempt, outcome, text, self.now)
             self.flush()
 
         def attempt() -> None:

@@ -170,7 +170,7 @@ class World:
         """Simulate an incoming connection from a peer that knows the cookie."""
         rng, cluster = self.rng, self.cluster
         name, creation = rng.choice(PEERS), rng.choice((1, 1, 2))
-        if cluster.admit(name, creation) is not None or rng.random() < 0.05:
+        if cluster.sessions.admit(name, creation) is not None or rng.random() < 0.05:
             return
         if cluster.confirm(name, creation, self.now) is None:
             self._up(name, creation, dialled=False)
@@ -185,7 +185,7 @@ class World:
             self._up(dial.name, rng.choice((1, 1, 2)), dialled=True)
         else:
             outcome = rng.choice(list(Outcome))
-            self.cluster.dial_did_fail(dial.name, dial.attempt, outcome, "no", self.now)
+            self.cluster.sessions.dial_failed(dial.name, dial.attempt, outcome, "no", self.now)
 
     def _up(self, name: str, creation: int, *, dialled: bool) -> None:
         connection = FuzzConnection(name, creation, self.now, dialled=dialled)
@@ -237,11 +237,11 @@ class World:
             case 0:
                 cluster.connect(rng.choice(NODES), self.key(), now)
             case 1 | 2:
-                cluster.register(name, rng.choice((own, own, other, pid)), self.key(), now)
+                cluster.names.register(name, rng.choice((own, own, other, pid)), self.key(), now)
             case 3:
-                cluster.unregister(name, self.key(), now)
+                cluster.names.unregister(name, self.key(), now)
             case 4:
-                cluster.spawn(
+                cluster.spawns.start(
                     self.key(number), other.node, number, rng.random() < 0.5, function, (), now
                 )
             case 5:
@@ -289,7 +289,9 @@ class World:
         for _ in range(MAX_DEADLINES):
             while self.dials:
                 dial = self.dials.pop()
-                cluster.dial_did_fail(dial.name, dial.attempt, Outcome.NO_ANSWER, "no", self.now)
+                cluster.sessions.dial_failed(
+                    dial.name, dial.attempt, Outcome.NO_ANSWER, "no", self.now
+                )
                 self.flush()
             due = cluster.next_deadline(self.now)
             if due is None:
@@ -302,11 +304,11 @@ class World:
         waiting = {key: caller for key, caller in self.open.items() if caller in (0, *self.alive)}
         if waiting:
             raise Broken(f"unresolved calls: {waiting}")
-        known, _ = cluster.some_names(sys.maxsize)
+        known = cluster.names.table.some(sys.maxsize)
         stale = [pid for _, pid in known if pid.node != OWN or pid.number not in self.alive]
         if stale:
             raise Broken(f"leaked names of exited processes: {stale}")
-        names: Any = cluster._names
+        names: Any = cluster.names
         if names._locks._holders or names._locks._queues or names._ballots or names._forwarded:
             raise Broken("leaked locks or ballots")
 

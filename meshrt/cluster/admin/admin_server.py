@@ -108,7 +108,6 @@ class AdminServer:
         now = trio.current_time()
         cluster = self._host.cluster
         sessions = cluster.sessions.all()[:_MAX_SESSIONS]
-        names, names_total = cluster.some_names(MAX_NAMES)
         return StatusReply(
             request,
             cluster.name,
@@ -117,8 +116,8 @@ class AdminServer:
             _milliseconds(cluster.settings.ticktime),
             tuple(self._session(session, now) for session in sessions),
             tuple(cluster.sessions.connecting()[:_MAX_SESSIONS]),
-            tuple(NameStatus(name, pid) for name, pid in names),
-            names_total,
+            tuple(NameStatus(name, pid) for name, pid in cluster.names.table.some(MAX_NAMES)),
+            len(cluster.names.table),
             len(PROCESSES),
             len(QUEUE) + len(scheduler.background),
             self._host.unauthenticated_count,

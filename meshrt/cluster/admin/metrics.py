@@ -28,10 +28,9 @@ def _samples() -> Iterator[metrics.Sample]:
     yield metrics.CLIENTS, (), clients.connected_count
     yield metrics.CLIENT_REQUESTS, (), clients.request_count
     yield metrics.CLIENTS_DROPPED, (), clients.dropped_count
-    names, conflicts = cluster.name_counts
     yield metrics.PEERS, (), len(cluster.nodes())
-    yield metrics.GLOBAL_NAMES, (), names
-    yield metrics.GLOBAL_CONFLICTS, (), conflicts
+    yield metrics.GLOBAL_NAMES, (), len(cluster.names.table)
+    yield metrics.GLOBAL_CONFLICTS, (), cluster.names.conflicts
     for session in cluster.sessions.all():
         peer, connection = (session.name,), session.connection
         yield metrics.PEER_SENT, peer, connection.sent_bytes

@@ -54,7 +54,9 @@ async def handle_query(
     """
 
     def names(process: Process) -> list[str]:
-        registered = list(dict.fromkeys([*NAMES.of(process), *cluster.names_of(process.number)]))
+        registered = list(
+            dict.fromkeys([*NAMES.of(process), *cluster.names.table.names_of(process.number)])
+        )
         title = key_title(process) or PROVIDERS.title_of(process)
         return [*registered, title] if title else registered
 
@@ -110,7 +112,7 @@ def _full_name(cluster: Cluster, text: str) -> str:
     """Return the global name of the `Name<T>` with this text, or else the text itself."""
     if cluster.whereis(text) is not None:
         return text
-    names = sorted(name for name in cluster.all_names() if has_text(name, text))
+    names = sorted(name for name in cluster.names.table if has_text(name, text))
     if len(names) > 1:
         raise ValueError(f"{text} is ambiguous. Use one of: {', '.join(map(repr, names))}")
     return names[0] if names else text

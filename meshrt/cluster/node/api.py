@@ -203,7 +203,7 @@ def demonitor(name: str) -> int:
     """Stop monitoring a node. Return 0, or 1 if the caller was not monitoring it."""
     node, number = program_node(), current().number
     node.monitor_messages.get(number, {}).pop(name, None)
-    return 0 if node.cluster.demonitor_node(number, name) else 1
+    return 0 if node.cluster.node_monitors.remove(number, name) else 1
 
 
 def subscribe(joined: Callable[[str], Any], left: Callable[[str], Any]) -> None:
@@ -340,7 +340,7 @@ def register(me: Process, name: str, pid: Pid) -> IntLater:
     if triple is None or not is_global_name(name):
         return 1
     code: int = yield from node.call(
-        me, lambda key: node.cluster.register(name, triple, key, _now())
+        me, lambda key: node.cluster.names.register(name, triple, key, _now())
     )
     if code == 0:
         for instrument in INSTRUMENTS:
@@ -354,7 +354,9 @@ def unregister(me: Process, name: str) -> IntLater:
     Returns 1 if the name is not registered, and 2 if its home node does not reply in time.
     """
     node = hosting_node("unregister a global name")
-    code: int = yield from node.call(me, lambda key: node.cluster.unregister(name, key, _now()))
+    code: int = yield from node.call(
+        me, lambda key: node.cluster.names.unregister(name, key, _now())
+    )
     return code
 
 

@@ -505,7 +505,9 @@ class Node:
             return None
         from meshrt.cluster.formation.handshake_errors import rejection_for
 
-        return rejection_for(self.cluster.admit(peer.name, peer.creation), self.cluster.name)
+        return rejection_for(
+            self.cluster.sessions.admit(peer.name, peer.creation), self.cluster.name
+        )
 
     def _confirm(self, peer: PeerInfo) -> tuple[Rejection, str] | None:
         from meshrt.cluster.formation.handshake_errors import rejection_for, rejection_of_client
@@ -614,7 +616,7 @@ class Node:
             self._static_peers.on_dial_failed(name, outcome, failure.reason, self.now)
             if outcome is Outcome.NO_ANSWER and SHARDING.value is not None:
                 SHARDING.value.unreachable(name)
-        self.cluster.dial_did_fail(name, attempt, outcome, failure.reason, self.now)
+        self.cluster.sessions.dial_failed(name, attempt, outcome, failure.reason, self.now)
         self.flush()
         scheduler.wake()
 

@@ -33,7 +33,7 @@ def report_losses(node: Host, main: Process) -> None:
         return
     topics = [topic for topic, feed in FEEDS.items() if main in feed.subscriptions]
     losses = [
-        *(f"global name `{name}`" for name in node.cluster.names_of(main.number)),
+        *(f"global name `{name}`" for name in node.cluster.names.table.names_of(main.number)),
         *(f"local name `{name}`" for name in NAMES.of(main)),
         *(f"monitor of {name}" for name in node.monitor_messages.get(main.number, ())),
         *(f"membership of {_describe(key)}" for key, members in MEMBERS.items() if main in members),

@@ -129,15 +129,6 @@ class Requests:
             if me.awaiting is token:
                 me.awaiting = None
 
-    def _send_request(self, request: int | None, withdraw: Callable[[int], None]) -> None:
-        """Send a request, and withdraw it if its values cannot be serialized."""
-        try:
-            self._host.flush()
-        except Panic:
-            if request is not None:
-                withdraw(request)
-            raise
-
     def spawn(
         self,
         me: Process,
@@ -165,8 +156,14 @@ class Requests:
                 return NOCONNECTION
 
         def begin(key: int) -> None:
-            request = cluster.spawn(key, node, me.number, linked, function, args, since)
-            self._send_request(request, cluster.withdraw_spawn)
+            request = cluster.spawns.start(key, node, me.number, linked, function, args, since)
+            try:
+                self._host.flush()
+            except Panic:
+                # The arguments cannot be serialized.
+                if request is not None:
+                    cluster.spawns.withdraw(request)
+                raise
 
         child: PidTriple | WireReason = yield from self.call(me, begin)
         if session is not None and isinstance(child, PidTriple):

@@ -12,12 +12,11 @@ names disappear. Then exit signals and DOWN messages are delivered, and finally 
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from meshrt.cluster.state.calls import CallRequests
 from meshrt.cluster.state.duplicate_nodes import DuplicateNodes
 from meshrt.cluster.state.effects import (
-    NOCONNECTION,
     Announce,
     Close,
     Effect,
@@ -37,7 +36,6 @@ from meshrt.cluster.state.session import (
     CONNECTED,
     NOT_STARTED,
     Cause,
-    Outcome,
     Rejection,
     Session,
     Sessions,
@@ -113,12 +111,12 @@ class Cluster:
         self.on_loss: Callable[[str], object] = lambda _name: None
         # Called with the name of a peer whose session has become ready.
         self.on_ready: Callable[[str], object] | None = None
-        self._names = GlobalNames(emit, self.sessions, alive, epoch, settings.register_time)
-        self._names.rename(NO_NODE, 0, 0.0)
+        self.names = GlobalNames(emit, self.sessions, alive, epoch, settings.register_time)
+        self.names.rename(NO_NODE, 0, 0.0)
         self.links = Links(emit, self)
-        self._spawns = SpawnRequests(emit, settings.spawn_time)
+        self.spawns = SpawnRequests(emit, self.sessions, self.own_pid, settings.spawn_time)
         self.calls = CallRequests(emit)
-        self._node_monitors = NodeMonitors(emit)
+        self.node_monitors = NodeMonitors(emit)
         self._status_requests = StatusRequests(emit)
         self._heartbeat_at: float | None = None
 
@@ -139,7 +137,7 @@ class Cluster:
         """Start the node as `name`, with the non-zero incarnation number `creation`."""
         self.name, self.creation = name, creation
         self.sessions.own_name = name
-        self._names.rename(name, creation, now)
+        self.names.rename(name, creation, now)
 
     def announce_stop(self) -> None:
         """Leave the peers' `Node.list()`. Call this before a graceful stop affects any process.
@@ -162,7 +160,7 @@ class Cluster:
         self.sessions.clear()
         self.name, self.creation, self.is_leaving = NO_NODE, 0, False
         self.sessions.own_name = ""
-        self._names.rename(NO_NODE, 0, now)
+        self.names.rename(NO_NODE, 0, now)
 
     def nodes(self) -> list[str]:
         """Return the names of the connected nodes that are not leaving, sorted."""
@@ -220,12 +218,8 @@ class Cluster:
 
     # --------------------------------------------------------- events from connections
 
-    def admit(self, name: str, creation: int) -> Rejection | None:
-        """Decide whether to admit a peer that has dialled this node. See `Sessions.admit`."""
-        return self.sessions.admit(name, creation)
-
     def confirm(self, name: str, creation: int, now: float) -> Rejection | None:
-        """Repeat `admit` for an authenticated peer. If it is admitted, `connection_up` follows."""
+        """Repeat `Sessions.admit` after authentication. If it succeeds, `connection_up` follows."""
         rejection = self.sessions.admit(name, creation)
         session = self.sessions.find(name)
         if rejection is None and session is not None and not session.connection.closed:
@@ -270,12 +264,6 @@ class Cluster:
         """
         self._membership.on_answer(name, creation)
         return self.sessions.is_dialling(name, attempt)
-
-    def dial_did_fail(
-        self, name: str, attempt: int, outcome: Outcome, text: str, now: float
-    ) -> None:
-        """Record that the dial `attempt` failed with the reason `text`."""
-        self.sessions.dial_failed(name, attempt, outcome, text, now)
 
     def receive(self, connection: Connection, message: Message, now: float) -> None:
         """Handle a control message, which is addressed to the node rather than to a process."""
@@ -322,9 +310,9 @@ class Cluster:
                         connection, message, None, "the requester is on a different node"
                     )
             case SpawnReply():
-                self._spawns.on_reply(session, message, now)
+                self.spawns.on_reply(session, message, now)
             case _:
-                self._names.receive(session, message, now)
+                self.names.receive(session, message, now)
 
     def _on_session_lost(self, session: Session, reason: str, now: float) -> None:
         self._emit(Report(f"lost {session.name}: {reason}"))
@@ -337,13 +325,13 @@ class Cluster:
         self._membership.on_session_opened(session)
         if self.is_leaving:
             self._emit(Transmit(session.connection, Leaving()))
-        self._names.on_session_opened(session)
+        self.names.on_session_opened(session)
 
     def session_synced(self, session: Session, now: float) -> None:
         self._joins.on_synced(session, now)
 
     def session_ready(self, session: Session, now: float) -> None:
-        self._node_monitors.up(session.name)
+        self.node_monitors.up(session.name)
         if session.is_listed:
             self._emit(MembershipChanged(session.name, has_joined=True))
         if self.on_ready is not None:
@@ -351,17 +339,17 @@ class Cluster:
         self._emit(Announce(f"{session.name} joined", session.name, True))
 
     def session_closed(self, session: Session, cause: Cause, now: float) -> None:
-        self._names.on_session_closed(session, now)
+        self.names.on_session_closed(session, now)
         self.links.session_closed(session)
-        self._spawns.session_closed(session)
+        self.spawns.session_closed(session)
         self.calls.session_closed(session)
         self._status_requests.session_closed(session)
         if session.is_listed:
             self._emit(MembershipChanged(session.name, has_joined=False))
         if session.is_synced:
             # Messages flow during the join barrier already, so monitors must see this loss too.
-            self._node_monitors.up(session.name)
-        self._node_monitors.down(session.name)
+            self.node_monitors.up(session.name)
+        self.node_monitors.down(session.name)
         if session.ready:
             if cause in (Cause.LOST, Cause.RESTARTED):
                 self.on_loss(session.name)
@@ -386,33 +374,6 @@ class Cluster:
 
     # ----------------------------------------------------------------------- spawning
 
-    def spawn(
-        self,
-        key: int,
-        node: str,
-        requester: int,
-        linked: bool,
-        function: tuple[str, int, str],
-        args: tuple[Any, ...],
-        now: float,
-    ) -> int | None:
-        """Spawn `function` (name, arity, signature) on `node` for the local process `requester`.
-
-        `key` is resolved with a `PidTriple`, or with the `WireReason` of the failure. Returns the
-        request number for `withdraw_spawn`, or None if the node is not connected.
-        """
-        session = self.sessions.find(node)
-        if session is None:
-            self._emit(Report(f"spawn on {node} failed: not connected"))
-            self._emit(Resolve(key, NOCONNECTION))
-            return None
-        requester_pid = self.own_pid(requester)
-        return self._spawns.start(key, session, requester_pid, linked, function, args, now)
-
-    def withdraw_spawn(self, request: int) -> None:
-        """Discard a spawn request that could not be sent."""
-        self._spawns.withdraw(request)
-
     def link_before_start(self, connection: Connection, spawn: Spawn, number: int) -> None:
         """Link the new process `number` to its requester. Call this before the process runs."""
         session = self.sessions.of(connection)
@@ -435,41 +396,12 @@ class Cluster:
         session = self.sessions.find(name)
         # The peer may be ready first, and its processes may have sent messages already.
         connected = name == self.name or (session is not None and session.is_synced)
-        self._node_monitors.add(number, name, connected=connected)
-
-    def demonitor_node(self, number: int, name: str) -> bool:
-        """Cancel `monitor_node`. Return False if no such monitor exists."""
-        return self._node_monitors.remove(number, name)
-
-    def register(self, name: str, pid: PidTriple, key: int, now: float) -> None:
-        """Register a global name, and resolve `key` with the code for `Global.register`."""
-        self._names.register(name, pid, key, now)
-
-    def unregister(self, name: str, key: int, now: float) -> None:
-        """Unregister a global name, and resolve `key` with the code for `Global.unregister`."""
-        self._names.unregister(name, key, now)
+        self.node_monitors.add(number, name, connected=connected)
 
     def whereis(self, name: str) -> PidTriple | None:
         """Return the process with this global name, or None."""
-        entry = self._names.table.whereis(name)
+        entry = self.names.table.whereis(name)
         return entry.pid if entry is not None else None
-
-    def all_names(self) -> list[str]:
-        """Return all global names."""
-        return list(self._names.table)
-
-    def names_of(self, number: int) -> list[str]:
-        """Return the global names of the local process `number`."""
-        return self._names.table.names_of(number)
-
-    @property
-    def name_counts(self) -> tuple[int, int]:
-        """The number of global names, and of the conflicts that this node has taken part in."""
-        return len(self._names.table), self._names.conflicts
-
-    def some_names(self, limit: int) -> tuple[list[tuple[str, PidTriple]], int]:
-        """Return up to `limit` sorted (name, pid) pairs, and the total number of global names."""
-        return self._names.table.some(limit), len(self._names.table)
 
     def request_status(self, connection: Connection, request: int, now: float) -> None:
         """Handle an admin status request: ping all peers, and then emit `SendStatus`."""
@@ -477,9 +409,9 @@ class Cluster:
 
     def process_exited(self, number: int, reason: WireReason, now: float) -> None:
         """Clean up after a local process. Call this before its links and monitors are notified."""
-        self._names.process_exited(number, now)
-        self._node_monitors.process_exited(number)
-        self._spawns.process_exited(number, reason)
+        self.names.process_exited(number, now)
+        self.node_monitors.process_exited(number)
+        self.spawns.process_exited(number, reason)
 
     # --------------------------------------------------------------------------- time
 
@@ -499,8 +431,8 @@ class Cluster:
         self.sessions.tick(now)
         for session in self._membership.tick(now):
             self._leave(session, PARTITION, now)
-        self._names.tick(now)
-        self._spawns.tick(now)
+        self.names.tick(now)
+        self.spawns.tick(now)
         self.calls.tick(now)
         self._status_requests.tick(now)
         self._heartbeat_at = self._heartbeat.schedule(self.sessions.all(), now)
@@ -514,8 +446,8 @@ class Cluster:
             self.sessions.next_deadline(),
             self._joins.next_deadline(),
             self._membership.next_deadline(),
-            self._names.next_deadline(),
-            self._spawns.next_deadline(),
+            self.names.next_deadline(),
+            self.spawns.next_deadline(),
             self.calls.next_deadline(),
             self._status_requests.next_deadline(),
         ]

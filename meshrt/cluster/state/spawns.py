@@ -7,6 +7,7 @@ that the link would have delivered. An unlinked process continues to run if the 
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
@@ -18,7 +19,7 @@ from meshrt.cluster.state.effects import (
     Resolve,
     Transmit,
 )
-from meshrt.cluster.state.session import Session
+from meshrt.cluster.state.session import Session, Sessions
 from meshrt.cluster.state.timeouts import Timeouts
 from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire.messages import Exit, Spawn, SpawnReply, WireReason
@@ -41,8 +42,12 @@ class Request:
 class SpawnRequests:
     """The pending spawns. `timeout` is the maximum gap between a peer's replies, in seconds."""
 
-    def __init__(self, emit: Emit, timeout: float) -> None:
+    def __init__(
+        self, emit: Emit, sessions: Sessions, own_pid: Callable[[int], PidTriple], timeout: float
+    ) -> None:
         self._emit = emit
+        self._sessions = sessions
+        self._own_pid = own_pid
         self._timeouts = Timeouts(timeout)
         self._requests: dict[int, Request] = {}
         self._of_requester: dict[int, dict[int, Request]] = {}
@@ -51,23 +56,28 @@ class SpawnRequests:
     def start(
         self,
         key: int,
-        session: Session,
-        requester: PidTriple,
+        node: str,
+        requester: int,
         linked: bool,
         function: tuple[str, int, str],
         args: tuple[Any, ...],
         now: float,
-    ) -> int:
-        """Request a process that runs `function` (name, arity, signature).
+    ) -> int | None:
+        """Spawn `function` (name, arity, signature) on `node` for the local process `requester`.
 
-        Returns the request number. `key` is later resolved with a `PidTriple`, or with the
-        `WireReason` of the failure.
+        `key` is resolved with a `PidTriple`, or with the `WireReason` of the failure. Returns the
+        request number for `withdraw`, or None if the node is not connected.
         """
+        session = self._sessions.find(node)
+        if session is None:
+            self._emit(Report(f"spawn on {node} failed: not connected"))
+            self._emit(Resolve(key, NOCONNECTION))
+            return None
         self._count += 1
         name, arity, signature = function
-        spawn = Spawn(self._count, requester, linked, name, arity, signature, args)
+        spawn = Spawn(self._count, self._own_pid(requester), linked, name, arity, signature, args)
         request = self._requests[self._count] = Request(key, session, spawn)
-        self._of_requester.setdefault(requester.number, {})[self._count] = request
+        self._of_requester.setdefault(requester, {})[self._count] = request
         self._timeouts.begin(session, self._count, now)
         self._emit(Transmit(session.connection, spawn))
         return self._count

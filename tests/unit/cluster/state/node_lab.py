@@ -87,7 +87,7 @@ class Lab:
 
     def names(self) -> dict[str, PidTriple]:
         """Return all global names."""
-        return dict(self.cluster.some_names(sys.maxsize)[0])
+        return dict(self.cluster.names.table.some(sys.maxsize))
 
     def find(self, number: int) -> Mailbox | None:
         return Mailbox(number, self.delivered) if number in self.alive else None
@@ -149,7 +149,7 @@ class Lab:
     def connection(self, name: str, creation: int = 1, *, dialled: bool = False) -> FakeConnection:
         """Add a connection that has completed the handshake, and return it."""
         if not dialled:
-            assert self.cluster.admit(name, creation) is None
+            assert self.cluster.sessions.admit(name, creation) is None
             assert self.cluster.confirm(name, creation, self.now) is None
         connection = FakeConnection(name, creation, self.now, dialled=dialled)
         self.cluster.connection_up(connection, self.now)
@@ -182,12 +182,12 @@ class Lab:
 
     def register(self, name: str, number: int) -> int:
         key = self.key()
-        self.cluster.register(name, self.own(number), key, self.now)
+        self.cluster.names.register(name, self.own(number), key, self.now)
         return key
 
     def refuses(self, name: str, creation: int = 1) -> Rejection | None:
         """Return why an unauthenticated peer that claims `name` is rejected, or None."""
-        return self.cluster.admit(name, creation)
+        return self.cluster.sessions.admit(name, creation)
 
     def wait(self, seconds: float) -> None:
         """Advance the clock, firing every timer that becomes due."""

@@ -59,7 +59,7 @@ def test_empty_name_or_dead_process_is_rejected(name: str, number: int) -> None:
 def test_pid_from_an_earlier_incarnation_is_rejected() -> None:
     lab = Lab()
     key = lab.key()
-    lab.cluster.register("svc", PidTriple(NAME, CREATION - 1, 1), key, lab.now)
+    lab.cluster.names.register("svc", PidTriple(NAME, CREATION - 1, 1), key, lab.now)
     assert lab.results() == {key: 1}
 
 
@@ -78,8 +78,8 @@ def test_unregister_frees_the_name() -> None:
     lab.register("svc", 1)
     lab.take()
     first, second = lab.key(), lab.key()
-    lab.cluster.unregister("svc", first, lab.now)
-    lab.cluster.unregister("svc", second, lab.now)
+    lab.cluster.names.unregister("svc", first, lab.now)
+    lab.cluster.names.unregister("svc", second, lab.now)
     assert lab.results() == {first: 0, second: 1}
     again = lab.register("svc", 2)
     assert lab.results() == {again: 0}
@@ -89,7 +89,7 @@ def test_names_registered_before_start_adopt_the_new_node_name() -> None:
     lab = Lab()
     lab.cluster.stop("test", lab.now)
     key = lab.key()
-    lab.cluster.register("svc", lab.cluster.own_pid(1), key, lab.now)
+    lab.cluster.names.register("svc", lab.cluster.own_pid(1), key, lab.now)
     lab.take()
     lab.cluster.start("n@h", 7, lab.now)
     assert lab.cluster.whereis("svc") == PidTriple("n@h", 7, 1)
@@ -426,14 +426,14 @@ def test_registering_a_remote_pid_is_forwarded_to_its_home_node() -> None:
     lab = Lab()
     z = lab.peer("z@h")
     key = lab.key()
-    lab.cluster.register("svc", PidTriple("z@h", 1, 5), key, lab.now)
+    lab.cluster.names.register("svc", PidTriple("z@h", 1, 5), key, lab.now)
     (request,) = lab.sent(RegisterAtHome)
     assert (request.name, request.number) == ("svc", 5)
     lab.hear(z, HomeReply(request.request, 0))
     assert lab.results() == {key: 0}
     for pid in (PidTriple("z@h", 9, 5), PidTriple("x@h", 1, 5)):
         key = lab.key()
-        lab.cluster.register("svc", pid, key, lab.now)
+        lab.cluster.names.register("svc", pid, key, lab.now)
         assert lab.results() == {key: 1}
 
 
@@ -442,12 +442,12 @@ def test_forwarded_request_is_undecided_if_the_home_node_is_lost_or_unresponsive
     z = lab.peer("z@h", 1, entry("taken", "z@h"))
     z.last_received = 1e9
     first, second, third = lab.key(), lab.key(), lab.key()
-    lab.cluster.register("svc", PidTriple("z@h", 1, 5), first, lab.now)
+    lab.cluster.names.register("svc", PidTriple("z@h", 1, 5), first, lab.now)
     lab.take()
     lab.wait(2 * SETTINGS.register_time)
     assert lab.results() == {first: 2}
-    lab.cluster.register("svc", PidTriple("z@h", 1, 5), second, lab.now)
-    lab.cluster.unregister("taken", third, lab.now)
+    lab.cluster.names.register("svc", PidTriple("z@h", 1, 5), second, lab.now)
+    lab.cluster.names.unregister("taken", third, lab.now)
     assert lab.results() == {}
     lab.lose(z)
     assert lab.results() == {second: 2, third: 2}

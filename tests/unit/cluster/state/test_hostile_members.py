@@ -95,7 +95,7 @@ def test_concurrent_dials_from_a_peer_list_are_limited() -> None:
     lab.connect("mine@h")
     assert [dial.name for dial in dials(lab)] == ["mine@h"]
     for dial in first[:10]:
-        lab.cluster.dial_did_fail(dial.name, dial.attempt, Outcome.NO_ANSWER, "", lab.now)
+        lab.cluster.sessions.dial_failed(dial.name, dial.attempt, Outcome.NO_ANSWER, "", lab.now)
     following = dials(lab)
     assert len(following) == 10
     assert not {dial.name for dial in following} & {dial.name for dial in first}
@@ -115,7 +115,9 @@ def test_queued_dials_are_eventually_started() -> None:
     for _ in range(3):
         for dial in dials(lab):
             seen.add(dial.name)
-            lab.cluster.dial_did_fail(dial.name, dial.attempt, Outcome.NO_ANSWER, "", lab.now)
+            lab.cluster.sessions.dial_failed(
+                dial.name, dial.attempt, Outcome.NO_ANSWER, "", lab.now
+            )
     assert seen == names
 
 

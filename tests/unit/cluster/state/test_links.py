@@ -290,8 +290,8 @@ def test_each_subscriber_receives_one_event_per_transition(lab: Lab, peer: FakeC
         assert kinds(lab) == []
         lab.hear(peer, RegistrySync((), True), Meshed())
         assert kinds(lab) == [(1, "nodeup"), (2, "nodeup")]
-    assert lab.cluster.demonitor_node(1, PEER)
-    assert not lab.cluster.demonitor_node(1, PEER)
+    assert lab.cluster.node_monitors.remove(1, PEER)
+    assert not lab.cluster.node_monitors.remove(1, PEER)
     lab.cluster.process_exited(2, CRASH, lab.now)
     lab.lose(peer)
     assert kinds(lab) == []

@@ -37,7 +37,9 @@ def dialled(lab: Lab) -> list[str]:
     """Fail all pending dials, and return the names of the nodes that were dialled."""
     dials = lab.every(do.Dial)
     for dial in dials:
-        lab.cluster.dial_did_fail(dial.name, dial.attempt, Outcome.NO_ANSWER, "refused", lab.now)
+        lab.cluster.sessions.dial_failed(
+            dial.name, dial.attempt, Outcome.NO_ANSWER, "refused", lab.now
+        )
     lab.take()
     return [dial.name for dial in dials]
 
@@ -250,7 +252,7 @@ def test_handshake_that_timed_out_is_repeated_without_backoff() -> None:
         lab.wait(FIRST_PAUSE)
         (dial,) = lab.every(do.Dial)
         lab.wait(SETTINGS.connect_time)
-        lab.cluster.dial_did_fail(dial.name, dial.attempt, Outcome.REFUSED, "", lab.now)
+        lab.cluster.sessions.dial_failed(dial.name, dial.attempt, Outcome.REFUSED, "", lab.now)
 
 
 @pytest.mark.parametrize(("is_forming", "failures"), [(False, 3), (True, 8)])
@@ -265,7 +267,7 @@ def test_timeouts_are_reported_later_while_other_handshakes_succeed(
         if is_forming:
             lab.peer(f"n{failure}@h")
         lab.wait(SETTINGS.connect_time)
-        lab.cluster.dial_did_fail(dial.name, dial.attempt, Outcome.REFUSED, "", lab.now)
+        lab.cluster.sessions.dial_failed(dial.name, dial.attempt, Outcome.REFUSED, "", lab.now)
         assert bool(lab.sent(LostPeer)) == (failure == failures)
 
 
@@ -315,7 +317,7 @@ def test_late_joiner_is_notified_of_an_unreachable_node() -> None:
         dials = [effect for effect in lab.take() if isinstance(effect, do.Dial)]
         for dial in dials:
             failed = (dial.name, dial.attempt, Outcome.NO_ANSWER, "refused", lab.now)
-            lab.cluster.dial_did_fail(*failed)
+            lab.cluster.sessions.dial_failed(*failed)
             transmitted += lab.sent(LostPeer)
         for peer in lab.cluster.sessions.all():
             lab.hear(peer.connection, Pong(0))  # type: ignore[arg-type]
@@ -385,7 +387,7 @@ def test_unreachable_node_is_reported_to_the_peer_that_listed_it() -> None:
         lab.wait(0.25)
         for effect in lab.take():
             if isinstance(effect, do.Dial):
-                lab.cluster.dial_did_fail(
+                lab.cluster.sessions.dial_failed(
                     effect.name, effect.attempt, Outcome.NO_ANSWER, "refused", lab.now
                 )
             elif isinstance(effect, do.Transmit) and isinstance(effect.message, LostPeer):

@@ -18,7 +18,7 @@ CRASH = WireReason("error", "crash")
 def ask(lab: Lab, *, linked: bool) -> tuple[int, Spawn]:
     """Request a spawn on the peer for process 1. Return the key of the call and the request."""
     key = lab.key()
-    lab.cluster.spawn(key, PEER, 1, linked, FUNCTION, (5,), lab.now)
+    lab.cluster.spawns.start(key, PEER, 1, linked, FUNCTION, (5,), lab.now)
     (request,) = lab.sent(Spawn)
     return key, request
 
@@ -64,7 +64,7 @@ def test_rejected_spawn_is_logged_and_returns_no_pid() -> None:
 def test_spawn_on_a_disconnected_node_returns_no_pid() -> None:
     lab = Lab()
     key = lab.key()
-    lab.cluster.spawn(key, PEER, 1, True, FUNCTION, (), lab.now)
+    lab.cluster.spawns.start(key, PEER, 1, True, FUNCTION, (), lab.now)
     assert lab.results() == {key: NOCONNECTION}
 
 
@@ -103,9 +103,9 @@ def test_withdrawn_spawn_is_never_resolved() -> None:
     lab = Lab()
     peer = lab.peer(PEER)
     key = lab.key()
-    number = lab.cluster.spawn(key, PEER, 1, False, FUNCTION, (), lab.now)
+    number = lab.cluster.spawns.start(key, PEER, 1, False, FUNCTION, (), lab.now)
     assert number is not None
-    lab.cluster.withdraw_spawn(number)
+    lab.cluster.spawns.withdraw(number)
     lab.take()
     lab.lose(peer)
     assert lab.results() == {}

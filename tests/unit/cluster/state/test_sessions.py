@@ -67,7 +67,7 @@ def test_failed_dial_returns_an_error_code_and_is_logged(outcome: Outcome, code:
     lab = Lab()
     key = lab.connect(HIGHER)
     (dial,) = lab.every(do.Dial)
-    lab.cluster.dial_did_fail(HIGHER, dial.attempt, outcome, "because", lab.now)
+    lab.cluster.sessions.dial_failed(HIGHER, dial.attempt, outcome, "because", lab.now)
     effects = lab.take()
     assert do.Resolve(key, code) in effects
     assert do.Report(f"cannot connect to {HIGHER}: because") in effects
@@ -80,7 +80,7 @@ def test_failure_of_a_superseded_dial_is_ignored() -> None:
     (dial,) = lab.every(do.Dial)
     # The peer has the lower name, so its concurrent dial is accepted.
     connection = lab.connection(LOWER)
-    lab.cluster.dial_did_fail(LOWER, dial.attempt, Outcome.SUPERSEDED, "connecting", lab.now)
+    lab.cluster.sessions.dial_failed(LOWER, dial.attempt, Outcome.SUPERSEDED, "connecting", lab.now)
     lab.hear(connection, *JOINED)
     assert lab.results() == {first: CONNECTED}
 
@@ -113,7 +113,7 @@ def test_losing_dial_waits_for_the_incoming_connection() -> None:
     lab = Lab()
     key = lab.connect(LOWER)
     (dial,) = lab.every(do.Dial)
-    lab.cluster.dial_did_fail(LOWER, dial.attempt, Outcome.SUPERSEDED, "connecting", lab.now)
+    lab.cluster.sessions.dial_failed(LOWER, dial.attempt, Outcome.SUPERSEDED, "connecting", lab.now)
     assert lab.take() == []
     connection = lab.connection(LOWER)
     lab.hear(connection, *JOINED)
@@ -128,7 +128,7 @@ def test_losing_dial_is_retried_until_the_connect_timeout() -> None:
         for effect in lab.take():
             if isinstance(effect, do.Dial):
                 dials += 1
-                lab.cluster.dial_did_fail(
+                lab.cluster.sessions.dial_failed(
                     LOWER, effect.attempt, Outcome.SUPERSEDED, "connecting", lab.now
                 )
             elif isinstance(effect, do.Resolve):
@@ -233,7 +233,7 @@ def test_node_rejected_as_a_duplicate_logs_once_and_backs_off() -> None:
         for effect in lab.take():
             if isinstance(effect, do.Dial):
                 times.append(lab.now)
-                lab.cluster.dial_did_fail(
+                lab.cluster.sessions.dial_failed(
                     effect.name, effect.attempt, Outcome.NAME_IN_USE, "your name", lab.now
                 )
             # The node does not announce these failures to other peers.
@@ -284,7 +284,7 @@ def test_stop_resolves_pending_calls_and_resets_the_state() -> None:
     waiting = lab.connect(HIGHER)
     registering = lab.register("name", 1)
     spawning = lab.key()
-    lab.cluster.spawn(spawning, LOWER, 1, False, ("f", 0, "()"), (), lab.now)
+    lab.cluster.spawns.start(spawning, LOWER, 1, False, ("f", 0, "()"), (), lab.now)
     lab.take()
     lab.cluster.stop("test", lab.now)
     effects = lab.take()
@@ -327,7 +327,7 @@ def test_rejection_by_a_discovered_node_is_not_retried_or_logged() -> None:
     lab = Lab()
     attempt = lab.cluster.meet(HIGHER, 1, lab.now)
     assert attempt is not None
-    lab.cluster.dial_did_fail(HIGHER, attempt, Outcome.REFUSED, "cookie", lab.now)
+    lab.cluster.sessions.dial_failed(HIGHER, attempt, Outcome.REFUSED, "cookie", lab.now)
     lab.wait(0.0)
     assert lab.take() == []
     assert lab.cluster.meet(HIGHER, 1, lab.now) not in (None, attempt)
@@ -340,7 +340,7 @@ def test_impostor_at_a_discovered_address_does_not_block_connect() -> None:
     key = lab.connect(HIGHER)
     assert lab.take() == []
     # The host was an impostor, so the pending connect dials the address in the node name.
-    lab.cluster.dial_did_fail(HIGHER, attempt, Outcome.REFUSED, "no proof", lab.now)
+    lab.cluster.sessions.dial_failed(HIGHER, attempt, Outcome.REFUSED, "no proof", lab.now)
     lab.wait(RETRY_AFTER)
     (dial,) = lab.every(do.Dial)
     assert dial.name == HIGHER
@@ -353,7 +353,7 @@ def test_unauthenticated_name_claim_triggers_no_dial(outcome: Outcome) -> None:
     lab = Lab()
     attempt = lab.cluster.meet(HIGHER, 1, lab.now)
     assert attempt is not None
-    lab.cluster.dial_did_fail(HIGHER, attempt, outcome, "no proof", lab.now)
+    lab.cluster.sessions.dial_failed(HIGHER, attempt, outcome, "no proof", lab.now)
     assert lab.refuses(HIGHER) is None
     lab.wait(60.0)
     effects = lab.take()
@@ -367,8 +367,8 @@ def test_simultaneous_discovery_creates_one_connection() -> None:
         for lab, name in ((lower, LOWER), (higher, HIGHER)):
             lab.cluster.stop("renamed", lab.now)
             lab.cluster.start(name, 1, lab.now)
-        assert lower.cluster.admit(HIGHER, 1) is None
-        assert higher.cluster.admit(LOWER, 1) is None
+        assert lower.cluster.sessions.admit(HIGHER, 1) is None
+        assert higher.cluster.sessions.admit(LOWER, 1) is None
         assert higher.cluster.meet(LOWER, 1, higher.now) is not None
         if both_meet_first:
             assert lower.cluster.meet(HIGHER, 1, lower.now) is not None
