@@ -164,7 +164,7 @@ class Node:
         self.request = self._requests.request
         self.resolve = self._requests.resolve
         self.new_request_number = self._requests.new_number
-        self.groups = Groups(self, self._requests)
+        self.groups = Groups(self, self._requests, self.responsiveness)
         self.group_events = GroupEvents(self)
         self.receive_group_message = self.group_events.receive
         self.start_call = partial(start_call, self)

@@ -1,5 +1,6 @@
 """Communication between the processes of different nodes.
 
+host                the interface of the node for these modules
 remote_pid          pids of processes on other nodes
 sending, receiving  messages to and from remote processes
 responsiveness      early detection of a hung peer

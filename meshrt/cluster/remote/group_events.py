@@ -12,8 +12,9 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import count
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import TYPE_CHECKING, Final
 
+from meshrt.cluster.remote.host import Host
 from meshrt.cluster.remote.responsiveness import enforce_hard_limit
 from meshrt.cluster.remote.sending import unsendable_message
 from meshrt.cluster.terms.primitives import PidTriple
@@ -30,16 +31,6 @@ GroupKey = tuple[str, str]
 
 # The maximum number of members in one `GroupChange`.
 _CHUNK: Final = 1024
-
-
-class Host(Protocol):
-    """The part of the node that group events use."""
-
-    def pid(self, triple: PidTriple, /) -> Pid:
-        """Convert a triple to a pid."""
-
-    def report(self, text: str, /) -> None:
-        """Write a line to the node's log."""
 
 
 @dataclass(slots=True)

@@ -15,12 +15,13 @@ from collections.abc import Callable, Generator
 from functools import partial
 from itertools import count
 from math import inf
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import TYPE_CHECKING, Any, Final
 from weakref import WeakKeyDictionary
 
 import trio
 
 from meshrt.cluster.remote import responsiveness
+from meshrt.cluster.remote.host import Host
 from meshrt.cluster.remote.instrument import INSTRUMENTS
 from meshrt.cluster.remote.sending import unsendable_message
 from meshrt.cluster.state.calls import TIMEOUT
@@ -36,43 +37,12 @@ from meshrt.values import Panic
 
 if TYPE_CHECKING:
     from meshrt.cluster.remote.remote_pid import RemotePid
-    from meshrt.cluster.state.cluster import Cluster
     from meshrt.cluster.state.session import Session
     from meshrt.cluster.wire.connection import Connection
 
 
 # The outcome of a call that has timed out before the connection had room for it.
 _NOT_SENT: Final = CallReply(0, False, None, TIMEOUT)
-
-
-class Host(Protocol):
-    """The part of the node that requests use. `alarm_at` is the time of the cluster's next tick."""
-
-    cluster: Cluster
-    alarm_at: float
-
-    def start_call(self, connection: None, call: Call, /) -> None:
-        """Run a function for a local caller."""
-
-    def cancel_call(self, connection: None, request: int, /) -> None:
-        """Stop the function that a local caller has called."""
-
-    def watch_exit(self, number: int) -> bool:
-        """Arrange to notify the cluster when a local process exits. Return False if it already
-        has.
-        """
-
-    def flush(self) -> None:
-        """Execute the cluster's pending effects."""
-
-    def report(self, text: str, /) -> None:
-        """Write a line to the node's log."""
-
-    def wait_for_room(self, connection: Connection, timeout: float = inf) -> bool:
-        """Park the running process while the connection is full.
-
-        Returns False if it is still full after `timeout` seconds.
-        """
 
 
 class _Replies(dict[object, Any]):

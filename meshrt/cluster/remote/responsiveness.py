@@ -7,9 +7,10 @@ stay queued, so a false alarm loses nothing.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import TYPE_CHECKING, Final
 from weakref import WeakKeyDictionary
 
+from meshrt.cluster.remote.host import Host
 from meshrt.cluster.wire.messages import Ping
 
 if TYPE_CHECKING:
@@ -30,17 +31,6 @@ def enforce_hard_limit(connection: Connection) -> None:
     """Disconnect a peer, even a responsive one, if twice `MAX_BACKLOG` is queued for it."""
     if connection.queued_bytes > 2 * MAX_BACKLOG:
         connection.abort(f"more than {2 * MAX_BACKLOG >> 20} MiB are queued")
-
-
-class Host(Protocol):
-    """The part of the node that the check uses."""
-
-    @property
-    def now(self) -> float:
-        """The current time in seconds, on the connections' clock."""
-
-    def wait_for_room(self, connection: Connection, timeout: float, /) -> bool:
-        """Park the running process while the connection is full, for at most `timeout` seconds."""
 
 
 class Responsiveness:

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any, Final, Protocol
 
 import trio
 
+from meshrt.cluster.remote.host import Host
 from meshrt.cluster.remote.remote_pid import text_to_wire
 from meshrt.cluster.state.calls import INTERRUPTED, STOPPING
 from meshrt.cluster.state.effects import StartProcess
@@ -35,7 +36,6 @@ from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
-    from meshrt.cluster.state.cluster import Cluster
     from meshrt.cluster.wire.connection import Connection
     from meshrt.process.core.pid import Pid
 
@@ -102,14 +102,10 @@ class OpenCalls:
                 task.abandon(PROGRAM_END)
 
 
-class Host(Protocol):
+class RpcHost(Host, Protocol):
     """The part of the node that the RPC server uses."""
 
-    cluster: Cluster
     open_calls: OpenCalls
-
-    def pid(self, triple: PidTriple) -> Pid:
-        """Convert a triple to a pid."""
 
     def find(self, number: int, /) -> Process | None:
         """Return the live local process with this number, or None."""
@@ -119,14 +115,8 @@ class Host(Protocol):
     ) -> str | None:
         """Send a reply to a remote or local caller. Return why it cannot be sent, or None."""
 
-    def wait_for_room(self, connection: Connection, /) -> bool:
-        """Park the running process while the connection is full."""
 
-    def report(self, text: str, /) -> None:
-        """Write a line to the node's log."""
-
-
-def start_process(host: Host, effect: StartProcess) -> None:
+def start_process(host: RpcHost, effect: StartProcess) -> None:
     """Spawn a process for a peer. If requested, it is linked before it runs."""
     request = effect.spawn
     cluster = host.cluster
@@ -141,7 +131,7 @@ def start_process(host: Host, effect: StartProcess) -> None:
     cluster.process_started(effect.connection, request, process.number, "")
 
 
-def start_call(host: Host, connection: Connection | None, call: Call) -> None:
+def start_call(host: RpcHost, connection: Connection | None, call: Call) -> None:
     """Run a function for a peer, or for a local caller if `connection` is None."""
     if host.cluster.is_leaving and connection is not None:
         host.handle_call(connection, CallReply(call.request, False, None, STOPPING), 0)
@@ -162,14 +152,14 @@ def start_call(host: Host, connection: Connection | None, call: Call) -> None:
     host.open_calls.add(connection, call.request, task)
 
 
-def reject_call(host: Host, connection: Connection | None, call: Call, text: str) -> None:
+def reject_call(host: RpcHost, connection: Connection | None, call: Call, text: str) -> None:
     """Reject a call with the reason `text`."""
     if connection is not None:
         host.report(f"call from {connection.peer.name} refused: {text}")
     host.handle_call(connection, CallReply(call.request, False, None, f"refused: {text}"), 0)
 
 
-def serve(host: Host, connection: Connection, request: Request) -> None:
+def serve(host: RpcHost, connection: Connection, request: Request) -> None:
     """Deliver a peer's call or cast to the target service."""
     process = host.find(request.number) if request.creation == host.cluster.creation else None
     client = None
@@ -199,7 +189,7 @@ class Caller:
     __slots__ = ("_connection", "_host", "_request", "number")
 
     def __init__(
-        self, host: Host, connection: Connection | None, request: int, number: int
+        self, host: RpcHost, connection: Connection | None, request: int, number: int
     ) -> None:
         self._host = host
         self._connection = connection

@@ -16,8 +16,9 @@ from __future__ import annotations
 
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any
 
+from meshrt.cluster.remote.host import Host
 from meshrt.cluster.wire.messages import MAX_MESSAGE, Message, Request, Send, TooLarge, TypedSend
 from meshrt.process.core.message_types import TypedMessage, portable, without_type
 from meshrt.process.core.process import Process
@@ -25,21 +26,8 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
 
 if TYPE_CHECKING:
-    import trio
-
     from meshrt.cluster.remote.remote_pid import RemotePid
-    from meshrt.cluster.state.cluster import Cluster
     from meshrt.cluster.wire.connection import Connection
-
-
-class Host(Protocol):
-    """The part of the node that sending uses. `nursery` runs the program's background tasks."""
-
-    cluster: Cluster
-    nursery: trio.Nursery
-
-    def report(self, text: str, /) -> None:
-        """Write a line to the node's log."""
 
 
 class Sender:
