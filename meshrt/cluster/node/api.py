@@ -143,7 +143,7 @@ def connect(me: Process, name: str) -> IntLater:
     name).
     """
     node = program_node()
-    if node.cluster.is_started and not _is_name(name):
+    if node.cluster.is_started and not names.is_valid(name):
         node.report(f"connect: not a node name: {name}")
         return REFUSED
     code: int = yield from node.call(me, lambda key: node.cluster.connect(name, key, _now()))
@@ -239,7 +239,7 @@ def spawn(
     will_retry = supervisor is not None and supervisor.will_retry_later
     yield from _reach(me, node, where, _RESTART_DIAL_WAIT if will_retry else None)
     session = node.cluster.sessions.find(where)
-    if session is not None or _is_name(where):
+    if session is not None or names.is_valid(where):
         # A failed start is repeated. Only a link stops the first process if its reply was lost.
         is_linked = linked or me in spawning.STARTED
         outcome = yield from node.spawn(me, where, is_linked, identity[:3], args)
@@ -320,7 +320,7 @@ def _reach(
     session = cluster.sessions.find(where)
     if not cluster.is_started or where == cluster.name or (session is not None and session.ready):
         return True
-    if not _is_name(where):
+    if not names.is_valid(where):
         return True
     code = yield from node.call(me, lambda key: cluster.connect(where, key, _now()), timeout)
     return code is not None
@@ -385,11 +385,3 @@ def hosting_node(action: str) -> Node:
 
 def _now() -> float:
     return trio.current_time()
-
-
-def _is_name(name: str) -> bool:
-    try:
-        names.parse(name)
-    except names.InvalidName:
-        return False
-    return True

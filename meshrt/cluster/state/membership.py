@@ -38,7 +38,7 @@ from meshrt.cluster.state.partial_partitions import Pair, PartialPartitions, pai
 from meshrt.cluster.state.session import Cause, Session, Sessions
 from meshrt.cluster.state.settings import Settings
 from meshrt.cluster.wire.messages import LostPeer, NodeInfo, PeerList
-from meshrt.cluster.wire.names import InvalidName, parse
+from meshrt.cluster.wire.names import is_valid
 
 MAX_PEERS = 1024
 MAX_DIALS = 128
@@ -131,7 +131,7 @@ class Membership:
 
     def introduce(self, name: str, now: float) -> None:
         """Dial `name` once, unless the two nodes are disconnected on purpose."""
-        if name in self._unwanted or not _dialable(name):
+        if name in self._unwanted or not is_valid(name):
             return
         if name not in self._dropped and name not in self._dropped_by:
             self._sessions.want(name, now)
@@ -306,7 +306,7 @@ class Membership:
                 continue
             if self._sessions.find(name) is None:
                 if name not in self._redials:
-                    if len(self._redials) >= MAX_PEERS or not _dialable(name):
+                    if len(self._redials) >= MAX_PEERS or not is_valid(name):
                         continue
                     self._redials[name] = Redial(now, FIRST_PAUSE, now)
                 redial = self._redials[name]
@@ -327,7 +327,7 @@ class Membership:
                 # Each of the two nodes dropped it because of the other, so both could in fact reach
                 # it.
                 self._reconsider(lost.name, session.name, now)
-            foreign = lost.name != self._sessions.own_name and _dialable(lost.name)
+            foreign = lost.name != self._sessions.own_name and is_valid(lost.name)
             if unmet and foreign:
                 self._notify_on_reconnect(lost.name)
             return
@@ -414,11 +414,3 @@ def _remember(names: set[str], name: str) -> None:
     if len(names) >= MAX_PEERS:
         names.clear()
     names.add(name)
-
-
-def _dialable(name: str) -> bool:
-    try:
-        parse(name)
-    except InvalidName:
-        return False
-    return True

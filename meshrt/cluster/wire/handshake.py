@@ -497,9 +497,7 @@ def _show_cluster(name: str) -> str:
 
 
 def _check_peer_name(peer: PeerInfo) -> None:
-    try:
-        names.parse(peer.name)
-    except names.InvalidName:
-        raise HandshakeFailed("the peer's name is not a node name") from None
+    if not names.is_valid(peer.name):
+        raise HandshakeFailed("the peer's name is not a node name")
     if peer.creation == 0:
         raise HandshakeFailed("the peer's creation is 0")

@@ -68,6 +68,15 @@ def parse(text: str, *, allow_port_zero: bool = False) -> NodeName:
     return NodeName(text, part, host, number)
 
 
+def is_valid(text: str) -> bool:
+    """Return whether `text` is a node name that can be dialled."""
+    try:
+        parse(text)
+    except InvalidName:
+        return False
+    return True
+
+
 def bound_to(name: NodeName, address: str) -> NodeName:
     """Return `name` with the `HOST[:PORT]` on which its node listens. Raises `InvalidName`.
 
