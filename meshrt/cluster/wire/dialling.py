@@ -67,6 +67,7 @@ _PAUSE_AFTER_FAILED_PROOF: Final = 0.2
 _PAUSE_WITHOUT_DESCRIPTORS: Final = 0.1
 
 
+@dataclass(eq=False)
 class DialFailed(Exception):
     """A failed attempt to connect to a node.
 
@@ -80,26 +81,18 @@ class DialFailed(Exception):
         cut_off: Whether the peer closed the connection without a reason after the TLS handshake.
     """
 
-    def __init__(
-        self,
-        text: str,
-        *,
-        reason: str = "",
-        tcp: bool = False,
-        rejection: int | None = None,
-        own_name: bool = False,
-        rejected_locally: bool = False,
-        is_cookie_rejected: bool = False,
-        cut_off: bool = False,
-    ) -> None:
-        super().__init__(text)
-        self.reason = reason or text
-        self.tcp = tcp
-        self.rejection = rejection
-        self.own_name = own_name
-        self.rejected_locally = rejected_locally
-        self.is_cookie_rejected = is_cookie_rejected
-        self.cut_off = cut_off
+    text: str
+    reason: str = ""
+    tcp: bool = False
+    rejection: int | None = None
+    own_name: bool = False
+    rejected_locally: bool = False
+    is_cookie_rejected: bool = False
+    cut_off: bool = False
+
+    def __post_init__(self) -> None:
+        super().__init__(self.text)
+        self.reason = self.reason or self.text
 
     @property
     def may_be_certificate(self) -> bool:

@@ -8,6 +8,7 @@ entity stores the reply under that identity, so any node can take a repetition
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable
+from dataclasses import KW_ONLY, dataclass
 from enum import Enum, auto
 from math import ceil, inf
 from typing import Any, Final, NamedTuple
@@ -69,6 +70,7 @@ class Time(NamedTuple):
         return max(self.monotonic - earlier.monotonic, self.wall - earlier.wall)
 
 
+@dataclass(eq=False, repr=False, slots=True)
 class Request:
     """A request to the cluster.
 
@@ -90,38 +92,25 @@ class Request:
         waiter: The driver's record of the caller.
     """
 
-    __slots__ = (
-        *("address", "arguments", "deadline", "delivery", "doubt_since", "is_in_flight"),
-        *("lost_nodes", "number", "on_event", "operation", "sent_at", "timeout", "waiter"),
-        *("schema", "trace"),
-    )
+    operation: str
+    arguments: tuple[Any, ...]
+    timeout: float
+    delivery: Delivery
+    _: KW_ONLY
+    address: Hashable = None
+    schema: str = ""
+    on_event: Callable[[Any], None] | None = None
+    trace: str = ""
+    number: int = 0
+    deadline: float = inf
+    is_in_flight: bool = False
+    sent_at: Time = Time(0.0, 0.0)  # noqa: RUF009
+    doubt_since: Time | None = None
+    lost_nodes: tuple[Incarnation, ...] = ()
+    waiter: Any = None
 
-    def __init__(
-        self,
-        operation: str,
-        arguments: tuple[Any, ...],
-        timeout: float,
-        delivery: Delivery,
-        *,
-        address: Hashable = None,
-        schema: str = "",
-        on_event: Callable[[Any], None] | None = None,
-    ) -> None:
-        self.operation = operation
-        self.arguments = arguments
-        self.timeout = timeout if timeout < _MAX_TIMEOUT else inf
-        self.delivery = delivery
-        self.address = address
-        self.schema = schema
-        self.trace = ""
-        self.on_event = on_event
-        self.number = 0
-        self.deadline = inf
-        self.is_in_flight = False
-        self.sent_at = Time(0.0, 0.0)
-        self.doubt_since: Time | None = None
-        self.lost_nodes: tuple[Incarnation, ...] = ()
-        self.waiter: Any = None
+    def __post_init__(self) -> None:
+        self.timeout = self.timeout if self.timeout < _MAX_TIMEOUT else inf
 
     @property
     def due(self) -> float:
