@@ -214,7 +214,7 @@ class SimulatedCluster:
         left = {
             "calls": node.open_calls,
             "ballots": names._ballots,
-            "forwarded requests": names._forwarded,
+            "forwarded requests": names._forwarded._requests,
             "locks": names._locks._holders,
             "lock queue entries": names._locks._queues,
             "spawn requests": cluster.spawns._requests,

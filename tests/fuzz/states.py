@@ -309,7 +309,12 @@ class World:
         if stale:
             raise Broken(f"leaked names of exited processes: {stale}")
         names: Any = cluster.names
-        if names._locks._holders or names._locks._queues or names._ballots or names._forwarded:
+        if (
+            names._locks._holders
+            or names._locks._queues
+            or names._ballots
+            or names._forwarded._requests
+        ):
             raise Broken("leaked locks or ballots")
 
 

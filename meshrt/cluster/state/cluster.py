@@ -331,7 +331,7 @@ class Cluster:
         self._joins.on_synced(session, now)
 
     def session_ready(self, session: Session, now: float) -> None:
-        self.node_monitors.up(session.name)
+        self.node_monitors.notify(session.name, connected=True)
         if session.is_listed:
             self._emit(MembershipChanged(session.name, has_joined=True))
         if self.on_ready is not None:
@@ -348,8 +348,8 @@ class Cluster:
             self._emit(MembershipChanged(session.name, has_joined=False))
         if session.is_synced:
             # Messages flow during the join barrier already, so monitors must see this loss too.
-            self.node_monitors.up(session.name)
-        self.node_monitors.down(session.name)
+            self.node_monitors.notify(session.name, connected=True)
+        self.node_monitors.notify(session.name, connected=False)
         if session.ready:
             if cause in (Cause.LOST, Cause.RESTARTED):
                 self.on_loss(session.name)

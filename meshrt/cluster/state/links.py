@@ -124,18 +124,15 @@ class Links:
         """
         links = session.links
         match message:
-            case MonitorExit(target=remote, watcher=local):
-                pass
+            case MonitorExit():
+                remote, local = message.target, message.watcher
+            case Monitor() | Demonitor():
+                remote, local = message.watcher, message.target
             case _:
-                remote = (
-                    message.watcher
-                    if isinstance(message, Monitor | Demonitor)
-                    else (message.sender)
-                )
-                local = message.target
+                remote, local = message.sender, message.target
         if (remote.node, remote.creation) != (session.name, session.creation):
             return
-        is_local = self._is_here(local)
+        is_local = local.node == self._home.name and local.creation == self._home.creation
         number = local.number
         match message:
             case Link():
@@ -181,6 +178,3 @@ class Links:
             self._emit(SignalDown(local, ref, session.triple(remote), NOCONNECTION))
         for (remote, ref), local in links.watched.items():
             self._emit(DropMonitor(local, ref, session.triple(remote)))
-
-    def _is_here(self, pid: PidTriple) -> bool:
-        return pid.node == self._home.name and pid.creation == self._home.creation

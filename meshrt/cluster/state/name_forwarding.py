@@ -15,9 +15,6 @@ class ForwardedRequests:
         self._requests: dict[int, tuple[Session, int]] = {}
         self._timeouts = Timeouts(timeout)
 
-    def __len__(self) -> int:
-        return len(self._requests)
-
     def begin(self, request: int, session: Session, key: int, now: float) -> None:
         """Record a request that was sent to the home node. Its reply resolves `key`."""
         self._requests[request] = (session, key)

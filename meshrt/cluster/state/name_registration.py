@@ -185,8 +185,8 @@ class GlobalNames:
                 ballot.awaited.discard(session.name)
                 self._advance_ballot(ballot, now)
 
-    def receive(self, session: Session, message: Message, now: float) -> bool:
-        """Handle a registry message. Return False for any other kind of message."""
+    def receive(self, session: Session, message: Message, now: float) -> None:
+        """Handle a registry message. Ignore any other kind of message."""
         match message:
             case RegisterRequest():
                 self._vote(session, message)
@@ -226,9 +226,6 @@ class GlobalNames:
             case HomeReply():
                 code = message.code if message.code in (DONE, DENIED) else UNDECIDED
                 self._forwarded.on_reply(message.request, session, code, now)
-            case _:
-                return False
-        return True
 
     def merge_entry(self, session: Session, entry: Entry) -> None:
         """Merge an entry from a peer.

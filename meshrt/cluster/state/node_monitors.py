@@ -37,15 +37,8 @@ class NodeMonitors:
         for name in [name for name, watchers in self._by_name.items() if number in watchers]:
             self.remove(number, name)
 
-    def up(self, name: str) -> None:
-        """Send `nodeup` to the subscribers of `name`."""
-        self._notify(name, connected=True)
-
-    def down(self, name: str) -> None:
-        """Send `nodedown` to the subscribers of `name`."""
-        self._notify(name, connected=False)
-
-    def _notify(self, name: str, *, connected: bool) -> None:
+    def notify(self, name: str, *, connected: bool) -> None:
+        """Send `nodeup` or `nodedown` to the subscribers of `name` for which that is a change."""
         watchers = self._by_name.get(name, {})
         for number, was_connected in watchers.items():
             if was_connected != connected:

@@ -345,8 +345,7 @@ class Sessions:
         The claim is unauthenticated. If the handshake fails, the address in `name` is dialled only
         if a connection to that node was requested during the attempt.
         """
-        relation = self._relations.get(name)
-        if relation is not None and relation.state is not State.ABSENT:
+        if self.state(name) is not State.ABSENT:
             return None
         relation = self._relations.setdefault(name, _Relation(name))
         relation.expires = now
