@@ -471,9 +471,7 @@ class TermCodec:
             raise ProtocolError("variant without a type name")
         variants = TYPES.get(type_name)
         cls = variants.get(name) if isinstance(variants, dict) else None
-        if cls is None:
-            return self._miss_variant(type_name, name)
-        if cls.mesh_arity != len(pairs) - 2:
+        if cls is None or cls.mesh_arity != len(pairs) - 2:
             return self._miss_variant(type_name, name)
         if len(pairs) == 3:
             return cls(pairs[2][1])  # type: ignore[call-arg]

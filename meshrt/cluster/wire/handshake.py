@@ -353,9 +353,7 @@ class Initiator(_Machine):
         tag = payload[0]
         if self.state is State.HELLO_SENT and tag == _CHALLENGE:
             return self._on_challenge(payload)
-        if self.state is State.HELLO_SENT and tag == _REFUSE:
-            return self._on_refuse(payload)
-        if self.state is State.PROOF_SENT and tag == _REFUSE:
+        if self.state in (State.HELLO_SENT, State.PROOF_SENT) and tag == _REFUSE:
             return self._on_refuse(payload)
         if self.state is State.PROOF_SENT and self._peer is not None:
             self._check_proof(payload, _ACCEPTOR_LABEL, self._secret)
