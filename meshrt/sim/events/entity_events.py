@@ -57,7 +57,7 @@ def _request_text(type_: str, key: bytes, handler: str, values: Iterable[object]
         return call_text(entity, handler_name(type_, handler) or "send", values)
     try:
         (fields,) = values
-        return entity + workflow_events.request_text(handler, fields, show)
+        return entity + workflow_events.request_text(handler, fields)
     except Exception:
         # An operator's request, or one from another build, may have other fields.
         return f"{entity}.{handler}(…)"
@@ -67,7 +67,7 @@ def _reply_text(type_: str, handler: str, outcome: Call | Reply | Turn) -> str:
     if not _is_run(type_):
         return show(_reply(outcome))
     (value,) = _reply(outcome)
-    return workflow_events.reply_text(handler, value, show)
+    return workflow_events.reply_text(handler, value)
 
 
 def _turn_text(turn: Turn) -> str:

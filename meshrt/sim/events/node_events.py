@@ -7,8 +7,8 @@ that are in flight on each connection.
 from __future__ import annotations
 
 import sys
-from collections import deque
-from collections.abc import Container
+from collections import defaultdict, deque
+from collections.abc import Container, Iterable
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, cast
 
@@ -59,7 +59,7 @@ class _Inbound:
 
 
 # These are keyed by the receiving socket.
-_inbound: Final[dict[Any, _Inbound]] = {}
+_inbound: Final[dict[Any, _Inbound]] = defaultdict(_Inbound)
 
 GROUPS: Final[dict[Incarnation, Container[Key]]] = {}
 """For each incarnation that has joined a group, the groups that have members there."""
@@ -86,15 +86,11 @@ def _address(message: object) -> tuple[str, int] | None:
     return ("call", message.request) if isinstance(message, Call) else None
 
 
-def _inbound_at(sock: object) -> _Inbound:
-    return _inbound.get(sock) or _inbound.setdefault(sock, _Inbound())
-
-
 def _record_send(connection: Connection, address: tuple[str, int], text: str) -> None:
     sock = _socket_of(connection).peer
     name = sim.running.name
     index = record("send", text, name, sock.owner.name, start=len(sim.trace), is_detail=True)
-    inbound = _inbound_at(sock)
+    inbound = _inbound[sock]
     if inbound.loss:
         _record_loss(index, inbound.loss)
     else:
@@ -111,7 +107,7 @@ def _record_loss(index: int, reason: str) -> None:
 
 
 def _close(sock: object, reason: str) -> None:
-    inbound = _inbound_at(sock)
+    inbound = _inbound[sock]
     inbound.loss = inbound.loss or reason
     for index in sorted(index for sends in inbound.sends.values() for index in sends):
         _record_loss(index, inbound.loss)
@@ -132,14 +128,13 @@ def _record_arrivals(cluster: Cluster, connection: Connection, messages: list[Me
     """Record that `messages` have arrived on a connection, or that they have no receiver."""
     from meshrt.process.core.process import local
 
-    sends = _inbound_at(_socket_of(connection)).sends
+    sends = _inbound[_socket_of(connection)].sends
     session = cluster.sessions.of(connection)
     for message in messages:
-        addresses = [_address(message)]
+        parts: Iterable[Message] = [message]
         if isinstance(message, SendMany):
-            counts = zip(message.receivers[::2], message.receivers[1::2], strict=True)
-            addresses = [("send", number) for number, count in counts for _ in range(count)]
-        for address in addresses:
+            parts = message.iter_sends()
+        for address in map(_address, parts):
             if address is None or address not in sends:
                 continue
             index, (kind, number) = sends[address][0], address
@@ -290,7 +285,7 @@ class _Recorder:
         del ORIGINS[sim.running]
 
     def message_dropped(self, connection: Connection, message: Message, name: str) -> None:
-        sends = _inbound_at(_socket_of(connection)).sends
+        sends = _inbound[_socket_of(connection)].sends
         if (address := _address(message)) is not None and address in sends:
             # The earlier messages of the same read have not been delivered yet.
             queue = sends[address]

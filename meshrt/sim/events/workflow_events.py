@@ -1,19 +1,19 @@
 """The trace lines of the requests to runs and of their replies, whose fields are serialized.
 
-The functions import the running machine's copy of the runtime. `show` prints a sequence of values.
+The functions import the running machine's copy of the runtime.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Final
 
+from meshrt.sim.events.recording import show
 from meshrt.values import INT_MAX
 
 if TYPE_CHECKING:
     from meshrt.durable.workflows.rules.commands import Command
 
-Show = Callable[[Iterable[object]], str]
 
 # The handlers that reply with the record of a run.
 _READS: Final = ("status", "result", "await", "claim")
@@ -33,7 +33,7 @@ def is_routine(handler: str) -> bool:
     )
 
 
-def request_text(handler: str, term: object, show: Show) -> str:
+def request_text(handler: str, term: object) -> str:
     """Describe a request. The result follows the name of the run, as in `.signal(approval, 1)`."""
     from meshrt.durable.workflows.rules.commands import Advance
     from meshrt.durable.workflows.rules.requests import SignalRun, StartRun
@@ -50,11 +50,11 @@ def request_text(handler: str, term: object, show: Show) -> str:
     if handler != "advance":
         return f".{handler}()"
     advance = Advance.from_term(term)
-    outcomes = [_entry_text(data, show) for data in advance.progress.entries]
-    return ": " + "; ".join([*outcomes, _command_text(advance.command, show)])
+    outcomes = [_entry_text(data) for data in advance.progress.entries]
+    return ": " + "; ".join([*outcomes, _command_text(advance.command)])
 
 
-def reply_text(handler: str, reply: object, show: Show) -> str:
+def reply_text(handler: str, reply: object) -> str:
     """Describe the reply to a request."""
     from meshrt.durable.workflows.rules.commands import AdvanceReply
     from meshrt.durable.workflows.rules.record import BLOCKED, Record
@@ -70,7 +70,7 @@ def reply_text(handler: str, reply: object, show: Show) -> str:
     return f"{text}: {record.error}" if record.state == BLOCKED else text
 
 
-def _entry_text(data: bytes, show: Show) -> str:
+def _entry_text(data: bytes) -> str:
     from meshrt.durable.workflows.rules.journal import CANCELLED, Entry
 
     entry = Entry.decode(data)
@@ -78,7 +78,7 @@ def _entry_text(data: bytes, show: Show) -> str:
     return f"{entry.operation} {entry.outcome}{value}"
 
 
-def _command_text(command: Command, show: Show) -> str:
+def _command_text(command: Command) -> str:
     from meshrt.durable.workflows.rules import commands
 
     match command:

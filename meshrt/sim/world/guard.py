@@ -18,7 +18,6 @@ import time
 from collections.abc import Callable
 from functools import partial
 from traceback import walk_stack
-from types import FrameType
 from typing import Any, Final, NoReturn
 
 from meshrt.sim import patches
@@ -146,11 +145,9 @@ def _audit(event: str, arguments: tuple[Any, ...]) -> None:
 
 def _on_new_socket(*_arguments: object) -> None:
     # An asyncio loop reveals itself only by the socket pair that wakes it up.
-    frame: FrameType | None = sys._getframe()
-    while frame is not None:
+    for frame, _ in walk_stack(sys._getframe()):
         if frame.f_globals.get("__name__", "").startswith("asyncio."):
             reject("asyncio")
-        frame = frame.f_back
 
 
 def _on_bind(_socket: object, address: Any) -> None:
@@ -202,10 +199,7 @@ def _reject_loaded_drivers(_incarnation: object) -> None:
             patches.replace(sys.modules[module], name, _rejecting("PostgreSQL"))
 
 
+@patches.each_copy(*_FUNCTIONS)
 def _reject_functions(module: Any) -> None:
     for name, subject in _FUNCTIONS[module.__name__].items():
         patches.replace(module, name, _rejecting(subject))
-
-
-for _module in _FUNCTIONS:
-    patches.each_copy(_module)(_reject_functions)
