@@ -92,10 +92,6 @@ class Map(PersistentDict):
         return equal(self, other)
 
     @preemptible_in_callback
-    def __ne__(self, other: object) -> bool:
-        return not self == other
-
-    @preemptible_in_callback
     def __hash__(self) -> int:
         """Hash only the keys, ignoring their order."""
         return hash(frozenset(self.keys()))

@@ -88,9 +88,6 @@ class Set(PersistentDict):
             return isinstance(other, set | frozenset) and frozenset(self.keys()) == other
         return self.mesh_pairs(other) is not None
 
-    def __ne__(self, other: object) -> bool:
-        return not self == other
-
     def __hash__(self) -> int:
         """Hash the elements, ignoring their order."""
         return hash(frozenset(self.keys()))
