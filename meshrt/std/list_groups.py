@@ -93,11 +93,7 @@ def unique(values: list[Any]) -> list[Any]:
     """Remove duplicates from values that all have the same static type."""
     if len(values) < 2:
         return values
-    return (
-        list(dict_from_keys(values))
-        if are_plain(values)
-        else Set.of_list(values).to_list().to_python()
-    )
+    return list(dict_from_keys(values)) if are_plain(values) else Set.of_list(values).keys()
 
 
 @mesh("List.uniq_by", "(List<T>, (T) -> K) -> List<T>")

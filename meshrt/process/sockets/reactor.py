@@ -87,10 +87,6 @@ class Reactor:
         """Set the events to wait for on a registered socket."""
         self._waiting.change(descriptor, events)
 
-    def replace(self, descriptor: int, handler: Handler) -> None:
-        """Replace the handler of a registered socket."""
-        self._watched[descriptor] = handler
-
     def remove(self, descriptor: int) -> None:
         """Unregister a socket. It must still be open."""
         del self._watched[descriptor]

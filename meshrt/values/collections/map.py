@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from meshrt.values.adt import CURSORS
 from meshrt.values.collections.chunked import CHUNK_SIZE, build_dict
-from meshrt.values.collections.list import List
 from meshrt.values.collections.persistent_dict import PersistentDict
 from meshrt.values.collections.undo_log import ABSENT
 from meshrt.values.native import are_plain, is_plain
@@ -78,9 +77,6 @@ class Map(PersistentDict):
 
     def __reduce__(self) -> tuple[Any, ...]:
         return Map.from_pairs, (self.pairs(),)
-
-    def to_list(self) -> List:
-        return List.adopt(self.pairs())
 
     # ------------------------------------------------------------------ equality, hashing, display
 

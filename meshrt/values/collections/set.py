@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from meshrt.values.adt import CURSORS
 from meshrt.values.collections.chunked import CHUNK_SIZE, dict_from_keys
-from meshrt.values.collections.list import List
 from meshrt.values.collections.persistent_dict import PersistentDict
 from meshrt.values.native import are_plain
 from meshrt.values.to_string import separated_tokens
@@ -78,9 +77,6 @@ class Set(PersistentDict):
     def to_python(self) -> list[Any]:
         """Return the elements in order, as a new Python list."""
         return self.keys()
-
-    def to_list(self) -> List:
-        return List.adopt(self.keys())
 
     def __eq__(self, other: object) -> bool:
         if other.__class__ is not Set:
