@@ -56,6 +56,8 @@ _INT_MAX: Final = (1 << 63) - 1
 
 # The type checker accepts a pool wherever a connection is expected.
 _CONNECTIONS: Final = ("SqliteConn", "PgConn", "PoolHandle")
+# The types whose values can also be instances of subclasses.
+_WITH_SUBCLASSES = ("Pid", "Response", "PgConn")
 
 # No type has values of two of these classes.
 _DISTINCT_CLASSES: Final = frozenset({*LEAVES, *CONTAINERS})
@@ -236,7 +238,7 @@ def _is_class_of(class_: type, name: str) -> bool:
             # A package that is not loaded has no instances. The module may only re-export a class.
             is_loaded = module in sys.modules or module.rpartition(".")[0] in sys.modules
             expected = getattr(import_module(module), attribute) if is_loaded else None
-            if expected is class_ or (type_.has_subclasses and expected in class_.__mro__):
+            if expected is class_ or (type_name in _WITH_SUBCLASSES and expected in class_.__mro__):
                 return True
     return False
 
