@@ -66,7 +66,7 @@ CONTAINERS: Final[dict[type, Container]] = {
     tuple: Container(iter, lambda _, parts: tuple(parts), ("(", ")")),
     List: Container(iter, lambda _, parts: List.adopt(parts), ("[", "]"), 1),
     Queue: Container(iter, lambda _, parts: Queue(List.adopt(parts)), ("Queue[", "]"), 1),
-    Set: Container(Set.cursor, lambda _, parts: Set.from_iterable(parts), ("#{", "}"), 1),
+    Set: Container(Set.iterate_keys, lambda _, parts: Set.from_iterable(parts), ("#{", "}"), 1),
     Map: Container(_map_parts, _rebuild_map, ("%{", "}"), 2),
 }
 """The containers other than structs and variants, by class."""

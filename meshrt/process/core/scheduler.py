@@ -135,8 +135,6 @@ class Scheduler:
 
     __slots__ = (
         "_holds",
-        "_last_hooks",
-        "_shutdown_hooks",
         "_wait_checks",
         "at_breakpoint",
         "background",
@@ -144,6 +142,7 @@ class Scheduler:
         "exiting",
         "hooks",
         "idle",
+        "last_hooks",
         "main",
         "main_greenlet",
         "nursery",
@@ -151,6 +150,7 @@ class Scheduler:
         "parked",
         "resumed",
         "running",
+        "shutdown_hooks",
         "sockets",
         "starting",
         "stop_signal",
@@ -196,8 +196,8 @@ class Scheduler:
         self.stop_signal = 0
         self.draining = self.stopping = self.exiting = False
         self._holds: dict[str, int] = {}
-        self._last_hooks: list[Callable[[], Awaitable[object]]] = []
-        self._shutdown_hooks: list[Callable[[], Awaitable[object]]] = []
+        self.last_hooks: list[Callable[[], Awaitable[object]]] = []
+        self.shutdown_hooks: list[Callable[[], Awaitable[object]]] = []
 
     def wake(self) -> None:
         """Wake the dispatcher. Call this after changing the run queue from outside the
@@ -238,24 +238,14 @@ class Scheduler:
 
         Use it to finish in-flight requests. The hooks share a timeout of 10 seconds.
         """
-        self._last_hooks.append(hook)
-
-    @property
-    def last_hooks(self) -> list[Callable[[], Awaitable[object]]]:
-        """The hooks registered with `before_shutdown`."""
-        return self._last_hooks
+        self.last_hooks.append(hook)
 
     def at_shutdown(self, hook: Callable[[], Awaitable[object]]) -> None:
         """Register a hook that is awaited after all processes have exited.
 
         Use it to flush queued output. The hooks share a timeout of 5 seconds.
         """
-        self._shutdown_hooks.append(hook)
-
-    @property
-    def shutdown_hooks(self) -> list[Callable[[], Awaitable[object]]]:
-        """The hooks registered with `at_shutdown`."""
-        return self._shutdown_hooks
+        self.shutdown_hooks.append(hook)
 
     def needs_trio(self) -> bool:
         """Return whether a process may be waiting for an event from Trio's loop."""

@@ -192,7 +192,7 @@ class Cores:
                     if not loss.is_intentional:
                         self._fail(loss)
                 finally:
-                    worker.end()
+                    worker.connection.close()
         finally:
             self.pool.workers -= 1
         nursery.cancel_scope.cancel()
@@ -266,7 +266,7 @@ class Cores:
             if batch.abandoned:
                 scope.deadline = trio.current_time() + _GRACE
             try:
-                return await worker.reply()
+                return await worker.connection.receive()
             finally:
                 del self._cancel_scopes[batch]
         raise WorkerExited(is_intentional=True)

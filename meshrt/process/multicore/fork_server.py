@@ -219,14 +219,6 @@ class Worker:
             self.functions = [*self.functions, batch.key][-FUNCTION_CACHE_SIZE:]
         await self.connection.send((batch.key, function, batch.calls))
 
-    async def reply(self) -> Any:
-        """Return the reply to the oldest batch in flight. Raises `WorkerExited`."""
-        return await self.connection.receive()
-
-    def end(self) -> None:
-        """Kill the worker."""
-        self.connection.close()
-
 
 def _program() -> tuple[list[str], dict[str, CodeType], list[tuple[str, str, bytes]]]:
     """Return the arguments, code objects and top-level `let` values that the fork server needs."""

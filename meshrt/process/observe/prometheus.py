@@ -7,7 +7,7 @@ Source: https://prometheus.io/docs/instrumenting/exposition_formats/
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterator
+from collections.abc import Iterator
 from copy import copy
 from itertools import chain
 from math import inf
@@ -23,7 +23,6 @@ from prometheus_client.core import (
 )
 from prometheus_client.utils import floatToGoString
 
-from meshrt.process.api import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.observe.collection import collect
 from meshrt.system import log
@@ -97,12 +96,6 @@ def _family(metric: dict[str, Any]) -> Metric:
     for values, value in series:
         family.add_metric(values, value)
     return family
-
-
-def scrape(me: Process) -> Generator[Any, Any, bytes]:
-    """Return all metrics in the text format. Only the process `me` waits."""
-    text: bytes = yield from me.trio(render)
-    return text
 
 
 async def render() -> bytes:

@@ -70,10 +70,6 @@ class Set(PersistentDict):
     def __iter__(self) -> Iterator[Any]:
         return iter(self.keys())
 
-    def cursor(self) -> Iterator[Any]:
-        """Iterate lazily over the elements in order, for a caller that may stop early."""
-        return self.iterate_keys()
-
     def to_python(self) -> list[Any]:
         """Return the elements in order, as a new Python list."""
         return self.keys()
@@ -103,4 +99,4 @@ class Set(PersistentDict):
         return separated_tokens("#{", self.to_python(), "}")
 
 
-CURSORS[Set] = Set.cursor
+CURSORS[Set] = Set.iterate_keys

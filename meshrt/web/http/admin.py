@@ -36,7 +36,7 @@ def with_admin_routes(router: Router, switch: str) -> Router:
     enable_timing()
 
     def metrics(me: Process, _request: Request) -> Generator[Any, Any, Response]:
-        text = yield from prometheus.scrape(me)
+        text = yield from me.trio(prometheus.render)
         return Response(200, text, (("Content-Type", prometheus.CONTENT_TYPE), _NO_STORE))
 
     return (

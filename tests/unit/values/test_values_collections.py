@@ -376,11 +376,11 @@ def test_iterator_copies_entries_lazily() -> None:
     del entries.own_entries()[5_000]  # after the part copied so far
     assert len(list(cursor)) == 9_899
     elements = Set.from_iterable(range(10_000))
-    first = elements.cursor()
+    first = elements.iterate_keys()
     assert next(first) == 0
     grown = elements.add(-1)
     assert list(first) == list(range(1, 10_000))
-    assert list(grown.cursor()) == [*range(10_000), -1]
+    assert list(grown.iterate_keys()) == [*range(10_000), -1]
 
 
 def test_merge_does_not_combine_nan_keys() -> None:
