@@ -11,6 +11,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from meshrt.process.api import Suspending
+from meshrt.process.core.suspending import call
 from meshrt.program.startup import run as run_process
 from meshrt.sql import execute as running
 from meshrt.sql.fragment import parameter
@@ -134,7 +135,7 @@ def _step(
         return (yield from step(me, _OneTransaction(session)))
 
     def step(me: Process, pool: AnyPool) -> Running:
-        result = yield from _call(me, function, pool)
+        result = yield from call(me, function, pool)
         return result if result.__class__ is Err else (yield from running.execute(me, pool, record))
 
     def work(me: Process, pool: Pool) -> Running:
@@ -154,12 +155,6 @@ def _step(
         return result
 
     return work
-
-
-def _call(me: Process, function: Callable[..., Any], pool: Any) -> Running:
-    if isinstance(function, Suspending):
-        return (yield from function.generator(me, pool))
-    return function(pool)
 
 
 def _needs_no_transaction(error: str) -> bool:

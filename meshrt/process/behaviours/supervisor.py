@@ -45,7 +45,7 @@ from meshrt.process.core.process import NULL_PID, TIMEOUT, Process
 from meshrt.process.core.reason import KILLED, NOPROC, PROGRAM_END, ExitSignal, Reason, error
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import STARTED, spawn
-from meshrt.process.core.suspending import Suspending
+from meshrt.process.core.suspending import call
 from meshrt.process.core.system_messages import DOWN, SystemMessage
 from meshrt.system import log
 from meshrt.system.crash.report import report
@@ -379,10 +379,7 @@ def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, 
     started = STARTED[me] = []
     state.starting, state.spawn_failure = child, ""
     try:
-        if start.__class__ is Suspending:
-            pid = yield from start.generator(me)
-        else:
-            pid = start()
+        pid = yield from call(me, start)
     except ExitSignal:
         # Link the new processes, so that the supervisor's exit propagates to them.
         for process in started:
