@@ -15,6 +15,7 @@ if TYPE_CHECKING:
 
     from meshrt.process.api import Process
     from meshrt.values import Atom, Variant
+    from meshrt.web.client.requests import Request
 
 
 @mesh("Http.build", "(Atom, String) -> Int")
@@ -31,17 +32,20 @@ def build(method: Atom, url: str) -> int:
     return REQUESTS.add(Request(method.name.upper(), url))
 
 
+def _builder(handle: int) -> Request:
+    """Return a handle's request, or a throwaway one. Only sending reports an invalid handle."""
+    from meshrt.web.client.requests import REQUESTS, Request
+
+    return REQUESTS.get(handle) or Request("", "")
+
+
 @mesh("Http.header", "(Int, String, String) -> Int")
 def header(request: int, name: str, value: str) -> int:
     """Add a header to a request. A header that is added twice is sent twice.
 
     Example: Http.header(request, "Accept", "text/plain")
     """
-    from meshrt.web.client.requests import REQUESTS
-
-    builder = REQUESTS.get(request)
-    if builder is not None:
-        builder.headers.append((name, value))
+    _builder(request).headers.append((name, value))
     return request
 
 
@@ -51,11 +55,7 @@ def body(request: int, text: str) -> int:
 
     Example: Http.build(:post, url) |> Http.body("text") |> Http.send()?
     """
-    from meshrt.web.client.requests import REQUESTS
-
-    builder = REQUESTS.get(request)
-    if builder is not None:
-        builder.body = text
+    _builder(request).body = text
     return request
 
 
@@ -65,11 +65,7 @@ def body_bytes(request: int, data: bytes) -> int:
 
     Example: Http.build(:put, url) |> Http.body_bytes(image) |> Http.send()?
     """
-    from meshrt.web.client.requests import REQUESTS
-
-    builder = REQUESTS.get(request)
-    if builder is not None:
-        builder.body = data
+    _builder(request).body = data
     return request
 
 
@@ -79,11 +75,7 @@ def json(request: int, text: str) -> int:
 
     Example: Http.build(:post, url) |> Http.json(json { id: 1 }) |> Http.send()?
     """
-    from meshrt.web.client.requests import REQUESTS
-
-    builder = REQUESTS.get(request)
-    if builder is not None:
-        builder.put_json(text)
+    _builder(request).put_json(text)
     return request
 
 
@@ -93,11 +85,7 @@ def query(request: int, name: str, value: str) -> int:
 
     Example: Http.query(request, "q", "tea & cake")
     """
-    from meshrt.web.client.requests import REQUESTS
-
-    builder = REQUESTS.get(request)
-    if builder is not None:
-        builder.add_query(name, value)
+    _builder(request).add_query(name, value)
     return request
 
 
@@ -111,11 +99,7 @@ def timeout(request: int, ms: int) -> int:
 
     Example: request |> Http.timeout(2000) |> Http.send()?
     """
-    from meshrt.web.client.requests import REQUESTS
-
-    builder = REQUESTS.get(request)
-    if builder is not None:
-        builder.timeout = ms
+    _builder(request).timeout = ms
     return request
 
 
@@ -127,11 +111,7 @@ def follow_redirects(request: int, follow: bool) -> int:
 
     Example: request |> Http.follow_redirects(false) |> Http.send()?
     """
-    from meshrt.web.client.requests import REQUESTS
-
-    builder = REQUESTS.get(request)
-    if builder is not None:
-        builder.follows_redirects = follow
+    _builder(request).follows_redirects = follow
     return request
 
 
