@@ -17,20 +17,15 @@ if TYPE_CHECKING:
     from meshrt.sql.execute import Running
 
 
-class _EmptyName(Exception):
-    """An empty name argument. The message identifies the function and the argument."""
-
-
 @mesh("Pg.create_extension", "(PoolHandle, String) -> Result<Int, String>", suspends=True)
 def create_extension(me: Process, pool: Pool, name: str) -> Running:
     """Install an extension in the database if it is not installed yet.
 
     Example: Pg.create_extension(pool, "pgcrypto")?
     """
-    try:
-        extension = _quote_name("create_extension", "extension name", name)
-    except _EmptyName as error:
-        return Err(str(error))
+    if invalid := _empty_name_error("create_extension", extension_name=name):
+        return invalid
+    extension = identifier(name.strip())
     return (yield from pool.execute(me, f"CREATE EXTENSION IF NOT EXISTS {extension}", ()))
 
 
@@ -49,11 +44,8 @@ def create_range_partitioned_table(
     Example: Pg.create_range_partitioned_table(pool, "logs", ["day:DATE", "line:TEXT"], "day")?
     """
     function = "create_range_partitioned_table"
-    try:
-        _quote_name(function, "table name", table)
-        by = _quote_name(function, "partition column", partition_column)
-    except _EmptyName as error:
-        return Err(str(error))
+    if invalid := _empty_name_error(function, table_name=table, partition_column=partition_column):
+        return invalid
     if not columns:
         return Err(f"Pg.{function}: at least one column is required")
     try:
@@ -63,7 +55,7 @@ def create_range_partitioned_table(
     name, column = table.strip(), partition_column.strip()
     if column not in [definition.name for definition in described]:
         return Err(f"Pg.{function}: partition column `{column}` is missing from `{name}`")
-    statement = f"{ddl.create_table(name, described)} PARTITION BY RANGE ({by})"
+    statement = f"{ddl.create_table(name, described)} PARTITION BY RANGE ({identifier(column)})"
     return (yield from pool.execute(me, statement, ()))
 
 
@@ -82,20 +74,17 @@ def create_gin_index(
     Example: Pg.create_gin_index(pool, "events", "events_data", "data", "jsonb_path_ops")?
     """
     function = "create_gin_index"
-    try:
-        names = (
-            _quote_name(function, "index name", index),
-            _quote_name(function, "table name", table),
-            _quote_name(function, "column name", column),
-        )
-        parts = [
-            _quote_name(function, "operator class", part) for part in operator_class.split(".")
-        ]
-    except _EmptyName as error:
-        return Err(str(error))
+    if invalid := _empty_name_error(
+        function, index_name=index, table_name=table, column_name=column
+    ):
+        return invalid
+    parts = [part.strip() for part in operator_class.split(".")]
+    if not all(parts):
+        return Err(f"Pg.{function}: operator class must not be empty")
+    names = [identifier(name.strip()) for name in (index, table, column)]
     statement = (
         f"CREATE INDEX IF NOT EXISTS {names[0]} ON {names[1]} "
-        f"USING GIN ({names[2]} {'.'.join(parts)})"
+        f"USING GIN ({names[2]} {'.'.join(map(identifier, parts))})"
     )
     return (yield from pool.execute(me, statement, ()))
 
@@ -111,10 +100,8 @@ def create_daily_partitions_ahead(me: Process, pool: Pool, table: str, days: int
     Example: Pg.create_daily_partitions_ahead(pool, "events", 7)?
     """
     function = "create_daily_partitions_ahead"
-    try:
-        _quote_name(function, "table name", table)
-    except _EmptyName as error:
-        return Err(str(error))
+    if invalid := _empty_name_error(function, table_name=table):
+        return invalid
     if days < 0:
         return Err(f"Pg.{function}: days must be non-negative, got {days}")
     if len(f"{table.strip()}_YYYYMMDD".encode(errors="replace")) > LONGEST_NAME:
@@ -138,10 +125,8 @@ def list_daily_partitions_before(me: Process, pool: Pool, table: str, max_days: 
     Example: let expired = Pg.list_daily_partitions_before(pool, "events", 30)?
     """
     function = "list_daily_partitions_before"
-    try:
-        _quote_name(function, "table name", table)
-    except _EmptyName as error:
-        return Err(str(error))
+    if invalid := _empty_name_error(function, table_name=table):
+        return invalid
     if max_days < 0:
         return Err(f"Pg.{function}: max_days must be non-negative, got {max_days}")
     partition_rows = yield from execute.rows(
@@ -158,15 +143,15 @@ def drop_partition(me: Process, pool: Pool, name: str) -> Running:
 
     Example: Pg.drop_partition(pool, "events_20240101")?
     """
-    try:
-        partition = _quote_name("drop_partition", "partition name", name)
-    except _EmptyName as error:
-        return Err(str(error))
+    if invalid := _empty_name_error("drop_partition", partition_name=name):
+        return invalid
+    partition = identifier(name.strip())
     return (yield from pool.execute(me, f"DROP TABLE IF EXISTS {partition}", ()))
 
 
-def _quote_name(function: str, description: str, name: str) -> str:
-    name = name.strip()
-    if not name:
-        raise _EmptyName(f"Pg.{function}: {description} must not be empty")
-    return identifier(name)
+def _empty_name_error(function: str, **names: str) -> Err | None:
+    """Return the error for the first blank name. Each keyword is the description of its name."""
+    for description, name in names.items():
+        if not name.strip():
+            return Err(f"Pg.{function}: {description.replace('_', ' ')} must not be empty")
+    return None
