@@ -11,6 +11,7 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
+_INCOMPLETE = "incomplete escape sequence, reached end of pattern prematurely"
 _HEX = "0123456789abcdefABCDEF"
 _CONTROLS = {"a": "\a", "f": "\f", "t": "\t", "n": "\n", "r": "\r", "v": "\v"}
 _HEX_DIGITS = {"x": 2, "u": 4, "U": 8}
@@ -121,9 +122,7 @@ class PatternReader:
     def _property(self, start: int, negated: bool) -> tuple[CharSet, bool]:
         name = self.peek()
         if not name:
-            self.fail(
-                "incomplete escape sequence, reached end of pattern prematurely", start, self.at
-            )
+            self.fail(_INCOMPLETE, start, self.at)
         self.at += 1
         if name == "{":
             end = self.text.find("}", self.at)
@@ -145,9 +144,7 @@ class PatternReader:
         """Parse an escape that represents a single character."""
         letter = self.peek()
         if not letter:
-            self.fail(
-                "incomplete escape sequence, reached end of pattern prematurely", start, self.at
-            )
+            self.fail(_INCOMPLETE, start, self.at)
         self.at += 1
         if letter in "0123456789":
             self.fail("backreferences are not supported", start, self.at)
@@ -163,18 +160,14 @@ class PatternReader:
         if self.accept("{"):
             end = self.text.find("}", self.at)
             if end < 0:
-                self.fail(
-                    "incomplete escape sequence, reached end of pattern prematurely", start, self.at
-                )
+                self.fail(_INCOMPLETE, start, self.at)
             digits = self.text[self.at : end]
             self.at = end + 1
         else:
             digits = self.text[self.at : self.at + count]
             self.at += len(digits)
             if len(digits) < count:
-                self.fail(
-                    "incomplete escape sequence, reached end of pattern prematurely", start, self.at
-                )
+                self.fail(_INCOMPLETE, start, self.at)
         if not digits or len(digits) > 8 or any(digit not in _HEX for digit in digits):
             self.fail("invalid hexadecimal digit", start, self.at)
         code = int(digits, 16)
