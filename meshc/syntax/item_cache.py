@@ -59,12 +59,10 @@ class _CachedItem:
                 span = getattr(node, name)
                 if span is not None:
                     setattr(node, name, make(span_class, (span[0] + by, span[1] + by)))
-            if node.__class__ is tree.Import:
-                assert isinstance(node, tree.Import)
-                node.names = node.names and tuple(
-                    (name, make(span_class, (span[0] + by, span[1] + by)))
-                    for name, span in node.names
-                )
+            if type(node) is tree.Import:
+                node.names = node.names and _shift_names(node.names, by)
+            elif type(node) is tree.ViewIndex:
+                node.fields = _shift_names(node.fields, by)
         self.start = start
 
 
@@ -122,6 +120,10 @@ class ItemCache:
     def end(self) -> None:
         """Finish a parse, and evict the items that are no longer in the file."""
         self._last = {}
+
+
+def _shift_names(names: tuple[tuple[str, Span], ...], by: int) -> tuple[tuple[str, Span], ...]:
+    return tuple((name, Span(start + by, end + by)) for name, (start, end) in names)
 
 
 @cache

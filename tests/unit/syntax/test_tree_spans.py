@@ -8,6 +8,8 @@ import pytest
 
 from meshc.source import Source, decode_source
 from meshc.syntax import parse, tree
+from meshc.syntax.item_cache import ItemCache
+from meshc.syntax.parser import parse_source
 from meshc.syntax.walk import children
 from tests.support import program_corpus
 from tests.support.tiers import sampled
@@ -38,6 +40,24 @@ def test_spans_nest(path: Path) -> None:
     source = decode_source(path.read_bytes(), str(path))
     module, _ = parse(source)
     assert check_spans(module, source.text) > 1
+
+
+def assert_cached_items_move(text: str) -> None:
+    cache = ItemCache()
+    parse_source(Source("a.mpl", f"let a = 1\n{text}"), cache)
+    moved = Source("a.mpl", f"let a = 1000\n{text}")
+    assert repr(parse_source(moved, cache)[0]) == repr(parse_source(moved)[0])
+
+
+@pytest.mark.parametrize("path", sampled(PROGRAMS[::10], 6), ids=lambda p: str(p.relative_to(ROOT)))
+def test_spans_of_cached_items_move(path: Path) -> None:
+    assert_cached_items_move(decode_source(path.read_bytes(), str(path)).text)
+
+
+def test_spans_of_listed_names_in_cached_items_move() -> None:
+    assert_cached_items_move(
+        "from A import b, c\n@entity service Tab do\n  @index(d, e)\n  fn view(tab) = tab\nend\n"
+    )
 
 
 SPANS = [
