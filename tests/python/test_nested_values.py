@@ -124,6 +124,15 @@ def test_changed_collection_returns_as_a_new_value(nested: Any) -> None:
         nested.identity(team)
 
 
+@pytest.mark.parametrize("variant", [Ok, Err])
+def test_changed_collection_in_a_result_is_not_lost(nested: Any, variant: type) -> None:
+    upload = nested.Upload(variant(["first"]))
+    match upload.outcome:
+        case Ok(lines) | Err(lines):
+            lines.append("second")
+    assert "second" in nested.outcome_text(upload)
+
+
 def test_generic_declaration_converts_by_the_type_of_its_call(nested: Any) -> None:
     assert nested.generic(lambda moments: [moments[0].astimezone(UTC)], AT)
 

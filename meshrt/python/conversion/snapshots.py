@@ -60,7 +60,7 @@ def _parts(value: Any) -> list[Any] | None:
         return [*value]
     if cls is dict:
         return [*value, *value.values()]
-    if cls in (Ok, Err, Some):
+    if issubclass(cls, (Ok, Err, Some)):
         return [value._0]
     names = BOUND_ATTRIBUTES.get(cls)
     return None if names is None else [getattr(value, name, None) for name in names]

@@ -83,3 +83,9 @@ pub fn channel() -> Channel = Channel {
   groups: [Group.of("news")],
   format: fn n -> Option.map(n, fn _ -> :some end) end
 }
+
+pub struct Upload do
+  outcome :: Result<List<String>, List<String>>
+end
+
+pub fn outcome_text(upload :: Upload) -> String = "${upload.outcome}"
