@@ -400,8 +400,8 @@ class Turn:
         """Run the turn in the process `me`. Raises the handler's exception."""
         state = self.before
         behaviour = self.behaviour
-        if self.deletes:
-            # An operator's request needs neither the state nor any code of the program.
+        if self.deletes or (state is ABSENT and self.request.handler == REWRITE):
+            # These requests need no code of the program. `init` could store a deleted entity again.
             self._complete(state, None)
             return
         if (state.stored is not None or self.arguments is None) and not self._decode(state):

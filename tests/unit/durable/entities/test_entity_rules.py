@@ -397,6 +397,13 @@ def test_read_stores_only_an_unrepeatable_state(cluster: Cluster, unrepeatable: 
     assert rows(cluster)[0].state_type == ("State" if unrepeatable == "init" else "Newer")
 
 
+def test_rewrite_does_not_create_an_entity(cluster: Cluster) -> None:
+    box = behaviour("Box", (), **HANDLERS)
+    box.unrepeatable = ("init",)
+    assert ask(cluster.start("n1", box), REWRITE)[0] == OK
+    assert not rows(cluster)
+
+
 def test_missing_handler_is_refused(pair: tuple[Node, Node]) -> None:
     assert ask(pair[1], "other") == (REFUSED, "the owner's build has no handler other")
 
