@@ -9,7 +9,7 @@ from types import FrameType
 from typing import Any
 
 from meshrt.process.behaviours.definitions import key_title
-from meshrt.process.behaviours.service import Server
+from meshrt.process.behaviours.service import Server, StopHandler
 from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NAMES, Process
@@ -130,9 +130,10 @@ def stack(process: Process, limit: int) -> list[dict[str, Any]]:
 
 def _of_service(process: Process) -> tuple[str, str, int]:
     role = process.role
-    if not isinstance(role, Server) or not role.service.handlers:
+    handlers = role.service.handlers.values() if isinstance(role, Server) else ()
+    codes = [each.function.__code__ for each in handlers if not isinstance(each, StopHandler)]
+    if not codes:
         return "", "", 0
-    codes = [handler.function.__code__ for handler in role.service.handlers.values()]
     first = min(codes, key=lambda code: code.co_firstlineno)
     return title(first).rpartition(".")[0], first.co_filename, first.co_firstlineno
 

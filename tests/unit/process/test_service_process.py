@@ -7,6 +7,8 @@ from typing import Any
 
 import pytest
 
+from meshrt.process.observe.process_info import position
+
 Program = Callable[..., Any]
 
 TILL = """
@@ -106,6 +108,17 @@ def main(me):
     ran.log.remove(("answer", 0))
     assert sorted(ran.log) == [(False, "service call failed: broken")] * 3 + [(True, "broken")]
     assert ran.status == 0
+
+
+def test_idle_service_far_down_in_a_file_has_the_position_of_its_handler(program: Program) -> None:
+    main = """
+def main(me):
+    pid = Till.start(0)
+    yield from settle(me)
+    log.append(position(pid)[1:])
+"""
+    ran = program("\n" * 5000 + TILL.replace("BRIEF", "True") + main, position=position)
+    assert ran.log == [("program.mpl", 5004)]
 
 
 def test_handler_panic_in_an_idle_service_fails_the_call(till: Program) -> None:
