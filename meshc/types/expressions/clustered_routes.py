@@ -74,16 +74,6 @@ def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:
         )
     route = ClusteredRoute(chosen.ref, count, node.span, cx.source)
     cx.typed.clustered_routes[node] = route
-
-    def check_dictionaries() -> None:
-        if any(cx.typed.dictionaries.get(handler, ())):
-            _report_malformed(
-                cx,
-                handler.span,
-                "the handler must not be generic: annotate its parameter with `:: Request`",
-            )
-
-    cx.deferred.append(check_dictionaries)
     return _HANDLER
 
 
