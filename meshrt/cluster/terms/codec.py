@@ -97,8 +97,8 @@ FUNCTION: Final = -13
 MAX_ARRAY: Final = 2048
 """The maximum number of items in a msgpack array or map."""
 MAX_ITEMS: Final = 1_000_000
-TOO_MANY_ITEMS: Final = f"a collection of more than {MAX_ITEMS} items"
 """The maximum number of items in a collection."""
+TOO_MANY_ITEMS: Final = f"a collection of more than {MAX_ITEMS} items"
 MAX_ATOM: Final = 255
 """The maximum length of an atom's name, in characters."""
 MAX_ATOMS: Final = 65_536

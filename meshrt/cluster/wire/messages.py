@@ -393,10 +393,7 @@ class Spawn(Message):
 
 @message(0x1A)
 class SpawnReply(Message):
-    """The reply to `Spawn`: the new process's `number` if `ok`, and otherwise the error `text`.
-
-    If a panic caused the error, `value` is a string with its position and node.
-    """
+    """The reply to `Spawn`: the new process's `number` if `ok`, and otherwise the error `text`."""
 
     request: U64
     ok: bool
@@ -422,7 +419,10 @@ class Call(Message):
 
 @message(0x1C)
 class CallReply(Message):
-    """The reply to a call: the returned `value` if `ok`, and otherwise the error `text`."""
+    """The reply to a call: the returned `value` if `ok`, and otherwise the error `text`.
+
+    If a panic caused the error, `value` is a string with its position and node.
+    """
 
     request: U64
     ok: bool

@@ -34,8 +34,7 @@ class Record(NamedTuple):
         life: For a startup function, the life of the cluster that it runs for. Otherwise 0.
         member, node: The executor of the current attempt.
         since: The time of the submission.
-        runs: The number of runs that have been started for the submission. The schemas before 3
-            stored work without a run, and `check_member` starts one for it.
+        runs: The number of runs that have been started for the submission.
     """
 
     digest: str
