@@ -1,9 +1,7 @@
 """Sequential pattern matching, the fallback when a decision tree would be too large.
 
-If every guard lowers to a single expression, as is nearly always the case, the branches become one
-`if … elif … else`. The variables in a guard are aliases for parts of the subject. If a guard needs
-statements, or there are very many branches, matching takes two steps: find the number of the
-branch, then run its body. `receive` also uses the two-step form.
+Matching takes two steps: find the number of the branch, then run its body. `receive` uses the same
+steps. The variables in a guard are aliases for parts of the subject.
 """
 
 from __future__ import annotations
@@ -13,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from meshc.lower.core import Destination, Local, Lowerer, Statements
-from meshc.lower.matching.arm_dispatch import MAX_ELIF_CHAIN, run_chosen
+from meshc.lower.matching.arm_dispatch import run_chosen
 from meshc.lower.matching.patterns import Match, match
 from meshc.syntax import tree
 
@@ -33,35 +31,13 @@ def branches(
     failure: Statements,
 ) -> None:
     """Emit code that runs the first matching branch, or `failure` if no branch matches."""
-    tests, needs_statements = _tests(f, choices)
-    if needs_statements or len(choices) > MAX_ELIF_CHAIN:
-        _in_two_steps(f, choices, dest, out, failure)
-        return
-    chain: list[tuple[ast.expr | None, Statements]] = []
-    for choice, test in zip(choices, tests, strict=True):
-        condition = f.py.all_of(test) if test else None
-        body = branch_body(f, choice, dest)
-        chain.append((condition, body))
-        if condition is None:
-            break
-    orelse = failure
-    for condition, body in reversed(chain):
-        orelse = body if condition is None else [f.py.if_(condition, body, orelse)]
-    out.extend(orelse)
-
-
-def _tests(f: Lowerer, choices: Sequence[Branch]) -> tuple[list[list[ast.expr]], bool]:
-    """Return the conditions and guard of every branch, and whether any guard needs statements."""
-    tests: list[list[ast.expr]] = []
-    for choice in choices:
-        conditions = list(choice.match.conditions)
-        if choice.guard is not None:
-            more: Statements = []
-            conditions.append(_guard(f, choice, more))
-            if more:
-                return [], True
-        tests.append(conditions)
-    return tests, False
+    py = f.py
+    arm = f.temporary("arm")
+    out.append(py.assign(arm, py.constant(0)))
+    # A loop that runs once: `break` is the jump to the chosen branch.
+    out.append(py.forever([*select(f, choices, arm, [py.break_()]), py.break_()]))
+    bodies = [branch_body(f, choice, dest) for choice in choices]
+    out.extend(run_chosen(f, arm, bodies, failure or [py.pass_()]))
 
 
 def _guard(f: Lowerer, choice: Branch, out: Statements) -> ast.expr:
@@ -137,19 +113,3 @@ def select(
             if choice.guard is None:
                 break
     return out
-
-
-def _in_two_steps(
-    f: Lowerer,
-    choices: Sequence[Branch],
-    dest: Destination,
-    out: Statements,
-    failure: Statements,
-) -> None:
-    py = f.py
-    arm = f.temporary("arm")
-    out.append(py.assign(arm, py.constant(0)))
-    # A loop that runs once: `break` is the jump to the chosen branch.
-    out.append(py.forever([*select(f, choices, arm, [py.break_()]), py.break_()]))
-    bodies = [branch_body(f, choice, dest) for choice in choices]
-    out.extend(run_chosen(f, arm, bodies, failure or [py.pass_()]))
