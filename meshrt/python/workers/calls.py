@@ -24,16 +24,15 @@ __mesh_preload__ = ("meshrt.python.workers.driver",)
 class WorkerSite(CallSite):
     """A `@python` declaration whose parameters and result are data.
 
-    Its `option` is "worker", "process" or "".
-
     Attributes:
         names: The globals of its module.
         function: Its name in messages.
+        option: "worker", "process" or "".
         has_warned: Whether the program has logged that it ignores the option "process".
         target: Its functions, from the other arguments of the constructor.
     """
 
-    __slots__ = ("function", "has_warned", "names", "target")
+    __slots__ = ("function", "has_warned", "names", "option", "target")
 
     def __init__(
         self,
@@ -48,6 +47,7 @@ class WorkerSite(CallSite):
         self.names = names
         self.function = function
         self.target = Target(names["__name__"], call, convert, option == "process", packages)
+        self.option = option
         self.has_warned = False
 
 
