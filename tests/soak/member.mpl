@@ -133,7 +133,8 @@ actor client(own :: String, peer :: String, number :: Int) do
   let store = Global.whereis("store ${peer}")
   if Process.alive(store) do
     Store.put(store, own, number, Soak.text(Soak.random(0, 1) * 200000))
-    let last = Store.last(store, own)
+    # Consecutive faults can suspend this node for a whole round, which exceeds the default timeout.
+    let last = Store.last(store, own, timeout: 10000)
     let lost = receive do
       (:nodedown, _) -> true
       after 0 -> false
