@@ -184,6 +184,9 @@ class Hint(NamedTuple):
 
 Item = Request | Reply | Notice | Acknowledgement | Inquiry | Answer | Hint | str
 
+# The types of the fields that a `Request` has after its `CallFields`.
+_ATTEMPT_SHAPE: Final = (int, int, int, int, int, float, bool, bool, int, int, bool, str)
+
 _SHAPES: Final[dict[tuple[object, ...], Any]] = {
     (int, int, int, int, bytes): Reply,
     (str, bytes, bool): Notice,
@@ -192,23 +195,7 @@ _SHAPES: Final[dict[tuple[object, ...], Any]] = {
     (int, float, bool): Answer,
     (bytes,): Hint,
     **{
-        (
-            str,
-            bytes,
-            str,
-            str,
-            bytes,
-            id_,
-            delay,
-            *[int] * 5,
-            float,
-            bool,
-            bool,
-            int,
-            int,
-            bool,
-            str,
-        ): Request
+        (str, bytes, str, str, bytes, id_, delay, *_ATTEMPT_SHAPE): Request
         for id_, delay in product((bytes, NoneType), (int, NoneType))
     },
 }
