@@ -9,12 +9,11 @@ from meshrt.durable.entities.rules import protocol
 from meshrt.values import entity_error
 from meshrt.values.panic import CallPanic
 
-_WITH_TEXT: Final = {
+_REFUSALS: Final = (protocol.REFUSED, INCOMPATIBLE, UNAUTHENTICATED, FORBIDDEN)
+
+_WITH_TEXT: Final[dict[int, type[entity_error.Panicked | entity_error.Refused]]] = {
     protocol.PANICKED: entity_error.Panicked,
-    protocol.REFUSED: entity_error.Refused,
-    INCOMPATIBLE: entity_error.Refused,
-    UNAUTHENTICATED: entity_error.Refused,
-    FORBIDDEN: entity_error.Refused,
+    **dict.fromkeys(_REFUSALS, entity_error.Refused),
 }
 _WITHOUT_TEXT: Final = {
     protocol.OVERLOADED: entity_error.Overloaded,
@@ -23,10 +22,7 @@ _WITHOUT_TEXT: Final = {
 }
 _SUMMARIES: Final = {
     protocol.PANICKED: "panicked",
-    protocol.REFUSED: "was refused",
-    INCOMPATIBLE: "was refused",
-    UNAUTHENTICATED: "was refused",
-    FORBIDDEN: "was refused",
+    **dict.fromkeys(_REFUSALS, "was refused"),
     protocol.OVERLOADED: "is overloaded",
     protocol.UNAVAILABLE: "is unavailable",
     protocol.UNKNOWN: "may or may not have taken effect",
