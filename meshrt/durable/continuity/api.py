@@ -31,7 +31,7 @@ from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.process.core.trio_call import exit_of
 from meshrt.system.settings import InvalidSetting
 from meshrt.system.tracing_switch import is_tracing
-from meshrt.values import NONE, Err, Ok, Panic, Some, entity_error
+from meshrt.values import NONE, Err, Ok, Panic, Some
 from meshrt.values.structs.continuity import (
     ContinuityAuthorityStatus,
     ContinuityRecord,
@@ -218,10 +218,7 @@ def _request(send: Callable[[Records], Later]) -> Later:
 
 
 def _text(failure: EntityCallFailed) -> str:
-    error = failure.error
-    return (
-        error._0 if isinstance(error, entity_error.Panicked | entity_error.Refused) else "timeout"
-    )
+    return failure.text if failure.is_permanent else "timeout"
 
 
 def _record_result(key: str, reply: Any, is_current: Callable[[Record], bool]) -> Any:

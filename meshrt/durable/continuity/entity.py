@@ -32,7 +32,6 @@ from meshrt.durable.workflows.rules.record import TYPE_PREFIX, Address, Parent
 from meshrt.durable.workflows.rules.requests import ForgetCrashes, Request, StartRun
 from meshrt.process.core.run_state import per_run
 from meshrt.system import log
-from meshrt.values import entity_error
 
 if TYPE_CHECKING:
     from meshrt.durable.entities.interface.runtime import Driver
@@ -115,8 +114,8 @@ class Records:
                 outcome, state, node, *_ = reply
                 return Reply(outcome, _record(state), node)
             except EntityCallFailed as failure:
-                is_final = isinstance(failure.error, entity_error.Panicked | entity_error.Refused)
-                if (is_final and seconds < inf) or monotonic() + _PAUSE / 1000 >= deadline:
+                is_final = failure.is_permanent and seconds < inf
+                if is_final or monotonic() + _PAUSE / 1000 >= deadline:
                     raise
             yield from me.sleep(_PAUSE)
         return Reply("", None, "")
