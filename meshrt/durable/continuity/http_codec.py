@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Generator
 from itertools import chain
-from types import GeneratorType
+from types import GeneratorType, SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 from meshrt.values import Panic
@@ -15,15 +15,6 @@ from meshrt.web.http.response_writer import rejection
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
-
-
-class _Origin:
-    """A stand-in for the client's connection, which provides only the remote address."""
-
-    __slots__ = ("address",)
-
-    def __init__(self, address: str) -> None:
-        self.address = address
 
 
 def request_to_wire(request: Request) -> tuple[Any, ...]:
@@ -39,7 +30,8 @@ def request_of(values: Any) -> Request:
     """Rebuild a request from the result of `request_to_wire`."""
     method, path, query, body, address, field_lines, parameters = values
     head = Head(method, path, query, field_lines, Target(None, dict(parameters)))
-    request = Request(head, _Origin(address))
+    # The stand-in for the client's connection provides only the remote address.
+    request = Request(head, SimpleNamespace(address=address))
     request.body = body
     return request
 
