@@ -20,8 +20,7 @@ from meshrt.durable.entities.rules.caller import Call, ClientOrigin
 from meshrt.durable.entities.rules.protocol import MAX_NAME, CallFields, is_too_large
 from meshrt.durable.entities.rules.turn import encode_name
 from meshrt.durable.entities.runtime import ON_START, is_registered, start_hosting, unregister
-from meshrt.durable.entities.schemas.code_check import CODE_CHECKS
-from meshrt.durable.entities.schemas.step import BEFORE_SEARCH
+from meshrt.durable.entities.schemas.code_check import BEFORE_SEARCH, CODE_CHECKS
 from meshrt.durable.entities.schemas.tasks import Task
 
 if TYPE_CHECKING:

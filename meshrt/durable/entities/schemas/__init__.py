@@ -6,7 +6,7 @@
     search      the search for evidence in the stored rows
     unhosted    the data of types that the build does not host
     check       the check, which only reads
-    code_check  the checks of code that higher layers add
+    code_check  the checks of code and the sources that higher layers add
     refusal     the message for a refused build
     start_up    refuses or records the build
     step        the step of the admission

@@ -1,4 +1,4 @@
-"""The checks of a build's code that higher layers add to the check of its schema."""
+"""The checks of code, and the sources of rows, that higher layers add to the check of a schema."""
 
 from __future__ import annotations
 
@@ -32,3 +32,6 @@ class CodeCheck(Protocol):
 
 CODE_CHECKS: Final[list[Callable[[SqlStore, Callable[[str], None]], CodeCheck]]] = []
 """The constructors of the checks. Each takes the store, and a function that logs a warning."""
+
+BEFORE_SEARCH: Final[list[Callable[[], None]]] = []
+"""Functions that add sources to the search. A start calls them only if it may read rows."""

@@ -8,7 +8,7 @@ from typing import Final
 
 from meshrt.cluster.terms.codec import RETIRED_FIELDS
 from meshrt.durable.entities.admission import BuildRefused, Candidate
-from meshrt.durable.entities.schemas.code_check import CodeCheck
+from meshrt.durable.entities.schemas.code_check import BEFORE_SEARCH, CodeCheck
 from meshrt.durable.entities.schemas.records import History
 from meshrt.durable.entities.schemas.tasks import Task
 from meshrt.durable.schema.evidence import Evidence
@@ -29,12 +29,11 @@ def admit(
     candidate: Candidate,
     *,
     only_warns: bool,
-    before_search: Sequence[Callable[[], None]] = (),
     code_checks: Sequence[CodeCheck] = (),
 ) -> Task[None]:
     """Check `build`, and record it as the schema of `candidate`. Raises `BuildRefused`.
 
-    With `only_warns`, the findings are logged instead. `before_search` is `step.BEFORE_SEARCH`.
+    With `only_warns`, the findings are logged instead.
     """
     history = History(store)
     digest = build.digest
@@ -53,7 +52,7 @@ def admit(
     if is_settled:
         RETIRED_FIELDS.clear()
     if not (is_settled and (yield from record({}))):
-        for add_sources in before_search:
+        for add_sources in BEFORE_SEARCH:
             add_sources()
         yield from _check(store, build, history, candidate, only_warns, record)
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
 from math import inf
 from typing import TYPE_CHECKING, Final
 
@@ -21,9 +20,6 @@ if TYPE_CHECKING:
 
 # The seconds between two updates of `DISUSED_FIELDS`.
 _REFRESH_INTERVAL: Final = 5.0
-
-BEFORE_SEARCH: Final[list[Callable[[], None]]] = []
-"""Functions that add sources to the search. A start calls them only if it may read rows."""
 
 
 class SchemaStep:
@@ -57,14 +53,7 @@ class SchemaStep:
         if identity == self._admitted:
             return
         only_warns = SCHEMA_CHECK.text() == "warn"
-        yield from admit(
-            self._store,
-            build,
-            candidate,
-            only_warns=only_warns,
-            before_search=BEFORE_SEARCH,
-            code_checks=checks,
-        )
+        yield from admit(self._store, build, candidate, only_warns=only_warns, code_checks=checks)
         self._admitted = identity
         self._unfinished += [Rounds(check.rest) for check in checks if check.rest is not None]
         self.continue_at = 0.0 if self._unfinished else inf
