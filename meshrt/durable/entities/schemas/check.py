@@ -84,7 +84,6 @@ class Check:
     def __init__(
         self, store: SqlStore, build: Schema, history: History, progress: Callable[[str, int], None]
     ) -> None:
-        self._store = store
         self._build = build
         self._digest = build.digest
         self.search = Search(store, build, progress)
