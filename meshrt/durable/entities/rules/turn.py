@@ -6,6 +6,7 @@ A turn changes nothing but itself. The owner applies the result, so a panic leav
 from __future__ import annotations
 
 from collections.abc import Callable, Generator, Mapping
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.cluster.terms.codec import Unsendable, without_unknown_fields
@@ -146,6 +147,7 @@ class Behaviour:
         self.compared_arguments: Callable[[str, bytes], bytes] | None = None
 
 
+@dataclass(slots=True, eq=False, repr=False)
 class State:
     """An immutable version of an entity's state.
 
@@ -159,24 +161,13 @@ class State:
             it exists and its type has a view.
     """
 
-    __slots__ = (
-        "exists",
-        "is_view_evaluated",
-        "problem",
-        "stored",
-        "upgrade",
-        "value",
-        "view_row",
-    )
-
-    def __init__(self, value: Any, exists: bool, upgrade: Callable[..., Any] | None = None) -> None:
-        self.value = value
-        self.exists = exists
-        self.upgrade = upgrade
-        self.stored: bytes | None = None
-        self.problem = ""
-        self.view_row: ViewRow | None = None
-        self.is_view_evaluated = False
+    value: Any
+    exists: bool
+    upgrade: Callable[..., Any] | None = None
+    stored: bytes | None = None
+    problem: str = ""
+    view_row: ViewRow | None = None
+    is_view_evaluated: bool = False
 
     @property
     def is_usable(self) -> bool:
