@@ -6,7 +6,7 @@ A turn changes nothing but itself. The owner applies the result, so a panic leav
 from __future__ import annotations
 
 from collections.abc import Callable, Generator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.cluster.terms.codec import Unsendable, without_unknown_fields
@@ -106,6 +106,7 @@ class Handler(NamedTuple):
     guard: Callable[..., bool] | None = None
 
 
+@dataclass(slots=True, eq=False, repr=False)
 class Behaviour:
     """The code of an entity type. `definition.EntityType` describes the arguments.
 
@@ -123,28 +124,19 @@ class Behaviour:
             It returns the part of them that the requests with one `id:` must share.
     """
 
-    def __init__(
-        self,
-        name: str,
-        init: Callable[..., Any],
-        key_type: str | None,
-        state_type: str,
-        upgrades: Mapping[str, Callable[..., Any]],
-        view: View | None = None,
-    ) -> None:
-        self.name = name
-        self.init = init
-        self.key_type = key_type
-        self.state_type = state_type
-        self.upgrades = upgrades
-        self.view = view
-        self.handlers: dict[str, Handler] = {}
-        self.is_idempotent = False
-        self.unrepeatable: tuple[str, ...] = ()
-        self.stays_active: Callable[[Any], bool] | None = None
-        self.incarnation_of: Callable[[Any], str] | None = None
-        self.on_deleted: Callable[[Address], None] | None = None
-        self.compared_arguments: Callable[[str, bytes], bytes] | None = None
+    name: str
+    init: Callable[..., Any]
+    key_type: str | None
+    state_type: str
+    upgrades: Mapping[str, Callable[..., Any]]
+    view: View | None = None
+    handlers: dict[str, Handler] = field(default_factory=dict)
+    is_idempotent: bool = False
+    unrepeatable: tuple[str, ...] = ()
+    stays_active: Callable[[Any], bool] | None = None
+    incarnation_of: Callable[[Any], str] | None = None
+    on_deleted: Callable[[Address], None] | None = None
+    compared_arguments: Callable[[str, bytes], bytes] | None = None
 
 
 @dataclass(slots=True, eq=False, repr=False)
