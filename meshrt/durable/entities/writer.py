@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from itertools import islice
 from math import inf
 from typing import Final, Protocol
@@ -80,6 +81,7 @@ Query = Callable[[Store], Awaitable[bool]]
 """A read-only operation. It is called until it returns true."""
 
 
+@dataclass(slots=True, eq=False, repr=False)
 class _Operation:
     """A kind of operation. `due()` returns the monotonic time at which `run` has work.
 
@@ -91,20 +93,12 @@ class _Operation:
         failing_since: The time at which the first of the last failed runs began, or `inf`.
     """
 
-    def __init__(
-        self,
-        name: str,
-        due: Callable[[], float],
-        run: Callable[[], Awaitable[str | None]],
-        *,
-        is_essential: bool = False,
-    ) -> None:
-        self.name = name
-        self.due = due
-        self.run = run
-        self.is_essential = is_essential
-        self.retry_at = -inf
-        self.failing_since = inf
+    name: str
+    due: Callable[[], float]
+    run: Callable[[], Awaitable[str | None]]
+    is_essential: bool = False
+    retry_at: float = -inf
+    failing_since: float = inf
 
 
 class _Pending:
