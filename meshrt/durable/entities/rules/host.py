@@ -448,15 +448,12 @@ class Host:
         group = min(self._claim_groups.get(name, 0) for name in names)
         later = {name for name in names if self._claim_groups.get(name, 0) != group}
         batch.release += (n for n in (*self.owner.closing, *self.to_release) if n not in later)
-        # A shard can be in `to_claim` because of a snapshot from before this member won it.
-        claimable_shards = [
-            name for name in self.to_claim if name not in self.held and name not in later
-        ]
         # A claim must directly follow the known epoch. The member would otherwise not know
         # whether the owner in between has released it or has failed.
         membership = self.membership
-        for name in claimable_shards:
-            if name not in self.to_release:
+        for name in self.to_claim:
+            # A shard can be in `to_claim` because of a snapshot from before this member won it.
+            if not (name in self.held or name in later or name in self.to_release):
                 claim = membership.claims.get(name) or membership.leases.get(name)
                 batch.claim[name] = 1 if claim is None else claim.epoch + 1
         for name in batch.release:
