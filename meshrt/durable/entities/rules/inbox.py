@@ -184,15 +184,10 @@ class Inbox:
                 # A timer must not overtake the older casts that are still in the store.
                 due = [timer for timer in due if messages and timer.id < messages[-1].id]
             if due and (entity := self._owner.entities.get(address)) is not None:
-                uncommitted = entity.finished
-                live_timers = [
-                    due_timer
-                    for due_timer in due
-                    if not any(t.cancels(due_timer.timer) for t in uncommitted)
-                ]
+                finished = entity.finished
+                due = [timer for timer in due if not any(t.cancels(timer.timer) for t in finished)]
                 # Until the cancellation is committed, each fetch would return the same timers.
-                has_more_timers = has_more_timers and bool(live_timers)
-                due = live_timers
+                has_more_timers = has_more_timers and bool(due)
             for message in messages + due:
                 self._owner.quarantine.inspect(message, now)
                 self._deliver(message, now)
