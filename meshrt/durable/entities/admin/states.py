@@ -92,6 +92,5 @@ async def _rewrite(
                 )
             await trio.sleep(POLL_INTERVAL)
     finally:
-        with trio.move_on_after(timeout) as scope:
-            scope.shield = True
+        with trio.move_on_after(timeout, shield=True):
             await message_table.delete_rewrites(store, *key_range)
