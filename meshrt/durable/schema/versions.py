@@ -106,7 +106,8 @@ class Version(NamedTuple):
     @property
     def fingerprint(self) -> str:
         """A hash that two versions share if they evidently have the same operations and results."""
-        return _hash(self.structure, *self.arguments, self.result)
+        parts = self.structure, *self.arguments, self.result
+        return blake2b(ascii(parts).encode(), digest_size=8).hexdigest()
 
     def is_refactoring_of(self, other: Version) -> bool:
         """Return whether the two evidently replay the same journals."""
@@ -153,10 +154,6 @@ class Version(NamedTuple):
 def result_type_of(signature: str) -> str:
     """Return the result type in a printed signature. A stored type never contains an arrow."""
     return signature.rpartition(" -> ")[2]
-
-
-def _hash(*parts: str) -> str:
-    return blake2b(ascii(parts).encode(), digest_size=8).hexdigest()
 
 
 def admitted_versions(marks: Iterable[Evidence], workflow: str) -> dict[str, Version]:
