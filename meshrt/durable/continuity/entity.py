@@ -248,11 +248,8 @@ def _log(key: str, record: Record) -> None:
     log_event(_TRANSITIONS[record.phase], key, attempt_id=attempt, node=record.node, error=error)
     # No process has crashed in these cases, so there is no other report.
     if error in (NO_CONNECTION, rules.undefined_work_error(record.work)):
-        log.write(
-            "error",
-            f"the clustered work `{key}` was rejected: {error}",
-            logger="mesh.node",
-        )
+        text = f"the clustered work `{key}` was rejected: {error}"
+        log.write("error", text, logger="mesh.node")
 
 
 def _schedule(record: Record) -> None:

@@ -131,11 +131,9 @@ def start() -> None:
 
 
 def _update_offers() -> None:
-    for handler in [
-        offered_handler for offered_handler in _offers if offered_handler not in DECLARED.served
-    ]:
-        name = _global_name(handler, api.self_name())
-        spawn(_withdraw, name, _offers.pop(handler))
+    for handler in list(_offers):
+        if handler not in DECLARED.served:
+            spawn(_withdraw, _global_name(handler, api.self_name()), _offers.pop(handler))
     for handler in DECLARED.served:
         if handler not in _offers:
             _offers[handler] = spawn(_offer, _global_name(handler, api.self_name()))
