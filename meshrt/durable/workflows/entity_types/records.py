@@ -303,6 +303,15 @@ def _handles(cls: type[Q]) -> Callable[[Callable[[_Turn, Q], _Reply]], None]:
     return register
 
 
+def _forward(cls: type[Q], transition: Callable[[Lifecycle, Q], None]) -> None:
+    """Register a handler that only applies `transition`, and ignores a run that does not exist."""
+
+    @_handles(cls)
+    def apply(turn: _Turn, request: Q) -> None:
+        if turn.record is not None:
+            transition(turn.rules, request)
+
+
 # Requests of programs and operators.
 
 
@@ -376,6 +385,12 @@ _HANDLERS[ReadStream.TAG] = _HANDLERS[AwaitStream.TAG] = _read_stream
 
 # Requests of executors.
 
+_forward(requests.NoteOutage, lambda rules, request: rules.note_outage(request.member))
+_forward(requests.Excuse, lambda rules, request: rules.excuse(request.member, request.cause))
+_forward(requests.Revisit, lambda rules, request: rules.revisit(request.version))
+_forward(requests.ReportWait, Lifecycle.report_wait)
+_forward(Emit, Lifecycle.emit)
+
 
 @_handles(requests.Claim)
 def _claim(turn: _Turn, request: requests.Claim) -> Term:
@@ -396,30 +411,6 @@ def _lose(turn: _Turn, request: requests.Lose) -> None:
     turn.rules.lose(request.member, WORKFLOWS[turn.address.type].max_crashes, request.is_alone)
 
 
-@_handles(requests.NoteOutage)
-def _note_outage(turn: _Turn, request: requests.NoteOutage) -> None:
-    if turn.record is not None:
-        turn.rules.note_outage(request.member)
-
-
-@_handles(requests.Excuse)
-def _excuse(turn: _Turn, request: requests.Excuse) -> None:
-    if turn.record is not None:
-        turn.rules.excuse(request.member, request.cause)
-
-
-@_handles(requests.ReportWait)
-def _report_wait(turn: _Turn, request: requests.ReportWait) -> None:
-    if turn.record is not None:
-        turn.rules.report_wait(request)
-
-
-@_handles(requests.Revisit)
-def _revisit(turn: _Turn, request: requests.Revisit) -> None:
-    if turn.record is not None:
-        turn.rules.revisit(request.version)
-
-
 @_handles(Advance)
 def _advance(turn: _Turn, request: Advance) -> Term:
     if (record := turn.record) is None:
@@ -433,12 +424,6 @@ def _advance(turn: _Turn, request: Advance) -> Term:
     return AdvanceReply(
         verdict, record.reached, record.trace, record.failures, record.is_stopping_children
     ).to_term()
-
-
-@_handles(Emit)
-def _emit(turn: _Turn, request: Emit) -> None:
-    if turn.record is not None:
-        turn.rules.emit(request)
 
 
 @_handles(requests.AwaitCancellation)
@@ -457,11 +442,10 @@ def _is_cancelled(state: Term | None, request: Term) -> bool:
 
 # Stored messages of runs and limiters.
 
-
-@_handles(requests.Wake)
-def _wake(turn: _Turn, _request: requests.Wake) -> None:
-    if turn.record is not None:
-        turn.rules.wake()
+_forward(requests.Wake, lambda rules, _request: rules.wake())
+_forward(requests.Dismiss, lambda rules, request: rules.dismiss(request.limiter))
+_forward(requests.Notify, lambda rules, _request: rules.notify())
+_forward(requests.CheckExpiry, lambda rules, _request: rules.check_expiry())
 
 
 @_handles(requests.Grant)
@@ -479,12 +463,6 @@ def _check_permit(turn: _Turn, request: requests.CheckPermit) -> None:
         turn.cast(Address(limits.TYPE, request.limiter), limits.NoteMissing(request.number))
 
 
-@_handles(requests.Dismiss)
-def _dismiss(turn: _Turn, request: requests.Dismiss) -> None:
-    if turn.record is not None:
-        turn.rules.dismiss(request.limiter)
-
-
 @_handles(requests.Subscribe)
 def _subscribe(turn: _Turn, request: requests.Subscribe) -> None:
     if turn.record is None:
@@ -493,12 +471,6 @@ def _subscribe(turn: _Turn, request: requests.Subscribe) -> None:
         turn.rules.subscribe_parent(request.watcher, request.parent_uid)
     else:
         turn.rules.subscribe(request.watcher)
-
-
-@_handles(requests.Notify)
-def _notify(turn: _Turn, _request: requests.Notify) -> None:
-    if turn.record is not None:
-        turn.rules.notify()
 
 
 def _notify_page(me: Process, state: Term, term: Term) -> Generator[Any, Any, Term]:
@@ -518,12 +490,6 @@ def _notify_page(me: Process, state: Term, term: Term) -> Generator[Any, Any, Te
     turn = _Turn(state)
     turn.rules.notify_page(watchers, stop)
     return turn.finish()
-
-
-@_handles(requests.CheckExpiry)
-def _check_expiry(turn: _Turn, _request: requests.CheckExpiry) -> None:
-    if turn.record is not None:
-        turn.rules.check_expiry()
 
 
 @_handles(requests.Disown)
