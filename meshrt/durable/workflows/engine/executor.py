@@ -23,7 +23,7 @@ from meshrt.durable.workflows.engine.instrument import INSTRUMENTS
 from meshrt.durable.workflows.engine.patches import patch_history_of
 from meshrt.durable.workflows.registry import WORKFLOWS, Step
 from meshrt.durable.workflows.rules.journal import Entry, Mismatch
-from meshrt.durable.workflows.rules.record import FORCED, Address
+from meshrt.durable.workflows.rules.record import FORCED, Address, Record
 from meshrt.durable.workflows.storage import journals
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
@@ -133,9 +133,11 @@ class Executor:
             # A replay for each child would take quadratic time.
             yield from attempt.await_all_children(me)
         workflow = WORKFLOWS[type_]
-        entries = [] if input is None else [input]
-        if error := "" if entries else (yield from self._read_journal(me, attempt, entries)):
+        try:
+            entries = [input] if input else (yield from self._read_journal(me, record))
+        except UnreadableState as error:
             yield from attempt.refuse(me, f"the journal cannot be read: {error}")
+            return
         history = yield from patch_history_of(me, self._driver, workflow, record, entries)
         execution = Execution(workflow, id_, record, entries, attempt, history)
         del entries
@@ -148,22 +150,14 @@ class Executor:
                 text += f", such as the one with version {record.version} of the workflow"
             yield from attempt.refuse(me, text)
 
-    def _read_journal(
-        self, me: Process, attempt: Attempt, entries: list[Entry]
-    ) -> Generator[Any, Any, str]:
-        """Fill `entries`, and return the reason why that is impossible, or ""."""
-        address = self._address.type, encode_key(self._address.id)
-        reader = journals.JournalReader(address, attempt.record)
-        try:
-            if attempt.record.input:
-                entries.append(Entry.decode(attempt.record.input))
-                return ""
-            while reader.rest.limit:
-                reader.add((yield from journals.read(me, self._driver, reader.rest)))
-            entries += reader.entries
-        except UnreadableState as error:
-            return str(error)
-        return ""
+    def _read_journal(self, me: Process, record: Record) -> Generator[Any, Any, list[Entry]]:
+        """Return the entries of a run's journal. Raises `UnreadableState`."""
+        if record.input:
+            return [Entry.decode(record.input)]
+        reader = journals.JournalReader((self._address.type, encode_key(self._address.id)), record)
+        while reader.rest.limit:
+            reader.add((yield from journals.read(me, self._driver, reader.rest)))
+        return reader.entries
 
     def _linger(self, me: Process, length: int) -> Generator[Any, Any, Assignment | None]:
         """Return the next assignment, if it arrives soon and continues the suspended attempt."""
