@@ -160,10 +160,9 @@ def timed_out(_failure: EntityCallFailed) -> Any:
 
 def status(me: Process, run: Run, on_timeout: OnTimeout = timed_out) -> Later:
     """Implement `Workflow.status`."""
-    address = _address(run)
+    address = readable_address(me, run)
     if (execution := EXECUTIONS.get(me)) is not None:
         return (yield from execution.status(me, run))
-    _reject_uncommitted(me, address)
     try:
         record = yield from _read_status(me, address)
     except EntityCallFailed as failure:
@@ -190,12 +189,11 @@ def check_arguments(me: Process, run: Run, digest: bytes) -> Generator[Any, Any,
 
 def await_run(me: Process, run: Run, ms: int, on_timeout: OnTimeout = timed_out) -> Later:
     """Implement `Workflow.await`."""
-    address = _address(run)
+    address = readable_address(me, run)
     if (execution := EXECUTIONS.get(me)) is not None:
         return (yield from execution.await_run(me, run, ms))
     if (cluster := current_client()) is not None:
         return (yield from _await_as_client(me, cluster, run, ms, on_timeout))
-    _reject_uncommitted(me, address)
     driver = current_driver()
     try:
         record = yield from client.await_record(me, driver, address, ms)
@@ -244,19 +242,15 @@ def _explain_timeout(me: Process, run: Run, ms: int) -> Generator[Any, Any, None
             log.write("warning", text, logger="mesh.workflows")
 
 
-def _reject_uncommitted(me: Process, address: Address) -> None:
+def readable_address(me: Process, run: Run) -> Address:
+    """Return the address of a run. Panics if the running handler has only just started it."""
+    address = _address(run)
     turn = turn_of(me)
     if turn is not None and turn.has_cast((address.type, encode_key(address.id)), StartRun.TAG):
         raise Panic(
             f"the run `{address.id}` starts only after this handler has returned. Return the "
             "run, and wait for it in the caller"
         )
-
-
-def readable_address(me: Process, run: Run) -> Address:
-    """Return the address of a run. Panics if the running handler has only just started it."""
-    address = _address(run)
-    _reject_uncommitted(me, address)
     return address
 
 
