@@ -10,7 +10,7 @@ The bindings of a project create the handles. All of them can be used from any t
 from __future__ import annotations
 
 from collections.abc import AsyncIterator, Callable, Iterator
-from dataclasses import astuple, dataclass
+from dataclasses import astuple, dataclass, field
 from datetime import datetime, timedelta
 from enum import StrEnum
 from functools import partial
@@ -106,18 +106,12 @@ class WorkflowClient:
         raise TypeError(f"a plain call of `{name}` would not be durable; use `{name}.start(id, …)`")
 
 
-@dataclass(frozen=True, slots=True, eq=False, repr=False)
+@dataclass(frozen=True, slots=True, repr=False)
 class SignalHandle(Generic[S]):
     """A `Signal<S>`. `convert` checks a Python value, and converts it to the signal's type."""
 
     signal: values.Signal
-    convert: Callable[[S], Any]
-
-    def __eq__(self, other: object) -> bool:
-        return isinstance(other, SignalHandle) and other.signal == self.signal
-
-    def __hash__(self) -> int:
-        return hash(self.signal)
+    convert: Callable[[S], Any] = field(compare=False)
 
     def __repr__(self) -> str:
         return str(self.signal)
