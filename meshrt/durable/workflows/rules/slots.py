@@ -143,19 +143,15 @@ class Slots:
             for lane in self._waiting
         )
 
-    def take(self, lane: Lane) -> Slot:
-        """Take a slot."""
+    def take(self, lane: Lane | None) -> Slot:
+        """Take a slot for a lane, or a brief one for None."""
         self._attempts += 1
         self._count(lane, 1)
         return Slot(self, lane, self._attempts)
 
     def take_brief(self) -> Slot | None:
         """Return a slot beyond the limit, in which a run only finds its first queue, or None."""
-        if self._brief >= _MAX_BRIEF:
-            return None
-        self._attempts += 1
-        self._count(None, 1)
-        return Slot(self, None, self._attempts)
+        return self.take(None) if self._brief < _MAX_BRIEF else None
 
     def _count(self, lane: Lane | None, change: int) -> None:
         self.used += change
