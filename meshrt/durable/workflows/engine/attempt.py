@@ -319,12 +319,10 @@ class Attempt:
 
     def _interrupt_on_force(self, me: Process, body: Process) -> Generator[Any, Any, None]:
         request = AwaitCancellation(is_forced=True)
-        try:
+        with suppress(Stopped):
             yield from client.deliver(me, self._driver, self._address, request)
-        except Stopped:
-            return
-        self.is_forced = True
-        (self.step_process or body).interrupt(_INTERRUPTED)
+            self.is_forced = True
+            (self.step_process or body).interrupt(_INTERRUPTED)
 
     def _append(self, entry: Entry) -> Entry:
         data = entry.encode()
@@ -624,11 +622,9 @@ class Attempt:
             instrument.step_finished(me, outcome, error)
 
     def _interrupt_on_cancel(self, me: Process, process: Process) -> Generator[Any, Any, None]:
-        try:
+        with suppress(Stopped):
             yield from client.deliver(me, self._driver, self._address, AwaitCancellation())
-        except Stopped:
-            return
-        process.interrupt(_INTERRUPTED)
+            process.interrupt(_INTERRUPTED)
 
     # Requests and waits.
 
