@@ -54,7 +54,7 @@ from meshrt.values.preemption_marks import preemptible_passthrough
 TYPES: Final[dict[str, Behaviour]] = {}
 """The entity types of the loaded modules, by stored name."""
 
-ON_START: Final[list[Callable[[], None]]] = []
+ON_START: Final[list[Callable[[], object]]] = []
 """Functions that are called when the driver has started, and when it has further types."""
 
 # The seconds for which a program may take to start its node before it counts as not being one.

@@ -188,8 +188,4 @@ class _ClockWatch:
             self._plan()
 
 
-def _watch_clock() -> None:
-    _ClockWatch()
-
-
-ON_START.append(_watch_clock)
+ON_START.append(_ClockWatch)
