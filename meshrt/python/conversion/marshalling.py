@@ -19,9 +19,8 @@ from __future__ import annotations
 
 from collections import deque
 from functools import partial
-from types import NoneType
 
-from meshrt.python.calls.awaitables import awaited
+from meshrt.python.calls.awaitables import SCALAR_CLASSES, awaited
 from meshrt.python.conversion import convert
 from meshrt.python.conversion.bound_classes import binding_of, struct_bound_to
 from meshrt.python.conversion.classes import CLASSES, MeshType
@@ -54,7 +53,6 @@ _AMBIGUOUS = (
 
 # The types that have the same values in both languages.
 _NATIVE = ("String", "Int", "Float", "Bool", "Bytes")
-_SCALAR_CLASSES = frozenset({int, float, str, bool, bytes, NoneType})
 
 _LEAF_READERS = {
     "Int": convert.to_int,
@@ -185,7 +183,7 @@ def to_python(value: Any, type_: Any = None) -> Any:
             raise Mismatch(_AMBIGUOUS)
         # The first part replaces the name of a declared type.
         parts = [kind] * (len(value) if cls is tuple else 1 + getattr(cls, "mesh_parameters", 0))
-    if cls in _SCALAR_CLASSES or kind in ("Python", "Object") or cls.__class__ is MeshType:
+    if cls in SCALAR_CLASSES or kind in ("Python", "Object") or cls.__class__ is MeshType:
         return value
     if kind == "Custom":
         return parts[0](value)
@@ -344,7 +342,7 @@ def _read_untyped(value: Any, type_: str | None) -> Any:
     cls = value.__class__
     if cls is int:
         return convert.to_int(value)
-    if cls in _SCALAR_CLASSES:
+    if cls in SCALAR_CLASSES:
         return value
     if cls is tuple:
         return tuple([_read_untyped(item, type_) for item in value])
