@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import ssl
 from base64 import b64encode
-from functools import partial
+from functools import cache, partial
 from http.cookiejar import CookieJar
 from typing import Any, Final
 from urllib.parse import unquote_to_bytes
@@ -31,6 +31,11 @@ A request fails if the server closes the connection at the same moment, and it i
 The value is therefore below the default of `MESH_HTTP_DRAIN_MS`, and below the keep-alive timeout
 of most servers.
 """
+
+# The maximum number of idle connections in a pool that the program creates.
+_MAX_IDLE: Final = 100
+
+_CLIENT: Final = ssl.PROTOCOL_TLS_CLIENT
 
 _NAME: Final = re.compile(r"[!#$%&'*+\-.^_`|~0-9A-Za-z]+")
 _CONTROL: Final = re.compile(r"[\0\n\v\f\r]")
@@ -143,22 +148,13 @@ async def _close_all() -> None:
             await pool.close()
 
 
-# The maximum number of idle connections in a pool that the program creates.
-_MAX_IDLE: Final = 100
-
-_CLIENT: Final = ssl.PROTOCOL_TLS_CLIENT
-
-_contexts: list[ssl.SSLContext] = []
-
-
+@cache
 def shared_tls_context() -> ssl.SSLContext:
     """Return the TLS context that all pools use to verify certificates.
 
     It trusts the system's root certificates, or those in `SSL_CERT_FILE` or `SSL_CERT_DIR`.
     """
-    if not _contexts:
-        _contexts.append(httpx2.create_ssl_context())
-    return _contexts[0]
+    return httpx2.create_ssl_context()
 
 
 def _parse_url(text: str) -> httpx2.URL:

@@ -56,7 +56,7 @@ PROCESS_WIDE = {
     "process.core.spawning": {"FUNCTIONS", "TERMINATING", "_numbers", "_reserved_count"},
     "process.core.run_state": {"REGISTERED"},
     # Python code may create a client before the run that uses it.
-    "web.client.pool": {"POOLS", "_contexts"},
+    "web.client.pool": {"POOLS"},
     "cluster.clients.client.background": {"_threads"},
     "cluster.clients.client.current": {"HOST_CLIENT"},
     # The state of threads, signal handlers, standard streams and debuggers.

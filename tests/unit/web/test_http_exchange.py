@@ -511,8 +511,9 @@ def authority(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[TestA
     """Return a certificate authority that the client trusts."""
     authority = TestAuthority(tmp_path)
     monkeypatch.setenv("SSL_CERT_FILE", str(authority.path))
-    monkeypatch.setattr(pool, "_contexts", [])
-    return authority
+    pool.shared_tls_context.cache_clear()
+    yield authority
+    pool.shared_tls_context.cache_clear()
 
 
 def test_https_works_directly_and_after_a_redirect(authority: TestAuthority) -> None:
