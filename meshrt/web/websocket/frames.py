@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from codecs import IncrementalDecoder, getincrementaldecoder
-from typing import Final
+from typing import Final, NamedTuple
 
 
 def mask_in_python(data: bytes, mask: bytes) -> bytes:
@@ -39,19 +39,16 @@ class ProtocolError(Exception):
         self.reason = reason
 
 
-class CloseFrame:
+class CloseFrame(NamedTuple):
     """The close event of a connection.
 
-    `code` and `reason` are reported to the program. `payload` is the body of the close frame that
-    is sent to the peer.
+    `code` and `reason` are reported to the program. `reply_payload` is the body of the close frame
+    that is sent to the peer.
     """
 
-    __slots__ = ("code", "reason", "reply_payload")
-
-    def __init__(self, code: int, reason: str, reply_payload: bytes) -> None:
-        self.code = code
-        self.reason = reason
-        self.reply_payload = reply_payload
+    code: int
+    reason: str
+    reply_payload: bytes
 
     @property
     def text(self) -> str:
