@@ -203,10 +203,7 @@ def _closing(payload: bytes) -> CloseFrame:
     valid = 1000 <= code <= 1003 or 1007 <= code <= 1014 or 3000 <= code <= 4999
     if len(payload) == 1 or not valid:
         raise ProtocolError(1002, "protocol error")
-    try:
-        return CloseFrame(code, payload[2:].decode(), payload[:2])
-    except UnicodeDecodeError:
-        raise ProtocolError(1007, "invalid UTF-8") from None
+    return CloseFrame(code, _text(payload[2:]), payload[:2])
 
 
 # Precomputed headers of short text frames, indexed by payload length.
