@@ -125,11 +125,10 @@ def _limit(peer: Peer) -> None:
         peer.drop_slow_peer()
 
 
-def _steps(me: Process, peer: Peer) -> Generator[Any, Any, None]:
+@Suspending
+def _wait(me: Process, peer: Peer) -> Generator[Any, Any, None]:
     return peer.backlog.wait(me)
 
 
 checkpoint: Final = Suspending(lambda me: me.trio(trio.lowlevel.checkpoint))
 """A function that parks the running process for one iteration of Trio's loop."""
-
-_wait: Final = Suspending(_steps)
