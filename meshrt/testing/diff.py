@@ -227,9 +227,6 @@ def _pointer(left: str, right: str, before: str) -> Iterator[str]:
 
 def _lines_of_strings(left: str, right: str, indent: str) -> Iterator[str]:
     for lefts, rights in _align_runs(left.split("\n"), right.split("\n")):
-        if lefts == rights:
-            yield from (f"  {indent}{_cut(line)}" for line in lefts)
-            continue
         for x, y in zip(lefts, rights, strict=False):
             if x == y:
                 yield f"  {indent}{_cut(x)}"
