@@ -208,21 +208,15 @@ def _differing(before: str, left: Any, right: Any) -> Iterator[str]:
 
 
 def _pair(before: str, left: str, right: str, *, has_pointer: bool = False) -> Iterator[str]:
+    """Yield two texts, and with `has_pointer` a caret under the first character that differs."""
     start = _start(left, right)
     yield f"- {before}{_cut(left, start)}"
     yield f"+ {before}{_cut(right, start)}"
     if has_pointer:
-        yield from _pointer(left, right, before)
+        # The test runner prints control characters as escapes, which are wider.
+        width = len(escape_controls(before + left[start : _common(left, right)]))
+        yield " " * (2 + width + (1 if start else 0)) + "^"
     yield from redaction_note(left, right)
-
-
-def _pointer(left: str, right: str, before: str) -> Iterator[str]:
-    """Yield a line with a caret under the first character that differs."""
-    same = _common(left, right)
-    start = _start(left, right)
-    # The test runner prints control characters as escapes, which are wider.
-    width = len(escape_controls(before + left[start:same]))
-    yield " " * (2 + width + (1 if start else 0)) + "^"
 
 
 def _lines_of_strings(left: str, right: str, indent: str) -> Iterator[str]:
