@@ -9,7 +9,7 @@ from packaging.requirements import InvalidRequirement, Requirement
 
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.manifest.schema import read
-from meshc.source import Source, Span
+from meshc.source import Span
 
 
 def missing(manifest: bytes, display_path: str) -> list[Diagnostic]:
@@ -17,23 +17,17 @@ def missing(manifest: bytes, display_path: str) -> list[Diagnostic]:
 
     `display_path` identifies the manifest in messages.
     """
-    text = manifest.decode("utf-8")
+    parsed = read(manifest, display_path)
+    source = parsed.text
     warnings = []
-    for requirement in read(manifest, display_path).requires:
+    for requirement in parsed.requires:
         problem = _problem(requirement)
         if problem:
-            start = max(text.find(requirement), 0)
+            start = max(source.text.find(requirement), 0)
             span = Span(start, start + len(requirement))
             helps = ["run `meshc deps` to install the required packages"]
             warnings.append(
-                Diagnostic(
-                    "W0007",
-                    problem,
-                    Source(display_path, text),
-                    span,
-                    helps=helps,
-                    severity="warning",
-                )
+                Diagnostic("W0007", problem, source, span, helps=helps, severity="warning")
             )
     return warnings
 
