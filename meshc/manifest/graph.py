@@ -31,6 +31,7 @@ class Requirement(NamedTuple):
 
         Raises ProjectError if it is missing, or outside the fetched package that names it.
         """
+        name = self.dependency.name
         raw_path = os.path.join(self.directory, self.dependency.source)
         path = os.path.normpath(raw_path)
         if self.fetched is None:
@@ -43,13 +44,10 @@ class Requirement(NamedTuple):
             try:
                 readable(root, os.path.relpath(path, root))
             except ProjectError:
-                message = (
-                    f"the path of `{self.dependency.name}` leaves the package `{package.name}`"
-                )
+                message = f"the path of `{name}` leaves the package `{package.name}`"
                 label = "a fetched package may only name directories inside itself"
                 raise self.dependency_error(message, label) from None
         if not os.path.isdir(path):
-            name = self.dependency.name
             message = f"the package `{name}` is not in '{path}'"
             raise self.dependency_error(
                 message, "directory not found", "the path is relative to this file"
