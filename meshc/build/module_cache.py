@@ -12,8 +12,8 @@ from types import CodeType
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.effects import Effects, NodeBuild
 from meshc.modules.project import Parsed
-from meshc.syntax.tree import Module, Node
-from meshc.syntax.walk import children
+from meshc.syntax.tree import Module
+from meshc.syntax.walk import descendants
 from meshc.types.typed import TypedModule
 
 
@@ -40,11 +40,7 @@ def whole_program_key(effects: Effects, entry: TypedModule) -> Hashable:
     """
     if entry.impls:
         return object()
-    entry_nodes: set[Node] = set()
-    stack: list[Node] = [entry.tree]
-    while stack:
-        entry_nodes.add(stack[-1])
-        stack.extend(children(stack.pop()))
+    entry_nodes = set(descendants(entry.tree))
     return (
         frozenset(
             unit
