@@ -166,10 +166,8 @@ class Writer(pickle.Pickler):
             return cls, tuple(value)
         if self._keys is not None and isinstance(value, tree.Node):
             return _link, ("value", self._keys[value])
-        if cls is tree.Block:
+        if cls is tree.Block or cls is OmittedBlock:
             return OmittedBlock, (value.span,)
-        if cls is OmittedBlock:
-            return cls, (value.span,)
         if cls is TVar and value.ref is not None:
             return _link, ("value", prune(value))
         if cls is TVar and value.level != GENERIC:
