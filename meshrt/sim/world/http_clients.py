@@ -92,19 +92,23 @@ class _Stream(trio.abc.Stream):
         return cls(host, listener)
 
     async def start_tls(self) -> None:
-        """Perform the reduced handshake. Raises OSError."""
+        """Perform the reduced handshake, and close the socket if that fails. Raises OSError."""
         sock = self.socket
-        if self._listener.scheme == "https":
-            while True:
-                with suppress(BlockingIOError):
-                    return sock.do_handshake()
-                await trio.lowlevel.wait_readable(sock)
-        await network.round_trip(sock.peer.owner.name, HttpSocket)
-        # An external machine has a proxy that terminates TLS.
-        if not sock.peer.owner.machine.is_external:
-            error = ssl.SSLError()
-            error.reason = "WRONG_VERSION_NUMBER"
-            raise error
+        try:
+            if self._listener.scheme == "https":
+                while True:
+                    with suppress(BlockingIOError):
+                        return sock.do_handshake()
+                    await trio.lowlevel.wait_readable(sock)
+            await network.round_trip(sock.peer.owner.name, HttpSocket)
+            # An external machine has a proxy that terminates TLS.
+            if not sock.peer.owner.machine.is_external:
+                error = ssl.SSLError()
+                error.reason = "WRONG_VERSION_NUMBER"
+                raise error
+        except BaseException:
+            sock.close()
+            raise
 
     async def send_all(self, data: bytes | bytearray | memoryview) -> None:
         self.socket.before_request(bytes(data))
@@ -149,12 +153,8 @@ class _PoolStream:
             return await self._stream.receive_some(max_bytes)
 
     async def start_tls(self, **_options: object) -> _PoolStream:
-        try:
-            with _raising(self._httpcore.ConnectError):
-                await self._stream.start_tls()
-        except BaseException:
-            self._stream.socket.close()
-            raise
+        with _raising(self._httpcore.ConnectError):
+            await self._stream.start_tls()
         return self
 
     async def aclose(self) -> None:
@@ -226,12 +226,8 @@ def _connect_websockets_in_memory(client: Any) -> None:
 def _connect_tcp_in_memory(client: Any) -> None:
     async def open_socket(host: str, port: int, has_tls: bool) -> network.Socket:
         stream = await _Stream.connect(host, port)
-        try:
-            if has_tls:
-                await stream.start_tls()
-        except BaseException:
-            stream.socket.close()
-            raise
+        if has_tls:
+            await stream.start_tls()
         return stream.socket
 
     patches.replace(client, "open_socket", open_socket)
