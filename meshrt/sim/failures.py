@@ -112,12 +112,6 @@ def _install(_module: object) -> None:
     ON_TEST_FAILURE.append(_fail_at_assertion)
 
 
-def fail_with_deadlock() -> NoReturn:
-    """Fail the run because no event is left."""
-    heading = "deadlock: every process is waiting, and no timer or message is pending"
-    fail_with_processes("deadlock", heading)
-
-
 def truncate(heading: str) -> NoReturn:
     """Finish a run at its CPU limit, from the event loop.
 

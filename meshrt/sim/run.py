@@ -143,5 +143,7 @@ def run_seed(function: bytes, fakes: Mapping[str, bytes], options: Options) -> R
 
 
 def _run_events() -> None:
+    """Run the event loop, and fail the run if no event is left."""
     sim.run()
-    failures.fail_with_deadlock()
+    heading = "deadlock: every process is waiting, and no timer or message is pending"
+    failures.fail_with_processes("deadlock", heading)
