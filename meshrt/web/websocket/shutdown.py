@@ -14,7 +14,6 @@ import trio
 from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.observe.runtime_metrics import WEBSOCKETS, Sample, collector
-from meshrt.web.websocket.frames import CloseFrame, Inbox, failure
 
 if TYPE_CHECKING:
     from typing import Protocol
@@ -58,12 +57,6 @@ def over(connection: ActiveConnection) -> None:
 @collector
 def _samples() -> Iterator[Sample]:
     yield WEBSOCKETS, (), len(_connections)
-
-
-def last(inbox: Inbox) -> Inbox:
-    """Return the inbox to use during shutdown, which contains only a close event."""
-    closings = (entry for entry in inbox if entry.__class__ is CloseFrame)
-    return [next(closings, failure(AWAY, ""))]
 
 
 async def _finish() -> None:
