@@ -35,10 +35,6 @@ NOT_UTF8 = "stream did not contain valid UTF-8"
 _CHUNK = 1 << 18
 
 
-def _nothing() -> None:
-    pass
-
-
 class LineReader:
     """A buffered reader of the lines from `read(size)`. It calls `close` when that returns `b""`.
 
@@ -49,7 +45,7 @@ class LineReader:
     __slots__ = ("_at_eof", "_buffered", "_close", "_last", "_reading", "_reads", "read")
 
     def __init__(
-        self, read: Callable[[int], bytes], close: Callable[[], object] = _nothing
+        self, read: Callable[[int], bytes], close: Callable[[], object] = lambda: None
     ) -> None:
         self.read = read
         self._close = close
