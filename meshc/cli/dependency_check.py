@@ -21,9 +21,9 @@ def missing_packages(inputs: Inputs) -> list[Diagnostic]:
     manifests = {os.path.join(inputs.root, MANIFEST): inputs.manifest}
     if may_depend(inputs.manifest):
         from meshc.manifest.graph import manifest_in
-        from meshc.manifest.installed import package_roots
+        from meshc.manifest.installed import package_directories
 
-        for root in package_roots(inputs.root):
+        for root in package_directories(inputs.root).values():
             manifest = manifest_in(root)
             if manifest is not None:
                 manifests[manifest.text.path] = manifest.text.text.encode()

@@ -19,7 +19,7 @@ from typing import Final, NamedTuple
 from meshc import ProjectError
 from meshc.discovery import MANIFEST, discover, project_root
 from meshc.manifest.graph import manifest_in
-from meshc.manifest.installed import package_roots
+from meshc.manifest.installed import package_directories
 from meshc.source_directories import canonical, source_entries
 
 SECONDS = 0.3
@@ -77,7 +77,7 @@ class FileWatcher:
         # The command reports such an error. The last valid paths stay until it is fixed.
         with suppress(ProjectError):
             manifest = manifest_in(root)
-            packages = package_roots(root) if manifest else []
+            packages = [*package_directories(root).values()] if manifest else []
             self._python_path = [*packages]
             self._python_path += [f"{root}/{p}" for p in (manifest.python_path if manifest else ())]
             files = [] if is_project else discover(self._path).files

@@ -13,11 +13,6 @@ CHECKOUTS = ".mesh", "deps"
 FETCH_HINT = "run `meshc deps` to fetch the dependencies"
 
 
-def package_roots(root: str) -> list[str]:
-    """Return the values of `package_directories`, and raise the same errors."""
-    return list(package_directories(root).values())
-
-
 def package_directories(root: str) -> dict[str, str]:
     """Return the directory of each transitive dependency of the project in `root`, by name.
 

@@ -18,7 +18,7 @@ import pytest
 from meshc import ProjectError
 from meshc.cli import main
 from meshc.manifest.graph import resolve
-from meshc.manifest.installed import package_roots
+from meshc.manifest.installed import package_directories
 from meshc.tools.packages import archive, contents, registry
 from meshc.tools.packages import git as git_source
 from meshc.tools.packages.contents import InvalidPackage
@@ -184,7 +184,7 @@ def test_the_lock_file_cannot_select_a_commit_that_the_manifest_excludes(
     run("deps")
     edit(app / "mesh.lock", f'revision = "{good}"', f'revision = "{other}"')
     with pytest.raises(ProjectError, match="required revision"):
-        package_roots(".")
+        package_directories(".")
     if revision.startswith("rev"):
         run("deps")
         assert locked(app)[0]["revision"] == good
@@ -402,7 +402,7 @@ def test_git_credentials_are_not_stored(
     project(app, f'shapes = {{ git = "{url}" }}')
     assert "hunter2" not in run("deps")
     assert run("deps") == "Dependencies up to date\n"
-    assert package_roots(".") == ["./.mesh/deps/shapes"]
+    assert list(package_directories(".").values()) == ["./.mesh/deps/shapes"]
     files = [path for path in app.rglob("*") if path.is_file()]
     assert [path.name for path in files if b"hunter2" in path.read_bytes()] == ["mesh.toml"]
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from meshc import ProjectError
-from meshc.manifest.installed import package_roots
+from meshc.manifest.installed import package_directories
 from meshc.manifest.lock import Locked, lock_text
 from tests.support.project_files import write_files
 
@@ -24,7 +24,7 @@ def roots(directory: Path, **dependencies: str) -> list[str]:
         manifest = f"[package]\nname = '{name}'\nversion = '1'\n[dependencies]\n"
         files[f"{name}/mesh.toml"] = manifest + "".join(lines)
     write_files(directory, files)
-    found = package_roots(str(directory / "a"))
+    found = package_directories(str(directory / "a")).values()
     return [str(Path(path).relative_to(directory)) for path in found]
 
 
@@ -49,7 +49,7 @@ def test_two_packages_with_the_same_name_are_rejected(tmp_path: Path) -> None:
     lines = "[dependencies]\nb = { path = '../b' }\nd = { path = '../c' }\n"
     write_files(tmp_path / "a", {"mesh.toml": manifest.replace("'b'", "'a'") + lines})
     with pytest.raises(ProjectError, match="`b` and `d` are both the package `b`"):
-        package_roots(str(tmp_path / "a"))
+        package_directories(str(tmp_path / "a"))
 
 
 def test_git_package_must_be_installed_at_the_locked_commit(tmp_path: Path) -> None:
@@ -58,7 +58,7 @@ def test_git_package_must_be_installed_at_the_locked_commit(tmp_path: Path) -> N
     manifest = f"[package]\nname = 'a'\nversion = '1'\n[dependencies]\nb = {{ git = '{url}' }}\n"
     lock = lock_text([Locked("b", "", url, "1" * 40)])
     write_files(tmp_path, {"mesh.toml": manifest, "mesh.lock": lock, head: "1" * 40})
-    assert len(package_roots(str(tmp_path))) == 1
+    assert len(package_directories(str(tmp_path))) == 1
     (tmp_path / head).write_text("2" * 40)
     with pytest.raises(ProjectError, match="not installed at the required revision"):
-        package_roots(str(tmp_path))
+        package_directories(str(tmp_path))
