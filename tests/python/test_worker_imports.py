@@ -238,6 +238,11 @@ def test_failed_import_in_a_submodule_is_named(tmp_path: Path) -> None:
     assert error in python(tmp_path).stderr
 
 
+def test_exception_in_the_submodule_of_the_setup_is_named(tmp_path: Path) -> None:
+    create(tmp_path, "fn main() = ()", "app.mail.configure", **{"app/mail": "{}['SERVER']"})
+    assert "failed: cannot import `app.mail`: KeyError: 'SERVER'" in python(tmp_path).stderr
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("roles", "is_restricted", "missing", "starts"),

@@ -177,8 +177,9 @@ def _import(importer: dict[str, Any], dotted: str) -> Any:
         except AttributeError:
             try:
                 target = import_module(path)
-            except ImportError as failure:
-                if not f"{path}.".startswith(f"{failure.name}.") or type(failure) is ImportError:
+            except Exception as failure:
+                missing = failure.name if isinstance(failure, ModuleNotFoundError) else None
+                if missing is None or not f"{path}.".startswith(f"{missing}."):
                     raise Panic(f"cannot import `{path}`: {text_with_advice(failure)}") from failure
                 before = path.rpartition(".")[0]
                 raise Panic(f"`{before}` has no `{part}`") from None
