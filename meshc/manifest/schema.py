@@ -360,13 +360,14 @@ class _Reader:
             help_ = 'versions are exact, such as "1.2.0"; ranges are not supported'
             self._report(path, message, "expected an exact version", help_, value=True)
             return None
-        revision = next(((key, table[key]) for key in REVISIONS if key in table), None)
+        keys = REVISIONS if kind == "git" else ()
+        revision = next(((key, table[key]) for key in keys if key in table), None)
         if revision is not None and revision[0] == "rev" and not is_commit(revision[1]):
             message = f"`{revision[1]}` is not a full commit hash"
             help_ = "run `git rev-parse HEAD` to get the hash, or use `tag` or `branch`"
             self._report((*path[:-1], "rev"), message, "expected 40 hex digits", help_, value=True)
             return None
-        return Dependency(name, kind, table[kind], revision if kind == "git" else None)
+        return Dependency(name, kind, table[kind], revision)
 
 
 def _normal_entrypoint(text: str) -> tuple[str, str]:

@@ -116,6 +116,14 @@ def test_invalid_dependency_is_rejected(line: str, message: str) -> None:
     assert found.source.position(found.span.start)[0] == 5
 
 
+@pytest.mark.parametrize("revision", ["5", "'abc'"])
+def test_revision_of_a_path_dependency_is_ignored(revision: str) -> None:
+    text = f"{PACKAGE}[dependencies]\nshapes = {{ path = '../shapes', rev = {revision} }}\n"
+    manifest = read(text.encode(), "mesh.toml")
+    assert [dependency.revision for dependency in manifest.dependencies] == [None]
+    assert [warning.code for warning in manifest.warnings] == ["W0008"]
+
+
 def test_version_path_and_git_dependencies_are_parsed() -> None:
     commit = "ab" * 20
     text = f"""{PACKAGE}[dependencies]
