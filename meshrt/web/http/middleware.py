@@ -55,11 +55,9 @@ def compress(
 
 
 def _accepts_gzip(request: Request) -> bool:
-    for coding in request.head.fields.get("accept-encoding", "").split(","):
-        name, _, weight = coding.partition(";")
-        if name.strip().lower() in ("gzip", "*"):
-            return weight.replace(" ", "") not in ("q=0", "q=0.0", "q=0.00", "q=0.000")
-    return False
+    codings = "".join(request.head.fields.get("accept-encoding", "").lower().split()).split(",")
+    weights = dict(coding.partition(";")[::2] for coding in codings)
+    return weights.get("gzip", weights.get("*", "q=0")) not in ("q=0", "q=0.0", "q=0.00", "q=0.000")
 
 
 @preemptible_in_callback

@@ -14,6 +14,7 @@ import stat
 import sys
 from collections.abc import Generator
 from copy import copy
+from datetime import UTC
 from email.utils import formatdate, parsedate_to_datetime
 from typing import TYPE_CHECKING, Any, BinaryIO, Final
 from urllib.parse import quote, unquote_to_bytes
@@ -272,13 +273,12 @@ def _is_not_modified(request: Request, tag: str, changed: int) -> bool:
         return tags == "*" or tag in [
             client_tag.strip().removeprefix("W/") for client_tag in tags.split(",")
         ]
-    since = request.head.fields.get("if-modified-since")
     try:
-        return since is not None and (
-            parsedate_to_datetime(since).timestamp() >= changed // 1_000_000_000
-        )
+        since = parsedate_to_datetime(request.head.fields.get("if-modified-since", ""))
     except (ValueError, OverflowError):
         return False
+    # A date in the format of `asctime` has no time zone, and is in UTC.
+    return since.replace(tzinfo=since.tzinfo or UTC).timestamp() >= changed // 1_000_000_000
 
 
 def _range(request: Request, size: int, tag: str) -> tuple[int, int] | None:
