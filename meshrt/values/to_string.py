@@ -62,29 +62,13 @@ def float_text(number: float) -> str:
     return sign + digits.ljust(point, "0")
 
 
-def _bool_text(value: bool) -> str:
-    return "true" if value else "false"
-
-
-def _unit_text(_value: None) -> str:
-    return "()"
-
-
-def _atom_text(value: Atom) -> str:
-    return value.name
-
-
-def _bytes_text(value: bytes) -> str:
-    return f"Bytes({len(value)})"
-
-
 _LEAF_TEXT: dict[type, Callable[[Any], str]] = {
     int: int.__repr__,
     float: float_text,
-    bool: _bool_text,
-    NoneType: _unit_text,
-    Atom: _atom_text,
-    bytes: _bytes_text,
+    bool: lambda value: "true" if value else "false",
+    NoneType: lambda _: "()",
+    Atom: lambda atom: atom.name,
+    bytes: lambda data: f"Bytes({len(data)})",
 }
 
 
