@@ -64,14 +64,6 @@ def _member(member: tuple[str, str]) -> str:
     return f"{json_string(member[0])}:{member[1]}"
 
 
-def _bool(value: bool) -> str:
-    return "true" if value else "false"
-
-
-def _null(_value: object) -> str:
-    return "null"
-
-
 def _list(items: List) -> str:
     return json_array([json_value(item) for item in items])
 
@@ -80,18 +72,14 @@ def _map(entries: Map) -> str:
     return json_object([(key, json_value(value)) for key, value in entries.pairs()])
 
 
-def _some(value: Some) -> str:
-    return json_value(value._0)
-
-
 _ENCODERS: dict[type, Callable[[Any], str]] = {
     str: json_string,
     int: int.__repr__,
     float: json_float,
-    bool: _bool,
-    NoneType: _null,
-    NoneVariant: _null,
-    Some: _some,
+    bool: lambda value: "true" if value else "false",
+    NoneType: lambda _: "null",
+    NoneVariant: lambda _: "null",
+    Some: lambda option: json_value(option._0),
     List: _list,
     Map: _map,
 }
