@@ -12,8 +12,6 @@ same hash. Only a Python object with its own `__hash__` is outside this guarante
 
 from __future__ import annotations
 
-from types import NoneType
-
 from meshrt.values.atom import Atom
 from meshrt.values.collections.map import Map
 from meshrt.values.collections.set import Set
@@ -58,9 +56,7 @@ def _leaf(value: Any) -> int:
         data = value.name.encode("utf-8", "surrogatepass")
     elif cls is bytes:
         data = value
-    elif cls is NoneType:
-        data = b""
-    elif cls.__hash__ is object.__hash__ or callable(value):
+    elif value is None or cls.__hash__ is object.__hash__ or callable(value):
         # Python would hash the address, which differs between runs.
         data = b""
     else:
@@ -114,7 +110,6 @@ def hash_value(value: Any) -> int:
                     return wrap(result)
                 state = states[-1]
                 states[-1] = result if state is None else _combine(state, result)
-                result = None
             try:
                 current = next(pending[-1])
                 break
