@@ -57,7 +57,7 @@ class Reader:
 
     def _fail(self, message: str, read: int) -> NoReturn:
         """Raise JsonSyntaxError at the position after the first `read` characters."""
-        before = self._text[: min(read, len(self._text))]
+        before = self._text[:read]
         line = before.count("\n") + 1
         column = len(before[before.rfind("\n") + 1 :].encode("utf-8", "surrogatepass"))
         raise JsonSyntaxError(f"{message} at line {line} column {column}")
@@ -130,9 +130,8 @@ class Reader:
     def _object(self, depth: int) -> dict[str, Any]:
         members: dict[str, Any] = {}
         following = self._skip()
-        first = True
         while following != "}":
-            if not first:
+            if members:
                 if not following:
                     self._fail_at_eof("an object")
                 if following != ",":
@@ -141,7 +140,6 @@ class Reader:
                 following = self._skip()
                 if following == "}":
                     self._fail("trailing comma", self._at + 1)
-            first = False
             if not following:
                 self._fail_at_eof("an object")
             if following != '"':
