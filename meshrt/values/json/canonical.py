@@ -40,8 +40,5 @@ def canonical(tree: Any) -> str:
 
 def _large_object(members: dict[str, Any]) -> str:
     keys = sorted_in_chunks(list(members))
-    return (
-        "{"
-        + join_values(lambda key: f"{json_string(key)}:{canonical(members[key])}", keys, ",")
-        + "}"
-    )
+    text = join_values(lambda key: f"{json_string(key)}:{canonical(members[key])}", keys, ",")
+    return "{" + text + "}"
