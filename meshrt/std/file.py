@@ -198,11 +198,7 @@ def modified(path: str) -> Variant:
 
     Example: let age = DateTime.diff(DateTime.utc_now(), File.modified("notes.txt")?, :day)
     """
-    return attempt(_modification_time, path)
-
-
-def _modification_time(path: str) -> int:
-    return _stat(path).st_mtime_ns // 1_000_000
+    return attempt(lambda: _stat(path).st_mtime_ns // 1_000_000)
 
 
 @mesh("File.list", "(String) -> Result<List<String>, String>", parks=True, reads=True)
@@ -326,11 +322,7 @@ def make_directory(path: str) -> Variant:
 
     Example: File.make_dir("archive/2024")?
     """
-    return attempt(_make_directory, path)
-
-
-def _make_directory(path: str) -> None:
-    os.makedirs(to_os(path), exist_ok=True)
+    return attempt(lambda: os.makedirs(to_os(path), exist_ok=True))
 
 
 @mesh("File.temp_dir", "() -> Result<String, String>", parks=True)
