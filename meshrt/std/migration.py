@@ -37,7 +37,7 @@ def create_table(me: Process, pool: Pool, table: str, columns: List) -> Running:
         statement = ddl.create_table(table, map(ddl.column, columns))
     except ddl.SchemaError as error:
         return Err(f"Migration.create_table: {error}")
-    return (yield from _run(me, pool, statement))
+    return (yield from pool.execute(me, statement, ()))
 
 
 @mesh("Migration.drop_table", "(PoolHandle, String) -> Result<Int, String>", suspends=True)
@@ -46,7 +46,7 @@ def drop_table(me: Process, pool: Pool, table: str) -> Running:
 
     Example: Migration.drop_table(pool, "beds")?
     """
-    return (yield from _run(me, pool, f"DROP TABLE IF EXISTS {quote_table_name(table)}"))
+    return (yield from pool.execute(me, f"DROP TABLE IF EXISTS {quote_table_name(table)}", ()))
 
 
 @mesh("Migration.add_column", "(PoolHandle, String, String) -> Result<Int, String>", suspends=True)
@@ -66,7 +66,7 @@ def add_column(me: Process, pool: Pool, table: str, column: str) -> Running:
         column_rows = yield from running.rows(me, pool, ddl.has_column(table, added.name))
         if column_rows.__class__ is Err or column_rows._0:
             return column_rows if column_rows.__class__ is Err else Ok(0)
-    return (yield from _run(me, pool, ddl.add_column(table, added, sqlite=sqlite)))
+    return (yield from pool.execute(me, ddl.add_column(table, added, sqlite=sqlite), ()))
 
 
 @mesh("Migration.drop_column", "(PoolHandle, String, String) -> Result<Int, String>", suspends=True)
@@ -80,7 +80,7 @@ def drop_column(me: Process, pool: Pool, table: str, column: str) -> Running:
         column_rows = yield from running.rows(me, pool, ddl.has_column(table, column))
         if column_rows.__class__ is Err or not column_rows._0:
             return column_rows if column_rows.__class__ is Err else Ok(0)
-    return (yield from _run(me, pool, ddl.drop_column(table, column, sqlite=sqlite)))
+    return (yield from pool.execute(me, ddl.drop_column(table, column, sqlite=sqlite), ()))
 
 
 @mesh(
@@ -94,7 +94,7 @@ def rename_column(me: Process, pool: Pool, table: str, old: str, new: str) -> Ru
     Example: Migration.rename_column(pool, "beds", "width", "size")?
     """
     renaming = f"RENAME COLUMN {identifier(old)} TO {identifier(new)}"
-    return (yield from _run(me, pool, f"ALTER TABLE {quote_table_name(table)} {renaming}"))
+    return (yield from pool.execute(me, f"ALTER TABLE {quote_table_name(table)} {renaming}", ()))
 
 
 @mesh(
@@ -124,7 +124,7 @@ def create_index(me: Process, pool: Pool, table: str, columns: List, options: st
                 f"Migration.create_index: the index `{found._0[0].get('name')}` exists, and may "
                 "allow duplicates; drop it first, or add the option `name:`"
             )
-    return (yield from _run(me, pool, statement))
+    return (yield from pool.execute(me, statement, ()))
 
 
 @mesh(
@@ -139,7 +139,7 @@ def drop_index(me: Process, pool: Pool, table: str, columns: List) -> Running:
 
     Example: Migration.drop_index(pool, "beds", ["width"])?
     """
-    return (yield from _run(me, pool, ddl.drop_index(table, columns)))
+    return (yield from pool.execute(me, ddl.drop_index(table, columns), ()))
 
 
 @mesh("Migration.execute", "(PoolHandle, String) -> Result<Int, String>", suspends=True)
@@ -150,8 +150,4 @@ def execute(me: Process, pool: Pool, sql: str) -> Running:
 
     Example: Migration.execute(pool, "UPDATE beds SET width = 9")  # => Ok(2)
     """
-    return (yield from _run(me, pool, sql))
-
-
-def _run(me: Process, pool: Pool, sql: str) -> Running:
     return (yield from pool.execute(me, sql, ()))
