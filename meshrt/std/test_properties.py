@@ -22,9 +22,11 @@ from meshrt.values import List, Panic, Range
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable
-    from typing import Any
+    from typing import Any, TypeVar
 
     from meshrt.testing.shrinking import Choices
+
+    T = TypeVar("T")
 
 __mesh_preemptible__ = True
 
@@ -88,7 +90,7 @@ def holds(function: Callable[[], Any]) -> None:
             return
 
 
-def _generate(make: Callable[[Choices], Any]) -> Any:
+def _generate(make: Callable[[Choices], T]) -> T:
     if not _current:
         raise Panic("a `Test.any_*` generator was called outside `Test.property`")
     this = _current[-1]
@@ -120,8 +122,7 @@ def any_int(numbers: Range) -> int:
         number = choices.below(numbers.size())
         return nearest + number if number < above else nearest - 1 - (number - above)
 
-    value: int = _generate(make)
-    return value
+    return _generate(make)
 
 
 @mesh("Test.any_bool", "() -> Bool")
@@ -130,8 +131,7 @@ def any_bool() -> bool:
 
     Example: let is_member = Test.any_bool()
     """
-    value: bool = _generate(lambda choices: choices.below(2) == 1)
-    return value
+    return _generate(lambda choices: choices.below(2) == 1)
 
 
 @mesh("Test.any_float", "() -> Float")
@@ -148,8 +148,7 @@ def any_float() -> float:
         number = choices.below(2**20) * 2.0**-shift
         return -number if choices.below(2) else number
 
-    value: float = _generate(make)
-    return value
+    return _generate(make)
 
 
 @mesh("Test.any_string", "() -> String")
@@ -170,8 +169,7 @@ def any_string() -> str:
             text += letters[choices.below(len(letters))]
         return text
 
-    value: str = _generate(make)
-    return value
+    return _generate(make)
 
 
 @mesh("Test.any_of", "(List<T>) -> T")
@@ -202,5 +200,4 @@ def any_list(element: Callable[[], Any]) -> List:
             elements.append(element())
         return List.adopt(elements)
 
-    value: List = _generate(make)
-    return value
+    return _generate(make)
