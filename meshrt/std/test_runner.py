@@ -127,12 +127,10 @@ def _run(
     if SETTINGS.strict and not record.is_aborted:
         _report_leaks((yield from _settle(me, before)))
     EXAMINE.remove(_examine_crash)
-    left = [other for other in list(PROCESSES.values()) if other not in before]
-    while left:
+    while left := [other for other in list(PROCESSES.values()) if other not in before]:
         for other in left:
             other.interrupt(KILLED)
         yield from _wait(me, left, 0)
-        left = [other for other in list(PROCESSES.values()) if other not in before]
     scheduler.hooks.stop = stop
     test.begin(None)
     record.failures[:] = [hide_passwords(text, keep_length=True) for text in record.failures]
