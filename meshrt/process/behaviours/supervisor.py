@@ -51,16 +51,6 @@ from meshrt.system import log
 from meshrt.system.crash.report import report
 from meshrt.values.preemption_marks import preemptible_in_callback
 
-__all__ = [
-    "Backoff",
-    "Child",
-    "start_supervisor",
-    "stop_timeout",
-    "supervise",
-    "supervising",
-    "supervisor_state",
-]
-
 # The time that a remote child has in addition to its shutdown timeout, in milliseconds.
 _NETWORK_MARGIN: Final = 1000
 
