@@ -42,11 +42,3 @@ class Monitors:
         """Remove the process's monitor `ref`. Return its target, or None if `ref` is unknown."""
         self.replacements.pop(ref, None)
         return self.targets.pop(ref, None)
-
-    def add(self, ref: int, watcher: Pid) -> None:
-        """Record that `watcher` monitors the process."""
-        self.watchers[watcher, ref] = None
-
-    def remove(self, ref: int, watcher: Pid) -> None:
-        """Remove the monitor `ref` that `watcher` holds on the process."""
-        self.watchers.pop((watcher, ref), None)

@@ -41,11 +41,11 @@ class TestMonitors:
         assert monitors.unwatch(ref) is None
 
     def test_same_reference_from_two_watchers_is_two_monitors(self) -> None:
-        monitors = Monitors()
-        monitors.add(1, dead(5))
-        monitors.add(1, dead(6))
-        monitors.remove(1, dead(5))
-        assert list(monitors.watchers) == [(dead(6), 1)]
+        target = Process(1, None)
+        target.monitor(1, dead(5))
+        target.monitor(1, dead(6))
+        target.demonitor(1, dead(5))
+        assert target.watchers == [dead(6)]
 
 
 class TestNames:
