@@ -67,7 +67,6 @@ class Child:
     )
 
     pid: Pid | None
-    starts: int
 
     def __init__(
         self, name: str, start: Callable[..., Any] | None, restart: str, shutdown: int | None

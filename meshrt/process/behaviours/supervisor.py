@@ -118,9 +118,6 @@ class SupervisorState:
         "supervision",
     )
 
-    owner: Pid | None
-    starter: Process | None
-
     def __init__(self, owner: Pid | None, starter: Process | None) -> None:
         self.name = ""
         self.owner = owner

@@ -23,10 +23,6 @@ class Reason:
 
     __slots__ = ("crash_site", "kind", "pid", "text")
 
-    kind: Kind
-    text: str
-    pid: object
-
     def __init__(self, kind: Kind, text: str, pid: object = None, crash_site: str = "") -> None:
         self.kind = kind
         self.text = text

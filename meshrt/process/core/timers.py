@@ -35,11 +35,6 @@ class Timer:
 
     __slots__ = ("action", "awaited", "due", "number", "pid")
 
-    action: Callable[[Timer], None] | None
-    due: float
-    awaited: bool
-    pid: Pid | None
-
     def __init__(
         self,
         due: float,
