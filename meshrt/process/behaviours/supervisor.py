@@ -221,9 +221,8 @@ def _other(
 ) -> Generator[Any, Any, SupervisorState]:
     if isinstance(message, _Restart) and not scheduler.stopping:
         yield from _restart(me, state, message.plan)
-    if message.__class__ is not _Exit:
+    if not isinstance(message, _Exit):
         return state
-    assert isinstance(message, _Exit)
     if message.linked and message.reason is PROGRAM_END and scheduler.stopping:
         # The program is stopping. A child is not restarted, and this tree waits for its turn.
         if (exited_child := state.supervision.child_of(message.sender)) is not None:
