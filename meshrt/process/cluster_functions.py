@@ -42,15 +42,11 @@ class DeclaredWork:
         self.works: dict[str, tuple[int, int]] = {}
         self.routes: set[str] = set()
         self.served: list[str] = []
-        self.served_changed: Callable[[], object] = _nothing
+        self.served_changed: Callable[[], object] = lambda: None
         self.is_used = False
-        self.begin: Callable[[], object] = _nothing
-        self.handler_panicked: Callable[[], object] = _nothing
-        self.handler_returned: Callable[[], object] = _nothing
-
-
-def _nothing() -> None:
-    """Do nothing. This is the default for the callbacks of `DeclaredWork`."""
+        self.begin: Callable[[], object] = lambda: None
+        self.handler_panicked: Callable[[], object] = lambda: None
+        self.handler_returned: Callable[[], object] = lambda: None
 
 
 DECLARED: Final = DeclaredWork()
