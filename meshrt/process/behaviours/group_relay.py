@@ -43,7 +43,7 @@ def relay(
     set_limit(me, MAX_PENDING)
     groups.join(key, me)
     _relays[me] = notify
-    me.at_exit(_forget)
+    me.at_exit(_relays.pop)
     notify(None)
     while True:
         message = yield from me.receive()
@@ -58,7 +58,3 @@ def relay(
             yield from me.sleep(_PAUSE)
         groups.join(key, me)
         notify(TOO_SLOW)
-
-
-def _forget(process: Process) -> None:
-    del _relays[process]
