@@ -18,12 +18,8 @@ from typing import Any, Final
 STALL_TIMEOUT: Final = 1.0
 
 
-_keys = count(1)
-
-
-def new_key() -> int:
-    """Return a unique cache key for a serialized function."""
-    return next(_keys)
+new_key: Final = count(1).__next__
+"""Return a unique cache key for a serialized function."""
 
 
 class Batch:
