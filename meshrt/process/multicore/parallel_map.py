@@ -7,6 +7,7 @@ calls are sent individually, and short calls in batches.
 from __future__ import annotations
 
 from collections.abc import Callable, Generator, Iterable
+from functools import partial
 from time import monotonic, thread_time
 from typing import Any, Final
 
@@ -210,10 +211,7 @@ class _Mapping:
             self.estimate.is_local_only = True
             return
         sending = thread_time() - started_at
-
-        def deliver(reply: Any) -> None:
-            self.take(first, last, sending, reply)
-
+        deliver = partial(self.take, first, last, sending)
         is_short = seconds * (last - first) < SHORT_SECONDS
         batch = Batch(self.key, function, calls, deliver, is_short=is_short)
         self.next = last
