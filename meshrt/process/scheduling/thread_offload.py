@@ -34,11 +34,9 @@ def call(function: Callable[..., Any], *arguments: Any) -> Any:
 
     Raises any exit signal that arrives during the call.
     """
-    return (
-        function(*arguments)
-        if parkable() is None
-        else _parked(_MAX_CPU_CALLS, function, *arguments)
-    )
+    if parkable() is None:
+        return function(*arguments)
+    return _parked(_MAX_CPU_CALLS, function, *arguments)
 
 
 def wait(function: Callable[..., Any], *arguments: Any) -> Any:
