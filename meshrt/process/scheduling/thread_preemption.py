@@ -54,7 +54,8 @@ class _Hook:
         raise NotImplementedError
 
     def close(self) -> None:
-        """Release the hook's resources."""
+        """Disable the hook and release its resources."""
+        self.disarm()
 
     def try_preempt(self, frame: FrameType) -> None:
         """Preempt the process at `frame` if that is safe. Raises its pending exit signal."""
@@ -108,7 +109,7 @@ if sys.version_info >= (3, 12):
                 sys.monitoring.set_local_events(self.tool, code, 0)
 
         def close(self) -> None:
-            self.disarm()
+            super().close()
             if self.tool is not None:
                 sys.monitoring.free_tool_id(self.tool)
 
@@ -161,9 +162,6 @@ else:
             sys.settrace(self.previous)
             while self.offsets:
                 self.offsets.popitem()[0].f_trace = None
-
-        def close(self) -> None:
-            self.disarm()
 
 
 class Ticker:
