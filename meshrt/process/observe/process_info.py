@@ -35,7 +35,7 @@ def information(pid: Pid) -> list[tuple[str, str]]:
         ("limit", "none" if limit == inf else str(limit)),
         ("dropped", str(getattr(pid.mailbox, "dropped", 0))),
         ("links", _listing(pid.links)),
-        ("monitors", _listing(pid.monitored_pids)),
+        ("monitors", _listing([target for _, target, _ in pid.held_monitors()])),
         ("watchers", _listing(pid.watchers)),
         ("names", ", ".join(NAMES.of(pid))),
         ("label", getattr(pid, "label", "") or key_title(pid)),

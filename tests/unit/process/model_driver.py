@@ -134,7 +134,7 @@ class Driver:
             found = [self.readable(message, numbers) for message in self.seen[number]]
             assert sorted(found, key=str) == sorted(model.seen, key=str), f"{number}\n{shown}"
             assert {numbers[other] for other in pid.links} == model.links, shown
-            assert sorted(numbers[other] for other in pid.monitored_pids) == sorted(
+            assert sorted(numbers[other] for _, other, _ in pid.held_monitors()) == sorted(
                 model.watching.values()
             ), shown
         for name in ("x", "y", "z"):
