@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import AsyncIterator, Callable, Container
 from heapq import nlargest
 from itertools import chain
+from operator import attrgetter
 from typing import Any, Final, TypeVar
 
 from trio.lowlevel import checkpoint
@@ -59,7 +60,7 @@ async def processes(
     async for batch in _batches(list(PROCESSES.values())):
         first = nlargest(limit, first + batch, keys[order])
     listed = []
-    for process in filter(_lives, first):
+    for process in filter(attrgetter("alive"), first):
         _, file, line = position(process)
         listed.append(
             {
@@ -94,7 +95,7 @@ async def definitions() -> dict[str, dict[str, int]]:
     restarts = await _restarts(await _supervisors())
     statistics: dict[str, dict[str, int]] = {}
     async for batch in _batches(list(PROCESSES.values())):
-        for process in filter(_lives, batch):
+        for process in filter(attrgetter("alive"), batch):
             counters = statistics.setdefault(
                 qualified_definition(process), {"live": 0, "mailbox": 0, "restarts": 0}
             )
@@ -120,10 +121,6 @@ async def _batches(items: list[T]) -> AsyncIterator[list[T]]:
         if number:
             await checkpoint()
         yield batch
-
-
-def _lives(process: Process) -> bool:
-    return process.alive
 
 
 # ---------------------------------------------------------------- supervisors
