@@ -53,7 +53,7 @@ def coerce(value: Any, plan: Plan) -> Any:
         case ("fields", *fields):
             for constructor, position, field_plan in fields:
                 if value.mesh_name == constructor:
-                    coerce(getattr(value, value.__slots__[position]), field_plan)
+                    coerce(getattr(value, value.__match_args__[position]), field_plan)
         case ("iterator", item_plan):
             return Iter(map(coerce, value.cursor, repeat(item_plan)), value.depth + 1)
         case ("function", *plans, result_plan):
