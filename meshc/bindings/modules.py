@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Iterator
-from dataclasses import dataclass
 
 from meshc.bindings.context import BindingContext
 from meshc.bindings.definitions import Definitions
@@ -22,24 +21,16 @@ from meshc.types.typed import TypedModule
 from meshrt.system.loading.loader import WRAPPER_ROOT
 
 
-@dataclass(frozen=True, slots=True)
-class Binding:
-    """A generated Python module: its qualified name and its AST."""
-
-    name: str
-    source: ast.Module
-
-
 def wrapper_sources(effects: Effects, inputs: Inputs) -> dict[str, str]:
     """Return the input of `meshrt.system.loading.loader.compile_wrappers` for a program."""
-    return {
-        binding.name: ast.unparse(binding.source)
-        for binding in bindings(effects, inputs, WRAPPER_ROOT)
-    }
+    return {name: ast.unparse(source) for name, source in bindings(effects, inputs, WRAPPER_ROOT)}
 
 
-def bindings(effects: Effects, inputs: Inputs, package: str) -> Iterator[Binding]:
-    """Yield the wrapper modules: blocking ones in `package`, and async ones in `package.aio`."""
+def bindings(effects: Effects, inputs: Inputs, package: str) -> Iterator[tuple[str, ast.Module]]:
+    """Yield the qualified name and the AST of each wrapper module.
+
+    The blocking ones are in `package`, and the async ones in `package.aio`.
+    """
     relative = {file.display_path: file.relative for file in inputs.files}
     unique = Globals()
     modules = [*effects.modules.values()]
@@ -57,7 +48,7 @@ def bindings(effects: Effects, inputs: Inputs, package: str) -> Iterator[Binding
         for root, source in ((package, blocking), (f"{package}.aio", asynchronous)):
             if module.name == ENTRY:
                 _import_submodules(source, root, [places[m.name] for m in modules])
-            yield Binding(root + places[module.name], source)
+            yield root + places[module.name], source
 
 
 def _import_submodules(source: ast.Module, root: str, places: list[str]) -> None:

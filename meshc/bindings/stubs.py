@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import ast
 import os
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator, Mapping
 from copy import deepcopy
 
-from meshc.bindings.modules import Binding
 
-
-def stub_files(bindings: Iterable[Binding]) -> dict[str, str]:
+def stub_files(sources: Mapping[str, ast.Module]) -> dict[str, str]:
     """Return the source of each stub, keyed by its path relative to the package's parent."""
-    sources = {binding.name: binding.source for binding in bindings}
     files = {}
     for name, source in sources.items():
         path = name.replace(".", os.sep)

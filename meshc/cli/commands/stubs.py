@@ -29,9 +29,8 @@ def stubs(path: str, output: str | None, *, no_color: bool = False) -> int:
         return reporter.project_error(error)
     reporter.diagnostics(analysis.warnings)
     base = os.path.dirname(os.path.abspath(path)) if output is None else output
-    for relative, text in stub_files(
-        bindings(analysis.effects, inputs, package_name(path))
-    ).items():
+    sources = dict(bindings(analysis.effects, inputs, package_name(path)))
+    for relative, text in stub_files(sources).items():
         file = os.path.join(base, relative)
         try:
             if output is None and os.path.isdir(path) and os.sep in relative:
