@@ -27,7 +27,7 @@ from meshc.bindings.context import BindingContext
 from meshc.bindings.conversions import find_unmarshallable
 from meshc.bindings.exceptions import ERRORS, with_raises
 from meshc.bindings.function_builder import FunctionBuilder, Parameters, name_parameters
-from meshc.bindings.names import Renaming, public_name
+from meshc.bindings.names import Renaming
 from meshc.bindings.type_hints import WORKFLOWS, declared_hint, hint
 from meshc.effects import Unit
 from meshc.lower.foreign.conversions import MARSHALLING
@@ -366,7 +366,7 @@ class Definitions:
                 arguments = [f"{routine.first}.pid.pid", *routine.options, *routine.arguments()]
                 body = routine.call(type_.result, called, arguments)
                 result = hint(module, type_.result, "got")
-            method = public_name(client_name) + ("_" if client_name in ("pid", "named") else "")
+            method = slot_name(client_name) + ("_" if client_name in ("pid", "named") else "")
             doc = with_raises(module, None, type_.result)
             lines.append(ast.unparse(routine.definition(method, result, body, self.hidden, doc)))
         base = module.runtime("meshrt.python.clients.client", "Client")
@@ -421,7 +421,7 @@ class Definitions:
             body = routine.call(type_.result, function, [*leading, *routine.arguments()])
             result = hint(module, type_.result, "got")
             doc = with_raises(module, None, type_.result)
-            method = routine.definition(public_name(client_name), result, body, self.hidden, doc)
+            method = routine.definition(slot_name(client_name), result, body, self.hidden, doc)
             lines += ["@staticmethod", ast.unparse(method)]
         return self._named_class(module.public(module.typed.name, ("service", name)), lines)
 

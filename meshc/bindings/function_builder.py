@@ -8,9 +8,10 @@ from textwrap import indent
 
 from meshc.bindings.context import BindingContext
 from meshc.bindings.conversions import InboundConversions
-from meshc.bindings.names import Renaming, public_name
+from meshc.bindings.names import Renaming
 from meshc.bindings.type_hints import hint
 from meshc.lower.core import Lowerer
+from meshc.lower.pyast.names import slot_name
 from meshc.syntax import tree
 from meshc.types.terms.term import Type
 
@@ -23,7 +24,7 @@ def name_parameters(clauses: Sequence[Sequence[tree.Param]], types: Sequence[Typ
     out: dict[str, Type] = {}
     for at, type_ in enumerate(types):
         patterns = (params[at].pattern for params in clauses)
-        bound_names = (public_name(p.name) for p in patterns if isinstance(p, tree.PName))
+        bound_names = (slot_name(p.name) for p in patterns if isinstance(p, tree.PName))
         name = next(bound_names, "")
         out[name if name and name not in out else f"arg{at + 1}"] = type_
     return list(out.items())

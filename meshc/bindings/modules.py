@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from meshc.bindings.context import BindingContext
 from meshc.bindings.definitions import Definitions
 from meshc.bindings.exceptions import error_types
-from meshc.bindings.names import hidden_builtins, module_path, public_name, public_names
+from meshc.bindings.names import hidden_builtins, module_path, public_names
 from meshc.discovery import Inputs
 from meshc.effects import Effects, Unit, bound_to_processes
 from meshc.lower.pyast.builder import AstBuilder
@@ -178,12 +178,10 @@ def _parameters(typed: TypedModule) -> Iterator[str]:
         if service.entity or service.sharding:
             yield from ("key", "id", "after", "limit")
         # In a stub, the method `list` would hide the type in the rest of its class.
-        yield from map(public_name, typed.interface.services[service.definition.name].clients)
+        yield from map(slot_name, typed.interface.services[service.definition.name].clients)
         listed += [clause.clause.params for clause in service.init]
         listed += [handler.definition.params for handler in service.handlers]
     for params in listed:
-        yield from (
-            public_name(p.pattern.name) for p in params if isinstance(p.pattern, tree.PName)
-        )
+        yield from (slot_name(p.pattern.name) for p in params if isinstance(p.pattern, tree.PName))
     for struct in typed.structs:
         yield from (slot_name(field.name) for field in struct.definition.fields)

@@ -25,21 +25,16 @@ name)`, `("exception", type)`, `("actor", name)` or `("service", name)`.
 _BUILTINS = frozenset(dir(builtins))
 
 
-def public_name(name: str) -> str:
-    """Return the Python identifier for a Mesh name."""
-    return slot_name(name)
-
-
 def module_path(relative: str) -> str:
     """Return the name, within its package, of the wrapper module for the file at `relative`."""
     first, *others = relative.removesuffix(".mpl").replace(PACKAGE_SEPARATOR, "_/").split("/")
-    path = ".".join([_definition_name(first), *map(public_name, others)])
+    path = ".".join([_definition_name(first), *map(slot_name, others)])
     return re.sub(r"(?:^|(?<=\.))(?=\d)", "_", path)
 
 
 def _definition_name(name: str) -> str:
     # `aio` is reserved for the async subpackage.
-    return "aio_" if name == "aio" else public_name(name)
+    return "aio_" if name == "aio" else slot_name(name)
 
 
 def public_names(typed: TypedModule) -> dict[Key, str]:
@@ -75,7 +70,7 @@ def public_names(typed: TypedModule) -> dict[Key, str]:
         python_names["service", name] = names.claim(_definition_name(name))
     # These come last, so that they never displace a name of the program.
     for type_key in [key[1] for key in python_names if key[0] == "type"]:
-        python_names["exception", type_key] = names.claim(f"{public_name(str(type_key))}Exception")
+        python_names["exception", type_key] = names.claim(f"{slot_name(str(type_key))}Exception")
     return python_names
 
 
