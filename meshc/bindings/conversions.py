@@ -70,10 +70,8 @@ class InboundConversions(Conversions):
         module, part = self.f.module, self.f.names.claim("value")
         assert isinstance(module, BindingContext)
         if type_.built_in == "Run":
-            cls, converted = (
-                run_class(module, awaits=module.awaits),
-                self.result(type_.args[0], part),
-            )
+            cls = run_class(module, awaits=module.awaits)
+            converted = self.result(type_.args[0], part)
         else:
             cls = self.runtime(f"{type_.built_in}Handle", _HANDLES[type_.built_in])
             converted = self.from_python(type_.args[0], part)
