@@ -77,11 +77,8 @@ def _plain_run(arguments: list[str]) -> tuple[str, list[str], bool] | None:
     """Parse `run [--halt] PATH [-- ARGS...]` into (path, arguments, halt), or return None."""
     if not arguments or arguments[0] != "run":
         return None
-    at = 1
-    halt = False
-    if arguments[at : at + 1] == ["--halt"]:
-        halt = True
-        at += 1
+    halt = arguments[1:2] == ["--halt"]
+    at = 2 if halt else 1
     path = arguments[at : at + 1]
     rest = arguments[at + 1 :]
     if not path or path[0].startswith("-") or (rest and rest[0] != "--"):

@@ -55,10 +55,8 @@ def execute(arguments: list[str]) -> int:
         program_arguments: list[str] = []
         if name == "run" and "--" in command_arguments:
             at = command_arguments.index("--")
-            command_arguments, program_arguments = (
-                command_arguments[:at],
-                command_arguments[at + 1 :],
-            )
+            program_arguments = command_arguments[at + 1 :]
+            del command_arguments[at:]
         command, parser = _command(name)
         options, unknown = parser.parse_known_args(command_arguments)
         if unknown:
