@@ -42,13 +42,10 @@ def check(
         needs_main = False
     try:
         missing = missing_packages(inputs)
-    except ProjectError as error:
-        return reporter.project_error(error)
-    key = f"{cache.key_of(inputs)}-{needs_main:d}{hints:d}"
-    if not python and cache.fetch(key) is not None:
-        reporter.diagnostics(missing)
-        return 0
-    try:
+        key = f"{cache.key_of(inputs)}-{needs_main:d}{hints:d}"
+        if not python and cache.fetch(key) is not None:
+            reporter.diagnostics(missing)
+            return 0
         diagnostics, problem = _findings(inputs, needs_main, hints, python)
     except ProjectError as error:
         return reporter.project_error(error)
