@@ -83,19 +83,14 @@ def _run(path: str | None, options: Options, reporter: Reporter, changed: set[st
         return _run_files(run, [], mismatches, started)
     if not files:
         reason = "No tests failed in the last run." if options.failed else "No tests are affected."
-        return _nothing(options, reporter, reason)
+        if not options.json:
+            write_stdout(reason + "\n")
+        return _write_junit([], 0.0, options, reporter)
     if options.coverage and not options.listing:
         with TemporaryDirectory() as directory:
             run.coverage_directory = directory
             return _run_files(run, files, mismatches, started)
     return _run_files(run, files, mismatches, started)
-
-
-def _nothing(options: Options, reporter: Reporter, reason: str) -> int:
-    """Print why there are no tests to run, and return the exit status."""
-    if not options.json:
-        write_stdout(reason + "\n")
-    return _write_junit([], 0.0, options, reporter)
 
 
 def _forget_snapshots(path: str | None, reporter: Reporter) -> None:
