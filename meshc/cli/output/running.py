@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Awaitable, Callable
 from contextlib import aclosing
 from functools import partial
@@ -12,7 +11,7 @@ import trio
 
 from meshc.cli.output.reports import Rejected, Report, as_text
 from meshc.cli.output.terminal import Interrupted
-from meshc.cli.output.text import failure, try_write
+from meshc.cli.output.text import failure, json_text, try_write
 from meshc.reporting.reporter import Reporter
 from meshrt.durable.store.interface import StoreError
 from meshrt.durable.store.opening import existing_store
@@ -42,7 +41,7 @@ def run_action(
 
     def run_and_print() -> int:
         report = trio.run(run)
-        try_write(json.dumps(report, indent=2) + "\n" if options.json else format(report))
+        try_write(json_text(report, indent=2) if options.json else format(report))
         return 1 if report.get("failed") or report.get("findings") else 0
 
     return reporting_errors(command, run_and_print, as_json=options.json)

@@ -11,7 +11,7 @@ from meshrt.system.terminal import escape_controls, safe_line
 
 
 def json_text(response: object, *, indent: int | None = None, sort_keys: bool = False) -> str:
-    """Return a node's response as JSON and a newline."""
+    """Return a node's response or a report as JSON and a newline."""
     return json.dumps(response, indent=indent, sort_keys=sort_keys) + "\n"
 
 
