@@ -29,10 +29,7 @@ def cache_directory() -> str | None:
     try:
         if not os.path.lexists(folder):
             os.makedirs(folder, mode=0o700, exist_ok=True)
-        return (
-            folder
-            if is_trusted_owner(os.lstat(folder)) and is_trusted_owner(os.stat(folder))
-            else None
-        )
+        is_trusted = is_trusted_owner(os.lstat(folder)) and is_trusted_owner(os.stat(folder))
+        return folder if is_trusted else None
     except OSError:
         return None
