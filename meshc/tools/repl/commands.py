@@ -13,7 +13,7 @@ from functools import partial
 import trio
 
 from meshc.build.pipeline import CompilationFailed
-from meshc.discovery import ProjectError
+from meshc.discovery import ProjectError, read_file
 from meshc.source import Source, SourceError, decode_source
 from meshc.tools.repl.documentation import documentation
 from meshc.tools.repl.input_parsing import DISPLAY_PATH, as_expression
@@ -108,11 +108,7 @@ async def _time(shell: Shell, argument: str) -> None:
 async def _load(shell: Shell, argument: str) -> None:
     """Load the definitions of a file into the session."""
     try:
-        with open(os.path.expanduser(argument), "rb") as file:
-            source = decode_source(file.read(), argument)
-    except OSError as error:
-        shell.error(f"Failed to read '{argument}': {error.strerror or error}")
-        return
+        source = decode_source(read_file(os.path.expanduser(argument), argument), argument)
     except SourceError as error:
         shell.error(str(error))
         return
