@@ -17,7 +17,7 @@ from meshc.discovery import ProjectError, read_file
 from meshc.source import Source, SourceError, decode_source
 from meshc.tools.repl.documentation import documentation
 from meshc.tools.repl.input_parsing import DISPLAY_PATH, as_expression
-from meshc.tools.repl.shell import Quit, Shell, seconds_of
+from meshc.tools.repl.shell import Quit, Shell
 from meshrt.system import settings
 from meshrt.system.atomic_files import overwrite
 from meshrt.system.stdio import write_error, write_out
@@ -102,7 +102,8 @@ async def _doc(shell: Shell, argument: str) -> None:
 async def _time(shell: Shell, argument: str) -> None:
     start = time.perf_counter()
     if await shell.evaluate(argument):
-        write_out(f"{seconds_of(start)}\n")
+        seconds = time.perf_counter() - start
+        write_out(f"{seconds * 1000:.1f} ms\n" if seconds < 1 else f"{seconds:.2f} s\n")
 
 
 async def _load(shell: Shell, argument: str) -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 import traceback
 from collections.abc import Awaitable, Callable
 from typing import Protocol
@@ -205,9 +204,3 @@ class Shell:
         self.failed = True
         for diagnostic in failure.diagnostics:
             write_error(render(diagnostic, color=self._color) + "\n")
-
-
-def seconds_of(start: float) -> str:
-    """Format the time elapsed since `start`, a `time.perf_counter()` value."""
-    passed = time.perf_counter() - start
-    return f"{passed * 1000:.1f} ms" if passed < 1 else f"{passed:.2f} s"
