@@ -16,7 +16,6 @@ from meshc.discovery import (
     MAIN,
     MANIFEST,
     InputFile,
-    Inputs,
     ProjectError,
     add_library_entry,
     discover,
@@ -75,8 +74,11 @@ def compile_build(
             f"its files are also modules of this project. Add a {MANIFEST} to it, or move it "
             "to a directory whose name starts with a dot"
         )
+    inputs = discover(directory)
+    if add_library_entry(inputs):
+        # A test can still run a function on a library.
+        inputs.files[-1] = InputFile(MAIN[0], os.path.join(inputs.root, *MAIN), _LIBRARY_ENTRY)
     try:
-        inputs = _with_entry(discover(directory))
         program, _ = compile_program(
             inputs, disabled_passes, entry_last=True, measured=measured and directory == root
         )
@@ -85,10 +87,3 @@ def compile_build(
         text = "\n".join(render(error, color=False) for error in errors)
         raise ProjectError(f"the build does not compile\n{text}") from None
     return compiled_build(program.codes, directory)
-
-
-def _with_entry(inputs: Inputs) -> Inputs:
-    """Add an entry file to a library, on which a test can still run a function."""
-    if add_library_entry(inputs):
-        inputs.files[-1] = InputFile(MAIN[0], os.path.join(inputs.root, *MAIN), _LIBRARY_ENTRY)
-    return inputs
