@@ -8,7 +8,7 @@ from collections.abc import Callable
 from meshc.discovery import Inputs, ProjectError
 from meshc.modules import load
 from meshc.modules.import_paths import ImportPaths
-from meshc.modules.project import Parsed, ProjectModule, imported_modules
+from meshc.modules.project import Parsed, imported_modules
 from meshc.source_directories import canonical
 from meshc.tools.testing.targets import program_of
 
@@ -28,17 +28,14 @@ def depending(project: Inputs, changed: set[str]) -> Callable[[str], bool]:
             modules = load(program_of(project, file), parsed)
         except ProjectError:
             return True
-        waiting = [modules.entry]
         paths = ImportPaths(modules.modules)
-        seen: set[ProjectModule] = set()
-        while waiting:
-            module = waiting.pop()
+        reached = [modules.entry]
+        for module in reached:
             if canonical(module.source.path) in changed or "Sim.build" in module.source.text:
                 return True
-            for _, imported in imported_modules(module, paths):
-                if imported not in seen:
-                    seen.add(imported)
-                    waiting.append(imported)
+            reached += [
+                other for _, other in imported_modules(module, paths) if other not in reached
+            ]
         return False
 
     return depends
