@@ -49,10 +49,9 @@ def write_site(directory: Path, title: str, modules: list[TypedModule]) -> int:
     opening, sections = _read_documents()
     # The library follows the sections for users, and precedes those for contributors.
     sections.insert(3, library_section())
-    if modules:
-        project = project_section(title, modules)
-        if project.pages:
-            sections.insert(0, project)
+    project = project_section(title, modules)
+    if project.pages:
+        sections.insert(0, project)
     home = Page("index.html", NAME, "")
     home.content = f'<div class="opening">{opening}</div>\n{_contents(home, sections)}'
     assets = files("meshc.tools.docsite") / "assets"
