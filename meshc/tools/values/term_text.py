@@ -46,11 +46,9 @@ def value_text(value: Any) -> str:
     """Format a scalar or a tuple."""
     if isinstance(value, _Formatted):
         return value
-    return (
-        _enclosed(tuple, _format_values(value))
-        if isinstance(value, tuple)
-        else format_scalar(value)
-    )
+    if isinstance(value, tuple):
+        return _enclosed(tuple, _format_values(value))
+    return format_scalar(value)
 
 
 def _tagged_text(pairs: list[tuple[Any, Any]]) -> str:
