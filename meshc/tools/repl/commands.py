@@ -84,9 +84,8 @@ async def _reset(shell: Shell, _argument: str) -> None:
 async def _type(shell: Shell, argument: str) -> None:
     source = as_expression(Source(DISPLAY_PATH, argument))
     parts = shell.session.parts(source)
-    prepared = shell.session.prepare(source, parts[-1])
-    if prepared.type:
-        write_out(f"{argument} :: {prepared.type}\n")
+    if parts and (type_ := shell.session.prepare(source, parts[-1]).type):
+        write_out(f"{argument} :: {type_}\n")
     else:
         shell.error(":type takes an expression")
 
@@ -147,7 +146,7 @@ async def _edit(shell: Shell, _argument: str) -> None:
             await trio.to_thread.run_sync(
                 lambda: subprocess.run([*shlex.split(editor), file.name], check=True)
             )
-        except (OSError, subprocess.CalledProcessError) as error:
+        except (OSError, ValueError, subprocess.CalledProcessError) as error:
             shell.error(f"{editor}: {error}")
             return
         with open(file.name, encoding="utf-8") as changed:

@@ -76,6 +76,18 @@ def test_session_continues_after_errors_and_panics(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
+def test_commands_reject_unusable_arguments(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("VISUAL", 'vi "')
+    assert repl(":type # x\n:edit\n:load absent\n", tmp_path).stderr.splitlines() == [
+        "Error: :type takes an expression",
+        'Error: vi ": No closing quotation',
+        "Error: Failed to read 'absent': No such file or directory",
+    ]
+
+
+@pytest.mark.slow
 def test_actors_and_messages_persist_between_inputs(tmp_path: Path) -> None:
     text = """\
 type Question do
