@@ -208,7 +208,7 @@ def _differing(before: str, left: Any, right: Any) -> Iterator[str]:
 
 
 def _pair(before: str, left: str, right: str, *, has_pointer: bool = False) -> Iterator[str]:
-    """Yield two texts, and with `has_pointer` a caret under the first character that differs."""
+    """Yield two strings, and with `has_pointer` a caret under the first character that differs."""
     start = _start(left, right)
     yield f"- {before}{_cut(left, start)}"
     yield f"+ {before}{_cut(right, start)}"
