@@ -14,6 +14,8 @@ from contextlib import suppress
 import pytest
 from _pytest.assertion import rewrite
 
+from tests.support import tiers
+
 
 def fill_share(config: pytest.Config) -> None:
     """Rewrite and cache this xdist worker's share of the test modules, without importing them."""
@@ -22,6 +24,7 @@ def fill_share(config: pytest.Config) -> None:
         return
     directories = [config.invocation_params.dir / argument for argument in config.args]
     paths = sorted(path for directory in directories for path in directory.glob("**/test_*.py"))
+    paths = [path for path in paths if not tiers.excludes(path)]
     state = config.stash[rewrite.assertstate_key]
     for path in paths[int(worker.removeprefix("gw")) :: config.workerinput["workercount"]]:
         cached = rewrite.get_cache_dir(path) / (path.stem + rewrite.PYC_TAIL)

@@ -6,13 +6,24 @@ inputs runs a sample of them in the default tier and all of them with `--all`.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
+from pathlib import Path
 from typing import Any
 
 import pytest
 
 ALL = False
 """True if `--all` was given. conftest.py sets it before pytest imports any test."""
+
+_MARKED_MODULE = re.compile(rb"\npytestmark = \[?pytest\.mark\.(slow|external|release)\b")
+
+
+def excludes(path: Path) -> bool:
+    """Return whether `path` is a test module without a test of the selected tier."""
+    if ALL or not path.name.startswith("test_"):
+        return False
+    return bool(_MARKED_MODULE.search(path.read_bytes()))
 
 
 def sampled(cases: Iterable[Any], every: int) -> list[Any]:
