@@ -14,7 +14,7 @@ Test cases may be in any directory under `tests/programs`:
   `expected.args`, `expected.in` or `expected.codes`: the same for a multi-file project.
 
 One program in each directory is run a second time, from the code cache. Every program also runs in
-the checked build, which is not optimized. The default tier runs a third of the programs that only
+the checked build, which is not optimized. The default tier runs a twelfth of the programs that only
 print, in the test's own process, and a smaller sample of the others.
 
 The programs in `everyday` have no `.out` files. They have their own, cheaper test.
@@ -240,7 +240,7 @@ def _check_run(program: Path, result: subprocess.CompletedProcess[str], run: str
 
 @pytest.mark.parametrize(
     "program",
-    _sample("test_program", _programs(".out"), 24, {*SLOW, *map(_name, ONLY_PRINTING)}),
+    _sample("test_program", _programs(".out"), 48, {*SLOW, *map(_name, ONLY_PRINTING)}),
     ids=_name,
 )
 def test_program(program: Path, tmp_path: Path) -> None:
@@ -250,7 +250,7 @@ def test_program(program: Path, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    "program", _sample("test_program_in_this_process", ONLY_PRINTING, 3), ids=_name
+    "program", _sample("test_program_in_this_process", ONLY_PRINTING, 12), ids=_name
 )
 def test_program_in_this_process(program: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(program.parent)
@@ -357,7 +357,7 @@ def test_rejected_program(program: Path, monkeypatch: pytest.MonkeyPatch) -> Non
             assert report["code"] == "P0001" or span["end"] - span["start"] < size
 
 
-@pytest.mark.parametrize("program", tiers.sampled(_programs(".codes"), every=12), ids=_name)
+@pytest.mark.parametrize("program", tiers.sampled(_programs(".codes"), every=24), ids=_name)
 def test_editor_reports_the_same_as_check_and_build(
     program: Path, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:

@@ -35,7 +35,7 @@ def check_spans(module: tree.Module, text: str) -> int:
     return count
 
 
-@pytest.mark.parametrize("path", sampled(PROGRAMS, 15), ids=lambda p: str(p.relative_to(ROOT)))
+@pytest.mark.parametrize("path", sampled(PROGRAMS, 30), ids=lambda p: str(p.relative_to(ROOT)))
 def test_spans_nest(path: Path) -> None:
     source = decode_source(path.read_bytes(), str(path))
     module, _ = parse(source)

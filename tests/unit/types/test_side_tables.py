@@ -50,7 +50,7 @@ def checked(path: Path) -> TypedModule:
     return typed
 
 
-@pytest.mark.parametrize("path", sampled(VALID, 36), ids=[path.stem for path in VALID])
+@pytest.mark.parametrize("path", sampled(VALID, 72), ids=[path.stem for path in VALID])
 def test_every_node_has_a_type_and_every_name_a_reference(path: Path) -> None:
     typed = checked(path)
     definitions = (tree.FunctionDef, tree.ActorDef, tree.Let)
