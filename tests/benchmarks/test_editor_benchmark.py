@@ -6,8 +6,9 @@ import pytest
 
 from scripts.benchmarks.editor import __main__ as benchmark
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.slow
+
 def test_report_counts_every_keystroke(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

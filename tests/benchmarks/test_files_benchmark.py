@@ -6,8 +6,9 @@ import pytest
 
 from scripts.benchmarks.files import __main__ as files
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.slow
+
 def test_command_reports_every_method(capsys: pytest.CaptureFixture[str]) -> None:
     assert files.main(["--quick"]) == 0
     shown = capsys.readouterr().out

@@ -7,8 +7,9 @@ import pytest
 from scripts.benchmarks.queues import __main__ as queues
 from scripts.benchmarks.workflows.systems import SYSTEMS, running
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.slow
+
 def test_mesh_runs_each_workload_and_its_jobs_share_commits() -> None:
     with running(SYSTEMS["sqlite"], queues._command) as measure:
         for task in queues.TASKS:

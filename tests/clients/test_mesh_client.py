@@ -12,6 +12,8 @@ import pytest
 from tests.clients.bank_nodes import BANK, COOKIE, BankNode
 from tests.cluster.mesh_programs import Program, killing_programs
 
+pytestmark = pytest.mark.slow
+
 _ADDITIONS = """
 @workflow(cron: "* * * * *") fn tick(at :: DateTime) = println("tick")
 
@@ -38,7 +40,6 @@ def _start(folder: Path, main: str, **environment: str) -> Program:
     return Program(path, constants=constants, **environment)
 
 
-@pytest.mark.slow
 def test_late_client_opens_no_store_and_exits_after_main(node: BankNode, tmp_path: Path) -> None:
     main = f"""
       Timer.sleep(20)
@@ -66,7 +67,6 @@ def test_late_client_opens_no_store_and_exits_after_main(node: BankNode, tmp_pat
     assert not (tmp_path / "local.db").exists()
 
 
-@pytest.mark.slow
 def test_call_before_the_start_fails_and_ctrl_c_is_clean(node: BankNode, tmp_path: Path) -> None:
     main = """
       show(Job.await(Job.async(fn -> Account.balance("early") end)))
@@ -80,7 +80,6 @@ def test_call_before_the_start_fails_and_ctrl_c_is_clean(node: BankNode, tmp_pat
     assert status == 130 and "Traceback" not in errors and "client:" not in errors
 
 
-@pytest.mark.slow
 def test_only_a_node_uses_the_default_store_with_mesh_connect(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -100,7 +99,6 @@ def test_only_a_node_uses_the_default_store_with_mesh_connect(
     assert "entities: MESH_CONNECT is set" in errors
 
 
-@pytest.mark.slow
 def test_standalone_server_hosts_and_cannot_become_a_client(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -115,7 +113,6 @@ def test_standalone_server_hosts_and_cannot_become_a_client(
     assert "is a node or hosts entities" in lines[1]
 
 
-@pytest.mark.slow
 def test_client_that_returns_before_its_start_resumes_no_runs(tmp_path: Path) -> None:
     store = tmp_path / "local.db"
     store.touch()

@@ -15,6 +15,8 @@ from tests.clients.bank_nodes import COOKIE, BankNode
 from tests.cluster.mesh_programs import killing_programs
 from tests.support.proxy import Proxy
 
+pytestmark = pytest.mark.slow
+
 PATIENCE: Final = 60_000
 
 
@@ -33,7 +35,6 @@ def read_to_the_end(notes: Subscription[str]) -> None:
         expected = int(note) + 1
 
 
-@pytest.mark.slow
 def test_planned_stop_fails_and_doubles_no_request(package: Any, tmp_path: Path) -> None:
     vault, group = package.vault.Vault.named("vault"), package.vault.notes("update")
     with killing_programs(), ThreadPoolExecutor() as pool:

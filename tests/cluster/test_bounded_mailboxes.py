@@ -11,6 +11,8 @@ import pytest
 from tests.cluster.mesh_programs import TIMEOUT, Program
 from tests.support import forking
 
+pytestmark = pytest.mark.slow
+
 SOURCE = """
 service Store do
   fn init() = 0
@@ -61,7 +63,6 @@ end
 """
 
 
-@pytest.mark.slow
 def test_limit_applies_to_remote_messages_casts_and_calls(
     program: Callable[..., Program], tmp_path: Path
 ) -> None:

@@ -8,8 +8,9 @@ import pytest
 
 from tests.cluster.mesh_programs import Program
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.slow
+
 def test_both_processes_agree_after_concurrent_link_and_unlink(run: Callable[..., Program]) -> None:
     far = run("crossing")
     near = run("crossing", far.first_line())

@@ -14,6 +14,8 @@ import pytest
 from tests.cluster.mesh_programs import Program
 from tests.web.http_client import Client, port_of
 
+pytestmark = pytest.mark.slow
+
 SOURCE = """
 fn double(n :: Int) -> Int = n * 2
 
@@ -35,7 +37,6 @@ end
 """
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="needs prlimit(2)")
 def test_errors_are_reported_without_free_file_descriptors(
     program: Callable[..., Program], monkeypatch: pytest.MonkeyPatch
@@ -72,7 +73,6 @@ end
 """
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="needs prlimit(2)")
 def test_web_clients_leave_file_descriptors_free(program: Callable[..., Program]) -> None:
     server = program("crowded", SERVER)

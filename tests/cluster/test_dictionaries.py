@@ -9,6 +9,8 @@ import pytest
 
 from tests.cluster.mesh_programs import COOKIE, Program
 
+pytestmark = pytest.mark.slow
+
 SOURCE = """
 interface Describe do
   fn describe(self) -> String
@@ -79,7 +81,6 @@ end
 """.replace("COOKIE", COOKIE)
 
 
-@pytest.mark.slow
 def test_remote_code_gets_dictionaries_by_name(program: Callable[..., Program]) -> None:
     server = program("main", SOURCE)
     caller = Program(server.path, server.first_line())
@@ -114,7 +115,6 @@ end
 )
 
 
-@pytest.mark.slow
 def test_late_reply_does_not_answer_the_next_call(program: Callable[..., Program]) -> None:
     server = program("main", SLOW_PEER)
     caller = Program(server.path, server.first_line())

@@ -8,6 +8,8 @@ import pytest
 
 from tests.cluster.mesh_programs import Program
 
+pytestmark = pytest.mark.slow
+
 LEAVER = """
 actor worker() do
   receive do
@@ -54,7 +56,6 @@ end
 """
 
 
-@pytest.mark.slow
 def test_exit_shuts_down_processes_before_disconnecting(program: Callable[..., Program]) -> None:
     leaver = program("leaver", LEAVER)
     observer = program("observer", OBSERVER, leaver.first_line())

@@ -8,6 +8,8 @@ import pytest
 
 from tests.cluster.mesh_programs import Program, killing_programs
 
+pytestmark = pytest.mark.slow
+
 PROGRAM = Path(__file__).parent / "programs" / "groups.mpl"
 
 
@@ -21,7 +23,6 @@ def ask_until(node: Program, command: str, reply: str) -> None:
     assert any(ask(node, command) == reply for _ in range(10_000))
 
 
-@pytest.mark.slow
 def test_groups_and_names_across_nodes_builds_and_a_partition(tmp_path: Path) -> None:
     other_build = tmp_path / "groups.mpl"
     other_build.write_text(PROGRAM.read_text().replace("Name<Int>", "Name<String>"))

@@ -13,10 +13,11 @@ import pytest
 
 from tests.cluster.mesh_programs import Program
 
+pytestmark = pytest.mark.slow
+
 Run = Callable[..., Program]
 
 
-@pytest.mark.slow
 def test_remote_and_local_processes_behave_the_same(run: Run) -> None:
     far = run("corners")
     name = far.first_line()

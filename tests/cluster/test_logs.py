@@ -11,6 +11,8 @@ import pytest
 
 from tests.cluster.mesh_programs import COOKIE, Member, Program
 
+pytestmark = pytest.mark.slow
+
 SHOP = """\
 @python("logging.getLogger('library').warning(text)", :here) fn library_warning(text :: String)
 @python("warnings.warn(text)", :here) fn python_warning(text :: String)
@@ -54,7 +56,6 @@ def without_duplicates(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     return dict(pairs)
 
 
-@pytest.mark.slow
 def test_every_line_is_one_json_object(
     member: type[Member], program: Callable[..., Program]
 ) -> None:

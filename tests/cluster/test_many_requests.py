@@ -9,11 +9,12 @@ import pytest
 from tests.cluster.mesh_programs import Program
 from tests.support.tiers import slow
 
+pytestmark = pytest.mark.slow
+
 Run = Callable[..., Program]
 
 
 @pytest.mark.parametrize("what", ["names", *slow("links")])
-@pytest.mark.slow
 def test_4000_concurrent_requests_all_succeed(run: Run, what: str) -> None:
     other = run("many")
     many = run("many", what, other.first_line(), "4000")

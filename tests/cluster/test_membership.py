@@ -12,8 +12,9 @@ import pytest
 from tests.cluster.mesh_programs import COOKIE, Member, Program, killing_programs
 from tests.support import forking
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.slow
+
 def test_start_and_stop_return_codes(member: type[Member], port: int) -> None:
     a = member("a")
     assert a.call("self") == a.name
@@ -33,7 +34,6 @@ def test_start_and_stop_return_codes(member: type[Member], port: int) -> None:
     assert a.call("start", f"a@127.0.0.1:{port}", "cookie") == f"0 a@127.0.0.1:{port}"
 
 
-@pytest.mark.slow
 def test_connect_and_disconnect_return_codes(member: type[Member], port: int) -> None:
     a, b = member("a"), member("b")
     assert a.call("connect", f"nobody@127.0.0.1:{port}") == "-2"
@@ -57,7 +57,6 @@ def test_connect_and_disconnect_return_codes(member: type[Member], port: int) ->
     assert a.call("connect", b.name) == "-1"
 
 
-@pytest.mark.slow
 def test_cookie_mismatch_leaves_both_nodes_unaffected(member: type[Member]) -> None:
     a, b, stranger = member("a"), member("b"), member("s", cookie="another")
     assert a.call("connect", stranger.name) == "-3"
@@ -69,7 +68,6 @@ def test_cookie_mismatch_leaves_both_nodes_unaffected(member: type[Member]) -> N
     assert a.nodes() == [b.name]
 
 
-@pytest.mark.slow
 def test_simultaneous_connects_create_one_session(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     a.agent("w")
@@ -89,7 +87,6 @@ def test_simultaneous_connects_create_one_session(member: type[Member]) -> None:
     assert not [line for line in a.unseen() if "node" in line]
 
 
-@pytest.mark.slow
 def test_connecting_to_one_member_creates_a_full_mesh(member: type[Member]) -> None:
     a, b, c = (member(part) for part in "abc")
     assert b.call("connect", a.name) == "0"
@@ -102,7 +99,6 @@ def test_connecting_to_one_member_creates_a_full_mesh(member: type[Member]) -> N
     assert c.nodes() == [a.name, b.name]
 
 
-@pytest.mark.slow
 def test_stopped_node_leaves_immediately_and_rejoins_on_restart(
     member: type[Member], port: int
 ) -> None:
@@ -123,7 +119,6 @@ def test_stopped_node_leaves_immediately_and_rejoins_on_restart(
     assert a.errors == b.errors == again.errors == []
 
 
-@pytest.mark.slow
 def test_sigterm_disconnects_gracefully(member: type[Member]) -> None:
     a, b = member("a", ticktime=60.0), member("b")
     assert a.call("connect", b.name) == "0"
@@ -133,7 +128,6 @@ def test_sigterm_disconnects_gracefully(member: type[Member]) -> None:
     assert a.errors == b.errors == []
 
 
-@pytest.mark.slow
 def test_ping_reports_reachability_and_connects(member: type[Member], port: int) -> None:
     a, b = member("a"), member("b")
     assert a.call("ping", f"nobody@127.0.0.1:{port}") == "false"
@@ -148,7 +142,6 @@ def test_ping_reports_reachability_and_connects(member: type[Member], port: int)
     assert a.call("ping", b.name) == "false"
 
 
-@pytest.mark.slow
 def test_node_outlives_main_unless_run_with_halt(tmp_path: Path) -> None:
     program = tmp_path / "up.mpl"
     program.write_text('fn main() do\n  Node.start("a@127.0.0.1:0", "c")\n  println("up")\nend\n')

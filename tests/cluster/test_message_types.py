@@ -9,6 +9,8 @@ import pytest
 
 from tests.cluster.mesh_programs import COOKIE, Program
 
+pytestmark = pytest.mark.slow
+
 PRINTER = """
 from meshrt.python import receive
 
@@ -81,7 +83,6 @@ end
 DAY = "datetime.datetime(1970, 1, 2, 0, 0, tzinfo=datetime.timezone.utc)"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("route", ["node", "client", "gateway client"])
 def test_python_actor_gets_the_type_from_another_os_process(
     program: Callable[..., Program], tmp_path: Path, route: str

@@ -11,6 +11,8 @@ import pytest
 
 from tests.cluster.mesh_programs import Program
 
+pytestmark = pytest.mark.slow
+
 PROGRAMS = Path(__file__).parent / "programs"
 
 Run = Callable[..., Program]
@@ -39,7 +41,6 @@ EXPECTED = [
 ]
 
 
-@pytest.mark.slow
 def test_every_value_type_round_trips(run: Run) -> None:
     a = run("values")
     name = a.first_line()
@@ -51,7 +52,6 @@ def test_every_value_type_round_trips(run: Run) -> None:
     assert a.errors == b.errors == []
 
 
-@pytest.mark.slow
 def test_pids_are_valid_on_every_node(run: Run) -> None:
     a = run("pids", "a")
     name_of_a = a.first_line()
@@ -68,7 +68,6 @@ def test_pids_are_valid_on_every_node(run: Run) -> None:
     assert a.errors == b.errors == c.errors == []
 
 
-@pytest.mark.slow
 def test_many_and_large_messages_arrive_and_unsendable_ones_panic(run: Run) -> None:
     a = run("stream")
     b = run("stream", a.first_line())
@@ -84,7 +83,6 @@ def test_many_and_large_messages_arrive_and_unsendable_ones_panic(run: Run) -> N
     assert a.errors == []
 
 
-@pytest.mark.slow
 def test_unknown_type_and_unsendable_value_do_not_affect_the_rest_of_a_batch(
     run: Run, program: Callable[..., Program]
 ) -> None:
@@ -101,7 +99,6 @@ def test_unknown_type_and_unsendable_value_do_not_affect_the_rest_of_a_batch(
     assert a.unseen() == []
 
 
-@pytest.mark.slow
 def test_remote_service_calls(run: Run) -> None:
     a = run("services")
     b = run("services", a.first_line())
@@ -123,7 +120,6 @@ def test_remote_service_calls(run: Run) -> None:
     assert b.line() == "Err(NoConnection)"
 
 
-@pytest.mark.slow
 def test_calls_and_replies_do_not_overtake_earlier_messages(run: Run) -> None:
     a = run("orders")
     b = run("orders", a.first_line())
@@ -131,7 +127,6 @@ def test_calls_and_replies_do_not_overtake_earlier_messages(run: Run) -> None:
     b.expect("answers that overtook: 0")
 
 
-@pytest.mark.slow
 def test_rejected_service_calls_crash_only_the_caller(
     run: Run, program: Callable[..., Program]
 ) -> None:
@@ -176,7 +171,6 @@ def silent() -> Iterator[str]:
         yield f"silent@127.0.0.1:{listener.getsockname()[1]}"
 
 
-@pytest.mark.slow
 def test_remote_function_calls(run: Run, program: Callable[..., Program], silent: str) -> None:
     text = (PROGRAMS / "calls.mpl").read_text()
     text = text.replace("fn only_here()", "fn only_there()").replace(
@@ -225,7 +219,6 @@ def test_remote_function_calls(run: Run, program: Callable[..., Program], silent
     assert re.findall("Mesh panic at .*: (.*)", errors) == ["division by zero"]
 
 
-@pytest.mark.slow
 def test_remote_calls_and_spawns_work_outside_the_entry_module(run: Run) -> None:
     a = run("modules")
     b = run("modules", a.first_line())
@@ -234,7 +227,6 @@ def test_remote_calls_and_spawns_work_outside_the_entry_module(run: Run) -> None
     a.stop()
 
 
-@pytest.mark.slow
 def test_values_are_rejected_when_builds_differ_in_field_types(
     run: Run, program: Callable[..., Program]
 ) -> None:

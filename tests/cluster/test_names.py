@@ -8,6 +8,8 @@ import pytest
 
 from tests.cluster.mesh_programs import Member
 
+pytestmark = pytest.mark.slow
+
 Three = tuple[Member, Member, Member]
 
 
@@ -22,7 +24,6 @@ def three(member: type[Member]) -> Three:
     return a, b, c
 
 
-@pytest.mark.slow
 def test_name_is_visible_on_all_nodes_when_register_returns(three: Three) -> None:
     a, b, c = three
     assert a.call("register", "svc", "agent a") == "0"
@@ -44,7 +45,6 @@ def test_name_is_visible_on_all_nodes_when_register_returns(three: Three) -> Non
     assert c.call("register", "nobody", "nobody at all") == "1"
 
 
-@pytest.mark.slow
 def test_name_is_removed_by_unregister_and_on_process_exit(three: Three) -> None:
     a, b, c = three
     assert a.call("register", "x", "agent a") == "0"
@@ -64,7 +64,6 @@ def test_name_is_removed_by_unregister_and_on_process_exit(three: Three) -> None
     assert a.call("whereis", "y").startswith(f"<{b.name}.")
 
 
-@pytest.mark.slow
 def test_concurrent_registrations_have_one_winner(three: Three) -> None:
     for i in range(10):
         for node in three:
@@ -78,7 +77,6 @@ def test_concurrent_registrations_have_one_winner(three: Three) -> None:
             assert where.startswith(expected)
 
 
-@pytest.mark.slow
 def test_names_are_synchronized_when_connect_returns(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     a.agent("early")
@@ -92,7 +90,6 @@ def test_names_are_synchronized_when_connect_returns(member: type[Member]) -> No
     assert a.call("whereis", "late").startswith(f"<{b.name}.")
 
 
-@pytest.mark.slow
 def test_names_registered_before_node_start_are_published(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     b.agent("old", "older")
@@ -106,7 +103,6 @@ def test_names_registered_before_node_start_are_published(member: type[Member]) 
     b.expect("old: reached")
 
 
-@pytest.mark.slow
 def test_older_registration_wins_when_clusters_merge(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     a.agent("x")

@@ -12,6 +12,8 @@ import pytest
 
 from tests.cluster.mesh_programs import Member
 
+pytestmark = pytest.mark.slow
+
 
 def watching_pair(member: type[Member], ticktime: float) -> tuple[Member, Member]:
     a, b = member("a", ticktime=ticktime), member("b", ticktime=ticktime)
@@ -20,7 +22,6 @@ def watching_pair(member: type[Member], ticktime: float) -> tuple[Member, Member
     return a, b
 
 
-@pytest.mark.slow
 def test_sigkill_is_detected_immediately(member: type[Member]) -> None:
     # With this tick time, only the closed connection can reveal the loss.
     a, b = watching_pair(member, ticktime=3600.0)
@@ -30,7 +31,6 @@ def test_sigkill_is_detected_immediately(member: type[Member]) -> None:
     a.error(f"lost {b.name}")
 
 
-@pytest.mark.slow
 def test_node_with_an_infinite_loop_detects_a_suspended_peer(member: type[Member]) -> None:
     """The heartbeat runs only because of the timer signal. A stall causes the same timeout."""
     a, b = member("a", ticktime=0.5), member("b")
@@ -41,7 +41,6 @@ def test_node_with_an_infinite_loop_detects_a_suspended_peer(member: type[Member
     a.error(f"lost {b.name}: heartbeat timeout: no data received for 0.5 s")
 
 
-@pytest.mark.slow
 def test_infinite_loop_in_an_actor_does_not_delay_heartbeats(member: type[Member]) -> None:
     # Heartbeats are at most 2.25 seconds apart, so the test tolerates a stall of 3 seconds.
     a, b = watching_pair(member, ticktime=6.0)
@@ -57,7 +56,6 @@ def test_infinite_loop_in_an_actor_does_not_delay_heartbeats(member: type[Member
     assert a.errors == []
 
 
-@pytest.mark.slow
 def test_restarted_node_is_a_new_incarnation(member: type[Member], port: int) -> None:
     a, b = member("a"), member("b", port=port)
     a.agent("m", "l")
@@ -89,7 +87,6 @@ def test_restarted_node_is_a_new_incarnation(member: type[Member], port: int) ->
     assert a.unseen() == []
 
 
-@pytest.mark.slow
 def test_every_node_receives_one_nodedown_for_a_killed_member(member: type[Member]) -> None:
     a, b, c = (member(part) for part in "abc")
     b.agent("x")
@@ -107,7 +104,6 @@ def test_every_node_receives_one_nodedown_for_a_killed_member(member: type[Membe
     assert not [line for node in (a, c) for line in node.unseen() if "nodedown" in line]
 
 
-@pytest.mark.slow
 def test_demonitor_stops_nodedown_messages(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     assert a.call("connect", b.name) == "0"

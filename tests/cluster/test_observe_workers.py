@@ -12,10 +12,11 @@ from tests.cluster.mesh_programs import Program, killing_programs
 from tests.cluster.observe_command import observe, observed
 from tests.cluster.store_cluster import wait_until
 
+pytestmark = pytest.mark.slow
+
 PROGRAM = Path(__file__).parent / "programs" / "busy_workers"
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="needs /proc")
 def test_workers_are_listed_with_their_calls_cpu_and_memory() -> None:
     with killing_programs():

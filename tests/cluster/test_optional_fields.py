@@ -10,11 +10,12 @@ import pytest
 
 from tests.cluster.mesh_programs import Program
 
+pytestmark = pytest.mark.slow
+
 NEW = (Path(__file__).parent / "programs" / "optional_fields.mpl").read_text()
 OLD = re.sub(r"(?s)struct Badge.*?end\n|(?m:^[^\n]*  # new\n)", "", NEW)
 
 
-@pytest.mark.slow
 def test_reply_with_added_optional_fields_works_in_both_directions(
     program: Callable[..., Program],
 ) -> None:

@@ -10,6 +10,8 @@ import pytest
 
 from tests.cluster.mesh_programs import Programs, programs_of
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def programs(tmp_path: Path) -> Iterator[Programs]:
@@ -17,7 +19,6 @@ def programs(tmp_path: Path) -> Iterator[Programs]:
         yield found
 
 
-@pytest.mark.slow
 def test_killed_node_triggers_monitors_breaks_links_and_loses_its_names(programs: Programs) -> None:
     """The global names disappear on every node, including one that is only a bystander."""
     worker = programs.start("worker")

@@ -10,6 +10,8 @@ import pytest
 from tests.cluster.mesh_programs import Program
 from tests.support.log_lines import without_times
 
+pytestmark = pytest.mark.slow
+
 SOURCE = """\
 fn share(n :: Int) -> Int = 100 / n
 service Till do
@@ -34,7 +36,6 @@ end
 """
 
 
-@pytest.mark.slow
 def test_failed_calls_name_the_original_crash(program: Callable[..., Program]) -> None:
     name = program("shop", SOURCE).first_line()
     client = program("client", SOURCE, OTHER=name, MESH_CRASH="stack")
@@ -71,7 +72,6 @@ end
 """
 
 
-@pytest.mark.slow
 def test_failed_entity_call_names_the_original_crash(
     program: Callable[..., Program], tmp_path: Path
 ) -> None:

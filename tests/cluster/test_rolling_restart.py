@@ -11,6 +11,8 @@ import pytest
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, describe_all, killing_programs
 from tests.support.free_ports import reserved_ports
 
+pytestmark = pytest.mark.slow
+
 PROGRAM = Path(__file__).parent / "programs" / "rolling.mpl"
 
 
@@ -28,7 +30,6 @@ def await_agreement(nodes: dict[str, Program]) -> str:
         assert time.monotonic() < deadline, describe_all()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("has_store", [False, True])
 def test_supervisors_singleton_and_presence_survive(has_store: bool, tmp_path: Path) -> None:
     with reserved_ports(5) as ports, killing_programs():
@@ -49,7 +50,6 @@ def test_supervisors_singleton_and_presence_survive(has_store: bool, tmp_path: P
         assert len(homes) > 1
 
 
-@pytest.mark.slow
 def test_no_call_that_has_begun_fails() -> None:
     program = PROGRAM.with_name("rolling_calls.mpl")
     with reserved_ports(3) as ports, killing_programs():

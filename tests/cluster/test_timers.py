@@ -11,6 +11,8 @@ import pytest
 from tests.cluster.mesh_programs import TIMEOUT, Program
 from tests.support import forking
 
+pytestmark = pytest.mark.slow
+
 RECEIVER = """
 actor once() do
   receive do
@@ -57,7 +59,6 @@ end
 """
 
 
-@pytest.mark.slow
 def test_periodic_timer_is_cancelled_when_its_remote_receiver_exits(
     program: Callable[..., Program], tmp_path: Path
 ) -> None:

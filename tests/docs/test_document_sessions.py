@@ -24,6 +24,8 @@ from tests.docs.shell import Shell, play
 from tests.support.free_ports import reserved_ports
 from tests.support.postgres.psql import psql
 
+pytestmark = pytest.mark.slow
+
 PORTS = ["8080", "4101", "4102", "4103", "9464"]
 ONE_CLUSTER = {ROOT / "README.md", ROOT / "docs/how-to/clients.md", ROOT / "docs/how-to/django.md"}
 ONE_CLUSTER |= {ROOT / "docs/guide/07-application.md"}
@@ -60,7 +62,6 @@ def case(document: Path) -> object:
     return pytest.param(document, id=document.name, marks=marks)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("document", [case(document) for document in SESSIONS])
 def test_shell_session_prints_the_documented_output(
     document: Path, tmp_path: Path, request: pytest.FixtureRequest

@@ -8,8 +8,9 @@ import pytest
 
 from tests.entities import rolling_update
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.slow
+
 @pytest.mark.parametrize("nodes", [0, 2])
 def test_rolling_update_drops_no_request(nodes: int, tmp_path: Path) -> None:
     url = f"sqlite:{tmp_path}/store.db"

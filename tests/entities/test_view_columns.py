@@ -10,13 +10,14 @@ import pytest
 from tests.store.stores import Store
 from tests.support.forking import meshc
 
+pytestmark = pytest.mark.slow
+
 _PROGRAM = Path(__file__).with_name("views.mpl")
 _COLUMNS = "key", '"group"', '"limit"', "ratio", "price", "placed"
 _COMPUTED = "price * 1", 'lower("group")'
 _SERVERS = [pytest.param(kind, marks=pytest.mark.external) for kind in ("postgres", "cockroach")]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["sqlite", *_SERVERS])
 def test_columns_are_exact_and_sort_and_compare_like_their_values(
     kind: str, request: pytest.FixtureRequest, tmp_path: Path

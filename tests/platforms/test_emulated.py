@@ -12,6 +12,8 @@ import pytest
 
 from tests.platforms.smoke import PROGRAMS, PYTEST, running_bank
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).parents[2]
 
 
@@ -25,20 +27,17 @@ def run_as(platform: str, *arguments: str | Path, status: int = 0, **variables: 
     return done.stdout
 
 
-@pytest.mark.slow
 def test_program_with_processes_runs_without_posix(tmp_path: Path) -> None:
     run = "-m", "meshc", "run", PROGRAMS / "interrupted.mpl"
     assert run_as("win32", *run, status=130, XDG_CACHE_HOME=str(tmp_path)) == "stopped\n"
 
 
-@pytest.mark.slow
 def test_smoke_tests_pass_without_posix(tmp_path: Path) -> None:
     cookie = secrets.token_hex()
     with running_bank(cookie, tmp_path / "store.db") as address:
         run_as("win32", *PYTEST, SMOKE_NODE=address, MESH_CLUSTER_COOKIE=cookie)
 
 
-@pytest.mark.slow
 def test_smoke_tests_pass_without_the_calls_of_linux(tmp_path: Path) -> None:
     # On macOS, the path of the temporary directory passes through a symbolic link.
     (tmp_path / "private").mkdir()

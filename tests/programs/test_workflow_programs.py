@@ -9,6 +9,8 @@ import pytest
 
 from tests.support import forking
 
+pytestmark = pytest.mark.slow
+
 TESTS = """\
 @step fn small() -> Int = 1
 @step fn ping(n :: Int) -> Int = if n == 0 do 0 else pong(n - 1) end
@@ -40,7 +42,6 @@ end
 """
 
 
-@pytest.mark.slow
 def test_optimizer_treats_a_step_as_unknown_code(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = ()")
     (tmp_path / "steps.test.mpl").write_text(TESTS)
@@ -72,7 +73,6 @@ end
 """
 
 
-@pytest.mark.slow
 def test_program_whose_main_returns_at_once_finishes_earlier_runs(tmp_path: Path) -> None:
     def run(*arguments: str) -> tuple[int, str]:
         environment = {**os.environ, "MESH_LEASE_MS": "500"}

@@ -28,8 +28,9 @@ from tests.properties.patterns import (
 )
 from tests.support.tiers import examples
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.slow
+
 @settings(max_examples=examples(60))
 @given(choices())
 def test_coverage_reports_the_arm_taken(chosen: Chosen) -> None:

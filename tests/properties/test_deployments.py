@@ -20,6 +20,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 
 def play(seed: int, runs: int) -> dict[str, str]:
     """Return the lines of the summary by their headings."""
@@ -36,12 +38,10 @@ def play(seed: int, runs: int) -> dict[str, str]:
     return dict(line.split(": ", 1) for line in result.stdout.splitlines()[:-1])
 
 
-@pytest.mark.slow
 def test_refused_edit_is_repaired_and_all_runs_finish() -> None:
     assert {"refusals", "repairs", "blocks", "handovers"} <= play(seed=34, runs=1).keys()
 
 
-@pytest.mark.slow
 def test_runs_follow_the_model_through_every_kind_of_repair() -> None:
     summary = play(seed=0, runs=40)
     for repair in "accept_arguments", "accept_duration", "patched", "deprecate_patch", "version":

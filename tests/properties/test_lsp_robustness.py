@@ -20,6 +20,8 @@ from meshc.tools.lsp.protocol import ResponseError
 from tests.properties.source_edits import ROOT, edited
 from tests.support.tiers import sampled
 
+pytestmark = pytest.mark.slow
+
 PROGRAMS = [
     *("samples/shapes.mpl", "samples/chat/hall.mpl", "tests/programs/actors/selective_receive.mpl"),
     *("tests/programs/traits/generic_types.mpl", "tests/soak/member.mpl"),
@@ -75,7 +77,6 @@ def run(program: str, seed: int, count: int, directory: Path) -> None:
     )
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("program", sampled(PROGRAMS, 5))
 def test_requests_at_random_positions_never_crash(program: str, tmp_path: Path) -> None:
     run(program, 1, 8, tmp_path)

@@ -20,9 +20,10 @@ import pytest
 
 from tests.properties.schema_changes.sequence import STEPS, play
 
+pytestmark = pytest.mark.slow
+
 
 # Few sequences have every kind of refusal, so these seeds are chosen.
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "seeds", [[0, 94], pytest.param([3, 12, 15, 16, 44, 67, 100], marks=pytest.mark.slow)]
 )

@@ -18,6 +18,8 @@ from meshrt.cluster.terms.stored import decode_term, encode_term
 from tests.unit.durable.entities.two_builds import Build
 from tests.unit.durable.entities.two_builds import build as build
 
+pytestmark = pytest.mark.slow
+
 KEY = "mark#abcdef"
 
 
@@ -127,7 +129,6 @@ def value_of(model: Outer, sample: Any) -> Any:
     return decode_term(msgpack.packb(term))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("seed", "disabled"),
     [

@@ -6,6 +6,8 @@ import pytest
 
 from tests.simulator.running import outcomes
 
+pytestmark = pytest.mark.slow
+
 # Another allocator changes the low bits of addresses, which decide the order of a set of objects.
 INTERPRETERS = [
     {"MESH_SIM_HASH_SEED": "1"},
@@ -13,7 +15,6 @@ INTERPRETERS = [
 ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("program", "seed", "landmarks"),
     [

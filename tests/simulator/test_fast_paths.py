@@ -6,8 +6,9 @@ import pytest
 
 from tests.simulator.running import outcomes
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.slow
+
 def test_only_the_seeds_with_fast_paths_find_bugs_in_them() -> None:
     results = outcomes("fast_paths/paths.test.mpl", "-j", "1")
     assert results["only the seeds with fast paths see their bugs"].failure == ""

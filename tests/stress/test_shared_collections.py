@@ -12,6 +12,8 @@ import pytest
 from tests.support.shared_collections import HISTORIES, computed_keys
 from tests.support.tiers import slow
 
+pytestmark = pytest.mark.slow
+
 THREADS = 8
 
 
@@ -28,7 +30,6 @@ def in_threads(work: Callable[[int], None]) -> None:
         list(pool.map(work, range(THREADS)))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("steps", [300, *slow(10_000)])
 @pytest.mark.parametrize("name", HISTORIES)
 def test_versions_are_immutable_in_every_thread(name: str, steps: int) -> None:

@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).parents[2]
 
 # These functions run before a node starts, or only in the compiler. The exception is `lazy_open`:
@@ -65,7 +67,6 @@ def lazy_imports(module: str) -> Iterator[tuple[str, str]]:
                     yield function.name, name if is_module else str(node.module)
 
 
-@pytest.mark.slow
 def test_node_preloads_every_module_that_it_imports_lazily() -> None:
     done = subprocess.run(
         [sys.executable, "-c", SCRIPT], cwd=ROOT, capture_output=True, text=True, check=True

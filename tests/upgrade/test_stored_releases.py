@@ -13,6 +13,8 @@ from tests.store.stores import Store
 from tests.support import forking
 from tests.upgrade.stores import STORES
 
+pytestmark = pytest.mark.slow
+
 FINISHED = """\
 state: true
 casts: [first, second], timers: [due]
@@ -26,7 +28,6 @@ view: [3]
 """
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["sqlite", pytest.param("postgres", marks=pytest.mark.external)])
 @pytest.mark.parametrize("release", ["0.5.0"])
 def test_work_in_flight_finishes_once(

@@ -8,10 +8,11 @@ import pytest
 
 from meshc.cli import main
 
+pytestmark = pytest.mark.slow
+
 PROGRAMS = Path(__file__).parent / "programs"
 
 
-@pytest.mark.slow
 def test_lookout_has_no_diagnostics_and_its_tests_pass(capfd: pytest.CaptureFixture[str]) -> None:
     assert main(["check", str(PROGRAMS / "lookout")]) == 0
     assert capfd.readouterr() == ("", "")

@@ -12,12 +12,13 @@ from tests.support.websocket_frames import client_frame
 from tests.web.http_client import port_of
 from tests.web.websocket_client import Peer
 
+pytestmark = pytest.mark.slow
+
 PROGRAM = Path(__file__).parent / "programs" / "rooms.mpl"
 NO_PINGS = {"meshrt.web.websocket.connection.PEER_TIMEOUT": 3600.0}
 """A client cannot answer a ping while the test reads from another client."""
 
 
-@pytest.mark.slow
 def test_a_broadcast_reaches_the_room_on_other_nodes() -> None:
     with killing_programs():
         programs = [Program(PROGRAM, name, constants=NO_PINGS) for name in ("a", "b")]

@@ -12,16 +12,16 @@ from tests.simulator.running import outcomes
 from tests.support.forking import meshc
 from tests.support.project_files import write_files
 
+pytestmark = pytest.mark.slow
+
 _PROGRAM = str(Path(__file__).with_name("schedules") / "cron.test.mpl")
 _IMPORTS = str(Path(__file__).with_name("imported_schedules") / "imports.test.mpl")
 
 
-@pytest.mark.slow
 def test_schedule_runs_in_a_test_and_in_a_simulated_cluster() -> None:
     assert [outcome.failure for outcome in outcomes(_PROGRAM, "-j", "1").values()] == ["", ""]
 
 
-@pytest.mark.slow
 def test_named_schedules_run_in_a_test_and_in_a_simulated_cluster() -> None:
     results = outcomes(str(Path(_PROGRAM).with_name("named.test.mpl")), "-j", "1")
     assert [outcome.failure for outcome in results.values()] == [""] * 5
@@ -42,7 +42,6 @@ end
 """
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("store", ["sqlite", pytest.param("postgres", marks=pytest.mark.external)])
 def test_operator_lists_checks_and_removes_named_schedules(
     store: str, tmp_path: Path, request: pytest.FixtureRequest
@@ -77,19 +76,16 @@ def test_operator_lists_checks_and_removes_named_schedules(
     assert names() == ['sync/bob("bob")']
 
 
-@pytest.mark.slow
 def test_only_imported_schedules_run_in_a_test() -> None:
     results = outcomes(_IMPORTS, "-j", "1", "-k", "a test runs")
     assert [outcome.failure for outcome in results.values()] == [""]
 
 
-@pytest.mark.slow
 def test_simulated_machine_runs_every_schedule() -> None:
     results = outcomes(_IMPORTS, "-j", "1", "-k", "a simulat")
     assert [outcome.failure for outcome in results.values()] == ["", ""]
 
 
-@pytest.mark.slow
 def test_program_that_is_no_node_exits_with_one_warning(tmp_path: Path) -> None:
     source = '@workflow(cron: "0 14 * * *") fn report(_due :: DateTime) = ()\nfn main() = ()\n'
     write_files(tmp_path, {"main.mpl": source})

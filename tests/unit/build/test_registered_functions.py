@@ -8,6 +8,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 MAIN = """import Jobs
 
 fn main() do
@@ -32,7 +34,6 @@ print(*sorted(f"{name}/{arity}" for name, arity in FUNCTIONS))
 """
 
 
-@pytest.mark.slow
 def test_functions_of_an_imported_but_unused_module_are_registered(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text(MAIN)
     (tmp_path / "jobs.mpl").write_text(JOBS)

@@ -12,6 +12,8 @@ from tests.fuzz.generators.random_recursion import random_recursion
 from tests.support.tiers import sampled_seeds
 from tests.unit.lower.checked_modules import Violation, load_checked, raise_violations
 
+pytestmark = pytest.mark.slow
+
 MAX_CHECKS = 3_000
 
 
@@ -32,7 +34,6 @@ class LimitedAssertions(assertions.Assertions):
         return super().check(value, number)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("first", sampled_seeds(range(0, 200, 20), 5))
 def test_values_are_within_the_intervals(first: int, monkeypatch: pytest.MonkeyPatch) -> None:
     raise_violations(monkeypatch)

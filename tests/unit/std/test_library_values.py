@@ -22,6 +22,8 @@ from tests.unit.std.library_examples import (
     statements,
 )
 
+pytestmark = pytest.mark.slow
+
 meshrt.std.load()
 
 # The result type depends on the index, which must therefore be a literal.
@@ -57,7 +59,6 @@ def variants(entry: LibraryFunction, number: int) -> Iterator[tuple[str, str]]:
     yield f"fn {name_of}(f) = f\n", called.sub(f"{name_of}({name})(", statements(entry))
 
 
-@pytest.mark.slow
 def test_indirect_calls_match_direct_calls(tmp_path: Path) -> None:
     parts = [DEFINITIONS]
     calls: list[str] = []

@@ -10,6 +10,8 @@ import pytest
 
 from tests.support import forking
 
+pytestmark = pytest.mark.slow
+
 VECTORS = r"""
 String.length("añb👍")                                  | 4
 String.slice("Übermut", 1, 5)                           | berm
@@ -132,7 +134,6 @@ REGEXES = r"""
 """
 
 
-@pytest.mark.slow
 def test_expressions_print_the_expected_output(tmp_path: Path) -> None:
     rows = [row.rsplit(" | ", 1) for row in VECTORS.strip().replace("\\\n", "").splitlines()]
     body = "".join(f'  println("${{{expression.strip()}}}")\n' for expression, _ in rows)

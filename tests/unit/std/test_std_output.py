@@ -12,6 +12,8 @@ import pytest
 
 from tests.support import forking
 
+pytestmark = pytest.mark.slow
+
 WITHOUT_PROCESSES = """
 fn main() do
   for n in 0..1000000 do
@@ -66,7 +68,6 @@ def environment(directory: Path) -> dict[str, str]:
     return {**os.environ, "XDG_CACHE_HOME": str(directory / "cache")}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "text", [WITHOUT_PROCESSES, WITH_PROCESSES], ids=["without processes", "with processes"]
 )
@@ -86,7 +87,6 @@ def test_program_exits_quietly_when_the_reader_closes_the_pipe(text: str, tmp_pa
         assert process.stderr.read() == ""
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(
     not hasattr(os, "RWF_NOWAIT"), reason="socket writes are chunked without RWF_NOWAIT"
 )

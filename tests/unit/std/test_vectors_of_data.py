@@ -13,6 +13,8 @@ import pytest
 
 from tests.support import forking
 
+pytestmark = pytest.mark.slow
+
 VECTORS = r"""
 Csv.parse("a,\"b,\"\"c\"\"\"\n1,\n")                      | Ok([[a, b,"c"], [1, ]])
 Path.join("data/", "/a.csv")                            | data/a.csv
@@ -28,7 +30,6 @@ String?          | Json.find("{\"a/b\":\"x\"}", "/a~1b")            | Some(x)
 """
 
 
-@pytest.mark.slow
 def test_expressions_print_the_expected_output(tmp_path: Path) -> None:
     rows = [row.rsplit(" | ", 1) for row in VECTORS.strip().splitlines()]
     lines = [f'println("${{{expression.strip()}}}")' for expression, _ in rows]

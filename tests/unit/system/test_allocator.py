@@ -8,6 +8,8 @@ import sys
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 PROGRAM = """
 import resource
 from meshrt.system.allocator import reuse_large_buffers
@@ -24,7 +26,6 @@ print(page_faults())
 """
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(platform.libc_ver()[0] != "glibc", reason="the thresholds are those of glibc")
 def test_reused_buffers_cause_fewer_page_faults() -> None:
     output = subprocess.check_output([sys.executable, "-c", PROGRAM], timeout=300)

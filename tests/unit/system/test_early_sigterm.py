@@ -11,6 +11,8 @@ from meshrt.process.scheduling import preemption
 from tests.cluster.mesh_programs import Program, killing_programs
 from tests.support.project_files import write_files
 
+pytestmark = pytest.mark.slow
+
 LOADING = '@python("slow.load", :here) fn load() -> String\nlet model = load()\n{}\n'
 
 SLOW_LOAD = {
@@ -27,7 +29,6 @@ def load():
 }
 
 
-@pytest.mark.slow
 def test_sigterm_stops_meshc_run_during_a_top_level_let(tmp_path: Path) -> None:
     write_files(tmp_path, {"main.mpl": LOADING.format("fn main() = println(model)"), **SLOW_LOAD})
     with killing_programs():
@@ -36,7 +37,6 @@ def test_sigterm_stops_meshc_run_during_a_top_level_let(tmp_path: Path) -> None:
         assert program.end(signal.SIGTERM)[0] in (-signal.SIGTERM, 128 + signal.SIGTERM)
 
 
-@pytest.mark.slow
 def test_sigterm_aborts_a_here_call_that_blocks_the_scheduler(tmp_path: Path) -> None:
     main = LOADING.format("fn main() = HTTP.serve(HTTP.router(), 0)")
     write_files(tmp_path, {"main.mpl": main, **SLOW_LOAD})

@@ -9,6 +9,8 @@ from tests.support import forking
 from tests.support.project_files import write_files
 from tests.support.tiers import slow
 
+pytestmark = pytest.mark.slow
+
 BUMP = "pub fn bump(xs :: List<Int>, i :: Int) -> List<Int> = xs.set(i, xs.get(i) + 1)\n"
 
 MAIN = """import Cells
@@ -103,7 +105,6 @@ start("mesh.main", uses_processes=True)
 """
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("optimizer", ["on", *slow("off")])
 def test_list_set_is_not_quadratic_in_any_context(tmp_path: Path, optimizer: str) -> None:
     write_files(tmp_path, {"main.mpl": MAIN, "cells.mpl": BUMP, "probe.py": PROBE})

@@ -21,6 +21,8 @@ from tests.unit.durable.entities.entity_box import (
 )
 from tests.unit.durable.entities.entity_cluster import LOCKED, Cluster, behaviour, cast
 
+pytestmark = pytest.mark.slow
+
 KEYS = "abcdef"
 
 
@@ -100,7 +102,6 @@ class Run:
         self.cluster.settle()
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("few_shards")
 @pytest.mark.parametrize("seed", sampled_seeds(range(36), 36))
 def test_effects_happen_once_and_in_order_under_combined_faults(seed: int) -> None:

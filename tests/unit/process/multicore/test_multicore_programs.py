@@ -45,7 +45,8 @@ fn workers() -> List<String> do
 end
 """
 
-pytestmark = pytest.mark.skipif(not Path("/proc/self/stat").exists(), reason="programs read /proc")
+NEEDS_PROC = pytest.mark.skipif(not Path("/proc/self/stat").exists(), reason="programs read /proc")
+pytestmark = [pytest.mark.slow, NEEDS_PROC]
 
 Start = Callable[..., subprocess.Popen[str]]
 
@@ -89,7 +90,6 @@ def printed(process: subprocess.Popen[str]) -> list[str]:
     return output.splitlines()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "program",
     [PROGRAMS / "modules", *slow(*sorted(PROGRAMS.glob("*.mpl")))],
@@ -110,7 +110,6 @@ def test_output_is_independent_of_core_count(program: Path) -> None:
     assert seen[0] == seen[1] == seen[2]
 
 
-@pytest.mark.slow
 def test_jobs_run_in_worker_processes(start: Start) -> None:
     source = """
 fn main() do
@@ -123,13 +122,11 @@ end
     assert printed(start(source)) == ["false", "2"]
 
 
-@pytest.mark.slow
 def test_single_core_starts_no_workers(start: Start) -> None:
     source = 'fn main() do println("${places(40) == [place()]}") end'
     assert printed(start(source, cores=1)) == ["true"]
 
 
-@pytest.mark.slow
 def test_jobs_with_side_effects_run_locally(start: Start) -> None:
     source = """
 fn main() do
@@ -146,7 +143,6 @@ end
     assert printed(start(source)) == ["true"]
 
 
-@pytest.mark.slow
 def test_built_executable_uses_workers(start: Start, tmp_path: Path) -> None:
     source = 'fn main() do println("${workers().length()}") end'
     start(source).communicate()
@@ -159,7 +155,6 @@ def test_built_executable_uses_workers(start: Start, tmp_path: Path) -> None:
     assert printed(start(source, command=(str(tmp_path / "program"),))) == ["2"]
 
 
-@pytest.mark.slow
 def test_idle_workers_exit(start: Start) -> None:
     source = """
 fn wait_for_end(pid :: String) do
@@ -180,7 +175,6 @@ end
     assert printed(start(source, constants=constants)) == ["[]"]
 
 
-@pytest.mark.slow
 def test_jobs_run_locally_if_workers_cannot_start(start: Start) -> None:
     source = """
 fn main() do
@@ -193,7 +187,6 @@ end
     assert printed(start(source, constants=constants)) == ["true", "Ok(6964)"]
 
 
-@pytest.mark.slow
 def test_jobs_of_killed_workers_are_retried(start: Start) -> None:
     source = """
 fn main() do
@@ -208,7 +201,6 @@ end
     assert printed(start(source)) == ["[0, 1, 2, 3, 4, 5, 6, 7]", "[]"]
 
 
-@pytest.mark.slow
 def test_killing_a_job_stops_its_worker(start: Start) -> None:
     source = """
 fn main() do
@@ -227,7 +219,6 @@ end
     ]
 
 
-@pytest.mark.slow
 def test_jobs_exit_with_their_owner(start: Start) -> None:
     source = """
 actor owner(boss) do
@@ -245,7 +236,6 @@ end
     assert printed(start(source)) == ["2"]
 
 
-@pytest.mark.slow
 def test_pool_survives_random_kills_of_jobs_and_workers(start: Start) -> None:
     source = """
 actor owner(endless) do
@@ -286,7 +276,6 @@ end
     assert printed(start(source)) == ["2"]
 
 
-@pytest.mark.slow
 def test_infinite_jobs_do_not_starve_short_jobs(start: Start) -> None:
     source = """
 fn main() do
@@ -300,7 +289,6 @@ end
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM, signal.SIGKILL])
-@pytest.mark.slow
 def test_workers_exit_when_the_program_is_killed(start: Start, number: signal.Signals) -> None:
     source = """
 fn main() do
