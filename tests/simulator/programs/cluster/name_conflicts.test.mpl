@@ -102,8 +102,10 @@ test("the loser of a name gets an exit signal") do
     watch("helper", spawn(helper, room))
   end
   Sim.run(fn ->
-    let expected = ["terminated", "room: global_conflict", "helper: global_conflict"]
-    assert_eq(conflict(register, register), expected)
+    let seen = conflict(register, register)
+    assert_eq(List.take(seen, 1), ["terminated"])
+    # The two observers can run in either order.
+    assert_eq(List.sort(List.drop(seen, 1)), ["helper: global_conflict", "room: global_conflict"])
   end)
 end
 
