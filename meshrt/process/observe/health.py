@@ -7,6 +7,7 @@ the request rate does not determine the load on a database.
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
+from dataclasses import dataclass
 from functools import partial
 from math import inf
 from time import monotonic
@@ -16,7 +17,7 @@ import trio
 
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED
-from meshrt.process.core.run_state import per_run
+from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import call
@@ -30,6 +31,26 @@ STATUSES: Final = ("starting", "ready", "failing", "stopping")
 
 BUILT_IN: Final[dict[str, Callable[[], bool]]] = {}
 """The checks of higher layers, by name. They run outside of a process, so they must not wait."""
+
+SHARDED_SERVICES: Final = "sharded_services"
+"""The name of the check that fails while `JOIN_STATUS` returns a `NotReady`."""
+
+
+@dataclass(frozen=True, slots=True)
+class NotReady:
+    """The reason why a new node has not taken its share of the keys of sharded services.
+
+    Attributes:
+        reason: A clause for operators, such as "it is not connected to b@10.0.0.2:4370".
+        is_final: Whether the node will never become ready, so that a deployment should stop.
+    """
+
+    reason: str
+    is_final: bool = False
+
+
+JOIN_STATUS: Final[RunLocal[Callable[[], NotReady | None]]] = RunLocal()
+"""The check of a node with sharded services. It returns None once the node has joined."""
 
 
 class Check:
@@ -80,10 +101,17 @@ CHECKS: Final[dict[str, Check]] = per_run({})
 
 
 class Readiness:
-    """One evaluation of the program's readiness. Creating it starts the checks."""
+    """One evaluation of the program's readiness. Creating it starts the checks.
 
-    def __init__(self) -> None:
+    Attributes:
+        not_ready: The result of `JOIN_STATUS`. It is ignored without `includes_join`, because a
+            node takes keys only when the other checks pass.
+    """
+
+    def __init__(self, *, includes_join: bool = True) -> None:
         self._phase = phase()
+        join_status = JOIN_STATUS.value if includes_join else None
+        self.not_ready = None if join_status is None else join_status()
         self.checks = {} if self._phase else dict(CHECKS)
         for check in self.checks.values():
             check.refresh()
@@ -102,6 +130,8 @@ class Readiness:
             return self._phase, {}
         results = {name: passes() for name, passes in BUILT_IN.items()}
         results |= {name: check.passed for name, check in self.checks.items()}
+        if self.not_ready is not None:
+            results[SHARDED_SERVICES] = False
         # A shutdown may have begun while the checks ran.
         return phase() or ("ready" if all(results.values()) else "failing"), results
 
