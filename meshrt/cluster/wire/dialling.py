@@ -62,6 +62,8 @@ _BACKLOG: Final = 1024
 # backlog of a busy node. With many, a connection could be evicted before its task has run.
 _ACCEPT_BATCH: Final = 8
 _TLS_HANDSHAKE_RECORD: Final = b"\x16"  # RFC 8446, section 5.1
+
+_MATCH_VERSIONS = "Install the same version of Mesh on all nodes and clients"
 _PORT_ATTEMPTS: Final = 20
 _PAUSE_AFTER_FAILED_PROOF: Final = 0.2
 _PAUSE_WITHOUT_DESCRIPTORS: Final = 0.1
@@ -212,7 +214,7 @@ async def _initiate(
                     if isinstance(event, Refused):
                         text = f"refused: {event.text}"
                         if event.reason == Rejection.BAD_VERSION:
-                            text += ". Install the same version of Mesh on all nodes and clients"
+                            text += f". {_MATCH_VERSIONS}"
                         raise DialFailed(f"{name} {text}", reason=text, rejection=event.reason)
         except (StreamBroken, HandshakeFailed) as failure:
             raise DialFailed(
@@ -412,7 +414,9 @@ class Listener:
             except (StreamBroken, OSError):
                 # Do not log port scanners, health checks and clients of other protocols.
                 return None
-            if event is None:
+            if isinstance(event, Refused) and event.reason == Rejection.BAD_VERSION:
+                report(f"connection from {address} refused: {event.text}. {_MATCH_VERSIONS}")
+            if not isinstance(event, Established):
                 return None
             on_failure.pop_all()
             return _connection(wire, stream, event)
@@ -435,7 +439,7 @@ async def _accept(
     identity: Identity,
     certificate_hash: bytes,
     scope: trio.CancelScope,
-) -> Established | None:
+) -> Established | Refused | None:
     machine = Acceptor(identity, certificate_hash, confirm=listen_config.confirm)
     # A peer closes the connection if it has only probed this node, or has another connection.
     while data := await stream.receive():
@@ -452,7 +456,7 @@ async def _accept(
             if isinstance(event, Established):
                 return event
             stream.end_sending()
-            return None
+            return event
         await stream.send(machine.data_to_send())
     return None
 
