@@ -16,6 +16,7 @@ from meshrt.cluster.wire.framing import ONE
 from meshrt.cluster.wire.messages import (
     Call,
     CallReply,
+    CallStatus,
     Entry,
     Exit,
     Link,
@@ -58,7 +59,7 @@ def test_only_public_functions_can_be_spawned(fortress: Program) -> None:
         assert not (await hostile.receive(SpawnReply)).ok
         hostile.send(Spawn(3, own, False, "twice", 1, "(String)", ("x",)))
         assert not (await hostile.receive(SpawnReply)).ok
-        assert await hostile.call("twice", "(Int)", "Int", 4) == CallReply(5, True, 8, "")
+        assert await hostile.call("twice", "(Int)", "Int", 4) == CallReply(5, CallStatus.OK, 8, "")
 
     against(fortress, test)
 
@@ -72,7 +73,7 @@ def test_ill_typed_value_crashes_only_the_receiving_process(fortress: Program) -
         assert "a value of the wrong type" in down.reason.text
         reply = await hostile.call("owner", "(Main.Account)", "String", 5)
         assert reply.text.startswith("panic: a value of the wrong type")
-        assert await hostile.call("twice", "(Int)", "Int", 4) == CallReply(5, True, 8, "")
+        assert await hostile.call("twice", "(Int)", "Int", 4) == CallReply(5, CallStatus.OK, 8, "")
 
     against(fortress, test)
     fortress.error("Mesh panic at .*: a value of the wrong type")
@@ -98,7 +99,7 @@ def test_messages_with_forged_senders_are_ignored(fortress: Program) -> None:
         hostile.send(RegisterCommit(2, _entry("stolen", OWN, guard)))
         hostile.send(RegisterCommit(3, _entry("stolen", OWN, forged)))
         hostile.send(Send(guard.number, guard.creation, ("say", "still here")))
-        assert await hostile.call("twice", "(Int)", "Int", 4) == CallReply(5, True, 8, "")
+        assert await hostile.call("twice", "(Int)", "Int", 4) == CallReply(5, CallStatus.OK, 8, "")
 
     against(fortress, test)
     assert fortress.first_line() == "guard: still here"
@@ -136,7 +137,7 @@ def test_tool_is_disconnected_for_a_concurrent_request_or_a_function_call(
         assert tool.received == []
 
     async def still_responds(hostile: Hostile) -> None:
-        assert await hostile.call("twice", "(Int)", "Int", 4) == CallReply(5, True, 8, "")
+        assert await hostile.call("twice", "(Int)", "Int", 4) == CallReply(5, CallStatus.OK, 8, "")
 
     for _ in range(3):
         against(fortress, requests_twice, flags=TOOL)

@@ -23,6 +23,7 @@ from meshrt.cluster.wire.messages import (
     MAX_MESSAGE,
     PROTOCOL_VERSION,
     CallReply,
+    CallStatus,
     Entry,
     Ping,
     Pong,
@@ -77,7 +78,9 @@ def test_burst_of_replies_is_written_before_the_writer_runs() -> None:
             connection.send(Ping(0))
             await b.owner.until(lambda: bool(b.owner.messages))
             await trio.testing.wait_all_tasks_blocked()
-            replies = [CallReply(n, True, "x" * 100, "") for n in range(3 * PIPELINE_DEPTH)]
+            replies = [
+                CallReply(n, CallStatus.OK, "x" * 100, "") for n in range(3 * PIPELINE_DEPTH)
+            ]
             before = connection.sent_bytes
             for reply in replies:
                 connection.send(reply, 1)
@@ -96,7 +99,7 @@ def test_responses_to_a_received_burst_are_written_after_it_is_handled(size: int
             connection.send(Ping(0))
             await b.owner.until(lambda: bool(b.owner.messages))
             await trio.testing.wait_all_tasks_blocked()
-            replies = [CallReply(n, True, "x" * size, "") for n in range(RECEIVED_BURST)]
+            replies = [CallReply(n, CallStatus.OK, "x" * size, "") for n in range(RECEIVED_BURST)]
             written_early = []
 
             def respond(server: TlsConnection, _messages: object) -> None:
@@ -638,6 +641,20 @@ def test_garbage_inside_tls_is_dropped(garbage: bytes) -> None:
             await assert_still_accepts(b, a, nursery)
             assert not any("Traceback" in line for line in b.lines)
             assert len(b.lines) <= 1
+
+    run(test)
+
+
+def test_node_reports_that_it_refuses_the_previous_protocol_version() -> None:
+    text = "the versions of Mesh differ: protocol version 4, expected 5"
+
+    async def test() -> None:
+        async with nodes(*TWO) as ((_, b), _):
+            stream = trio.SSLStream(await raw_tcp(b), client_context(), server_hostname="x")
+            await stream.send_all(b"\x00\x00\x00\x0f\x01MESHDIST\x00\x04\x00\x00\x00\x00")
+            assert (await read_to_end(stream))[4:] == b"\x04\x01" + text.encode()
+            (line,) = b.lines
+            assert f"from 127.0.0.1 refused: {text}. Install the same version of Mesh" in line
 
     run(test)
 

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from meshrt.cluster.state.session import Session
 from meshrt.cluster.wire.connection import Connection
-from meshrt.cluster.wire.messages import Call, CallReply, WireReason
+from meshrt.cluster.wire.messages import Call, CallReply, CallStatus, WireReason
 from tests.cluster_model.simulated_process import Violation
 
 if TYPE_CHECKING:
@@ -66,7 +66,7 @@ class SimulatedCalls:
 
         def begin(key: int) -> None:
             if session is None and not (node.cluster.is_started and at == node.name):
-                node.resolve(key, CallReply(0, False, None, "noconnection"))
+                node.resolve(key, CallReply(0, CallStatus.NO_CONNECTION, None, "noconnection"))
                 return
             message = Call(key, number, "f", 3, "()", "()", (call, behaviour, delay))
             node.send_call(session, message, began + timeout)
@@ -122,7 +122,7 @@ class SimulatedCalls:
             self._answer(number, running, False, None, f"exit: {reason.text}")
 
     def _answer(self, number: int, running: RunningCall, ok: bool, value: Any, text: str) -> None:
-        reply = CallReply(running.request, ok, value, text)
+        reply = CallReply(running.request, CallStatus.OK if ok else CallStatus.FAILED, value, text)
         if running.connection is not None:
             running.connection.send(reply, number)
         elif self._node.cluster.calls.finish(None, reply.request):

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from meshrt.cluster.state.session import Session
 from meshrt.cluster.terms.primitives import PidTriple
-from meshrt.cluster.wire.messages import CallReply, Request
+from meshrt.cluster.wire.messages import CallReply, CallStatus, Request
 from tests.cluster_model.simulated_process import Violation
 
 if TYPE_CHECKING:
@@ -35,7 +35,7 @@ class SimulatedServices:
 
         def begin(key: int) -> None:
             if session is None:
-                node.resolve(key, CallReply(0, False, None, "noconnection"))
+                node.resolve(key, CallReply(0, CallStatus.NO_CONNECTION, None, "noconnection"))
                 return
             handler = ("Main.Store", "size", "() -> Int")
             request = Request(key, number, pid.number, pid.creation, *handler, ())
@@ -67,8 +67,8 @@ class SimulatedServices:
         node, peer = self._node, connection.peer
         caller = PidTriple(peer.name, peer.creation, request.requester)
         if request.creation != node.creation or request.number not in node.processes:
-            reply = CallReply(request.request, False, None, "noproc")
+            reply = CallReply(request.request, CallStatus.FAILED, None, "noproc")
         else:
             heard = node.heard(caller, request.number, connection)
-            reply = CallReply(request.request, True, heard, "")
+            reply = CallReply(request.request, CallStatus.OK, heard, "")
         connection.send(reply, request.number)

@@ -221,8 +221,8 @@ def test_releases_refuse_each_others_nodes_and_clients(old_depot: Path, tmp_path
     old = Depot(old_depot, "old", Store(tmp_path / "old.db"))
     new = Depot(DEPOT, "new", Store(tmp_path / "new.db"))
     old_address, new_address = (node.match(r"node \w+@(.+)")[1] for node in (old, new))
-    by_new_node = "refused: the versions of Mesh differ: protocol version 3, expected 4"
-    by_old_node = "refused: unsupported protocol version 4, expected 3. Install the same version"
+    by_new_node = "refused: the versions of Mesh differ: protocol version 3, expected 5"
+    by_old_node = "refused: unsupported protocol version 5, expected 3. Install the same version"
 
     assert old.ask(f"connect new@{new_address}") != "0"
     old.error(by_new_node)

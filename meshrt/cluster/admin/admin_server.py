@@ -14,6 +14,7 @@ import trio
 from meshrt.cluster.wire.messages import (
     Call,
     CallReply,
+    CallStatus,
     Message,
     NameStatus,
     SessionStatus,
@@ -167,12 +168,14 @@ class AdminServer:
 async def _handle_query(host: Host, connection: Connection, call: Call) -> None:
     try:
         reply_value = await _handle_call(host, connection, call)
-        connection.send(CallReply(call.request, True, reply_value, ""))
+        connection.send(CallReply(call.request, CallStatus.OK, reply_value, ""))
     except ValueError as error:
-        connection.send(CallReply(call.request, False, None, str(error)))
+        connection.send(CallReply(call.request, CallStatus.FAILED, None, str(error)))
     except Exception as error:
         # An exception in this task would stop the node, which no query may do.
-        connection.send(CallReply(call.request, False, None, f"internal error: {error!r}"))
+        connection.send(
+            CallReply(call.request, CallStatus.FAILED, None, f"internal error: {error!r}")
+        )
     connection.close("answered")
 
 

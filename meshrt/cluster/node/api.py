@@ -26,13 +26,13 @@ from meshrt.cluster.node.joining import wait_for_peers
 from meshrt.cluster.remote import service_requests
 from meshrt.cluster.remote.instrument import INSTRUMENTS
 from meshrt.cluster.remote.remote_pid import RemotePid, pid_to_triple, reason_from_wire
-from meshrt.cluster.state.calls import STOPPING, TIMEOUT
+from meshrt.cluster.state.calls import DISCONNECTED, TIMED_OUT, refused_while_stopping
 from meshrt.cluster.state.effects import NOCONNECTION
 from meshrt.cluster.state.name_table import is_global_name
 from meshrt.cluster.state.session import CONNECTED, REFUSED
 from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire import names
-from meshrt.cluster.wire.messages import CallReply
+from meshrt.cluster.wire.messages import CallReply, CallStatus
 from meshrt.process.behaviours import subscriptions
 from meshrt.process.behaviours.supervisor import supervisor_state
 from meshrt.process.core import spawning
@@ -46,7 +46,7 @@ from meshrt.process.core.suspending import Suspending
 from meshrt.process.core.system_messages import NO_REPLACEMENT
 from meshrt.system.crash.report import report_failed_call
 from meshrt.system.settings import REVOKED_TOKENS_FILE
-from meshrt.values import Err, Ok, Panic
+from meshrt.values import Err, Ok, Panic, Variant
 from meshrt.values.structs.bootstrap_status import BootstrapStatus
 
 IntLater = Generator[Any, Any, int]
@@ -253,7 +253,7 @@ def spawn(
         return pid
     if supervisor is not None:
         is_connected = session is not None and session is node.cluster.sessions.find(where)
-        cause = TIMEOUT if is_connected and outcome == NOCONNECTION else outcome.text[:1000]
+        cause = TIMED_OUT.text if is_connected and outcome == NOCONNECTION else outcome.text[:1000]
         supervisor.spawn_failure = f"spawn on {where} failed: {cause}"
     if linked:
         me.add_link(NULL_PID)
@@ -268,12 +268,11 @@ def call(
     timeout: float | None,
     function: Callable[..., Any],
     args: tuple[Any, ...],
-) -> Generator[Any, Any, Any]:
-    """Call a function value on the node `where`.
+) -> Generator[Any, Any, CallReply]:
+    """Call a function value on the node `where`, and return the reply.
 
-    Returns `Ok(value)`, or `Err` with one of the reasons listed in `state.calls`. `timeout` is in
-    seconds, and None selects the node's default. If `where` is None, the function runs in this
-    program, which need not be a node.
+    `timeout` is in seconds, and None selects the node's default. If `where` is None, the function
+    runs in this program, which need not be a node.
     """
     node = hosting_node("use `Node.call`")
     cluster = node.cluster
@@ -285,21 +284,26 @@ def call(
         if not (yield from _reach(me, node, where, seconds / 2)):
             is_connected = cluster.sessions.find(where) is not None
             if not is_connected and not (yield from _reach(me, node, where, seconds / 2)):
-                return Err(TIMEOUT)
+                return TIMED_OUT
         session = cluster.sessions.find(where)
         if session is None:
-            return Err(NOCONNECTION.text)
+            return DISCONNECTED
         seconds = max(0.0, end - _now())
     identity, args = _request(function, args)
     reply: CallReply = yield from node.call_function(me, session, identity, args, seconds)
-    if reply.ok:
-        return Ok(reply.value)
-    if session is not None and isinstance(reply.value, str):
+    if reply.status is CallStatus.OK or session is None:
+        return reply
+    if isinstance(reply.value, str):
         report_failed_call(identity[0].removeprefix("Main."), reply.value[:1000])
-    if session is not None and session.has_stopped and reply.text == NOCONNECTION.text:
+    if session.has_stopped and reply.status is CallStatus.NO_CONNECTION:
         # Before its `Goodbye`, a node replies to each function that it has begun.
-        return Err(STOPPING)
-    return Err(reply.text)
+        return refused_while_stopping(0)
+    return reply
+
+
+def result_of(reply: CallReply) -> Variant:
+    """Return `Ok(value)`, or `Err` with one of the reasons listed in `state.calls`."""
+    return Ok(reply.value) if reply.status is CallStatus.OK else Err(reply.text)
 
 
 def _request(

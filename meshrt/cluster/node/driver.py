@@ -63,7 +63,7 @@ from meshrt.cluster.terms.primitives import PidTriple, describe_unknown
 from meshrt.cluster.wire import names
 from meshrt.cluster.wire.connection import TRACING
 from meshrt.cluster.wire.cookies import CookieFiles
-from meshrt.cluster.wire.messages import Call, CallReply, Message, Request, Spawn
+from meshrt.cluster.wire.messages import Call, CallReply, CallStatus, Message, Request, Spawn
 from meshrt.cluster.wire.peer_log import PREFIX, Reporter
 from meshrt.process.behaviours.ask import ASK
 from meshrt.process.behaviours.group_relay import report_gap
@@ -564,14 +564,17 @@ class Node:
             self.cluster.process_started(connection, message, None, text)
             self.flush()
         elif isinstance(message, Call):
-            reject_call(self, connection, message, f"{unknown} in an argument")
+            reject_call(
+                self, connection, message, CallStatus.BAD_ARGUMENT, f"{unknown} in an argument"
+            )
         elif isinstance(message, Request):
             if message.request:
                 text = f"refused: {unknown} in an argument"
-                self.handle_call(connection, CallReply(message.request, False, None, text), 0)
+                reply = CallReply(message.request, CallStatus.BAD_ARGUMENT, None, text)
+                self.handle_call(connection, reply, 0)
         elif isinstance(message, CallReply) and (session := self.cluster.sessions.of(connection)):
             text = f"refused: {unknown} in the result"
-            self._on_reply(session, CallReply(message.request, False, None, text))
+            self._on_reply(session, CallReply(message.request, CallStatus.FAILED, None, text))
 
     def connection_lost(self, connection: Connection, reason: str) -> None:
         """Handle a closed connection. Its task calls this after delivering all messages."""

@@ -20,9 +20,7 @@ import trio
 
 from meshrt.cluster.node import api
 from meshrt.cluster.remote.sending import unsendable_message
-from meshrt.cluster.state.calls import INTERRUPTED, STOPPING, has_not_begun
-from meshrt.cluster.state.effects import NOCONNECTION
-from meshrt.cluster.wire.messages import Send
+from meshrt.cluster.wire.messages import CallReply, CallStatus, Send
 from meshrt.process.behaviours import job
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending
@@ -156,18 +154,18 @@ class ParallelMap:
             if key.is_last_run:
                 self._in_last_run.add(session)
             try:
-                result = yield from api.call(me, where, inf, self._function, (self._items[at],))
+                reply = yield from api.call(me, where, inf, self._function, (self._items[at],))
             except Panic as failure:
-                result = Err(f"panic: {failure.message}")
+                reply = CallReply(0, CallStatus.FAILED, None, f"panic: {failure.message}")
                 yield me.yield_turn()
             if key.is_last_run:
                 self._in_last_run.remove(session)
-            if result.__class__ is Err and self._runs_again(at, session, result._0):
-                refused_by = key.refused_by | ({session} if has_not_begun(result._0) else set())
+            if self._runs_again(at, session, reply):
+                refused_by = key.refused_by | ({session} if reply.status.is_refusal else set())
                 is_last_run = self._losses[at] == _MAX_RUNS - 1
                 self._queues[_Restriction(refused_by, is_last_run)].appendleft(at)
             else:
-                self._finish(at, result)
+                self._finish(at, api.result_of(reply))
 
     def _finish(self, at: int, result: object) -> None:
         self._results[at] = result
@@ -175,19 +173,18 @@ class ParallelMap:
         self._failed += result.__class__ is Err
         self._active_at = self._node.now
 
-    def _runs_again(self, at: int, session: Session | None, error: str) -> bool:
-        """Record the error of the item `at`, and return whether the item goes back to the queue."""
-        if has_not_begun(error):
-            if error not in (self._refusal, STOPPING):
+    def _runs_again(self, at: int, session: Session | None, reply: CallReply) -> bool:
+        """Record a refusal or a loss of the item `at`. Return whether it goes back to the queue."""
+        if reply.status.is_refusal:
+            if reply.status is not CallStatus.STOPPING and reply.text != self._refusal:
                 # The results would show the reason only after a minute, or not at all.
                 name = self._node.cluster.name if session is None else session.name
-                self._node.report(f"Node.map: {name} {error[:1000]}")
-            self._refusal = error
-            if not error.endswith(" in an argument"):
+                self._node.report(f"Node.map: {name} {reply.text[:1000]}")
+            self._refusal = reply.text
+            if reply.status is not CallStatus.BAD_ARGUMENT:
                 self._without_function.add(session)
             return True
-        has_stopped = error == INTERRUPTED and session is not None and session.is_leaving
-        if not has_stopped and error != NOCONNECTION.text:
+        if not reply.status.is_loss:
             return False
         self._active_at = self._node.now
         self._losses[at] += 1

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Generator
+from dataclasses import replace
 from functools import partial
 from itertools import count
 from math import inf
@@ -21,14 +22,21 @@ from weakref import WeakKeyDictionary
 import trio
 
 from meshrt.cluster.remote import responsiveness
+from meshrt.cluster.remote.failures import failure_reason
 from meshrt.cluster.remote.host import Host
 from meshrt.cluster.remote.instrument import INSTRUMENTS
 from meshrt.cluster.remote.sending import unsendable_message
-from meshrt.cluster.state.calls import TIMEOUT
+from meshrt.cluster.state.calls import DISCONNECTED, TIMED_OUT
 from meshrt.cluster.state.effects import NOCONNECTION, NOPROC
 from meshrt.cluster.terms.primitives import PidTriple
-from meshrt.cluster.wire.messages import Call, CallReply, CancelCall, Request, WireReason
-from meshrt.process.behaviours.call_failure import with_crash_site
+from meshrt.cluster.wire.messages import (
+    Call,
+    CallReply,
+    CallStatus,
+    CancelCall,
+    Request,
+    WireReason,
+)
 from meshrt.process.behaviours.service import record_timeout
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal
@@ -42,7 +50,7 @@ if TYPE_CHECKING:
 
 
 # The outcome of a call that has timed out before the connection had room for it.
-_NOT_SENT: Final = CallReply(0, False, None, TIMEOUT)
+_NOT_SENT: Final = replace(TIMED_OUT)
 
 
 class _Replies(dict[object, Any]):
@@ -179,14 +187,12 @@ class Requests:
             next(self._keys), me.number, triple.number, triple.creation, service, name, types, args
         )
         reply = yield from self._exchange(me, session, request, timeout)
-        if reply.ok:
+        if reply.status is CallStatus.OK:
             return reply.value, None
-        # A local timeout has request number 0. An error from the peer has the real number.
-        timed_out = reply.request == 0 and reply.text == TIMEOUT
+        timed_out = reply.status is CallStatus.TIMEOUT
         if timed_out and reply is not _NOT_SENT:
             session.connection.send(CancelCall(request.request), me.number)
-        text = record_timeout(handler, ms or 0) if timed_out else reply.text
-        text = with_crash_site(text, reply.value)
+        text = record_timeout(handler, ms or 0) if timed_out else failure_reason(reply)
         for instrument in INSTRUMENTS:
             instrument.call_failed(pid, handler, args, text)
         return None, text
@@ -240,7 +246,7 @@ class Requests:
                 if not host.wait_for_room(connection, timeout):
                     return _NOT_SENT
                 if host.cluster.sessions.of(connection) is None:
-                    return CallReply(0, False, None, NOCONNECTION.text)
+                    return DISCONNECTED
             try:
                 connection.send(message)
             except Exception as error:
@@ -263,7 +269,7 @@ class Requests:
         finally:
             scheduler.operations -= 1
             self._waiting.pop(key, None)
-        if not reply.ok and calls.is_pending(key):
+        if reply is TIMED_OUT and calls.is_pending(key):
             on_exit = partial(self._cancel, session, key)
             self._timed_out[key] = (me, on_exit)
             me.at_exit(on_exit)

@@ -16,13 +16,20 @@ from typing import TYPE_CHECKING, Any, Final, Protocol
 
 import trio
 
+from meshrt.cluster.remote.failures import failure_reply
 from meshrt.cluster.remote.host import Host
-from meshrt.cluster.remote.remote_pid import text_to_wire
-from meshrt.cluster.state.calls import INTERRUPTED, STOPPING
+from meshrt.cluster.state.calls import refused_while_stopping
 from meshrt.cluster.state.effects import StartProcess
 from meshrt.cluster.terms.primitives import PidTriple
-from meshrt.cluster.wire.messages import Call, CallReply, Request, TracedCall, TracedRequest
-from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
+from meshrt.cluster.wire.messages import (
+    Call,
+    CallReply,
+    CallStatus,
+    Request,
+    TracedCall,
+    TracedRequest,
+)
+from meshrt.process.behaviours.call_failure import CallFailed, exit_failure, with_crash_site
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.job import owners
 from meshrt.process.behaviours.service import DeferredRequest, accept
@@ -98,7 +105,7 @@ class OpenCalls:
                     await exit_of(task.process)
         for task in tasks:
             if task.process.role is task:
-                task.fail(INTERRUPTED)
+                task.fail(exit_failure(PROGRAM_END), CallStatus.INTERRUPTED)
                 task.abandon(PROGRAM_END)
 
 
@@ -134,11 +141,11 @@ def start_process(host: RpcHost, effect: StartProcess) -> None:
 def start_call(host: RpcHost, connection: Connection | None, call: Call) -> None:
     """Run a function for a peer, or for a local caller if `connection` is None."""
     if host.cluster.is_leaving and connection is not None:
-        host.handle_call(connection, CallReply(call.request, False, None, STOPPING), 0)
+        host.handle_call(connection, refused_while_stopping(call.request), 0)
         return
     found = find_entry(call.name, call.arity, call.signature, call.result, call.args)
     if isinstance(found, str):
-        reject_call(host, connection, call, found)
+        reject_call(host, connection, call, CallStatus.INCOMPATIBLE, found)
         return
     entry_point, arguments = found
     if _IS_TRACING and isinstance(call, TracedCall):
@@ -152,11 +159,13 @@ def start_call(host: RpcHost, connection: Connection | None, call: Call) -> None
     host.open_calls.add(connection, call.request, task)
 
 
-def reject_call(host: RpcHost, connection: Connection | None, call: Call, text: str) -> None:
+def reject_call(
+    host: RpcHost, connection: Connection | None, call: Call, status: CallStatus, text: str
+) -> None:
     """Reject a call with the reason `text`."""
     if connection is not None:
         host.report(f"call from {connection.peer.name} refused: {text}")
-    host.handle_call(connection, CallReply(call.request, False, None, f"refused: {text}"), 0)
+    host.handle_call(connection, CallReply(call.request, status, None, f"refused: {text}"), 0)
 
 
 def serve(host: RpcHost, connection: Connection, request: Request) -> None:
@@ -200,15 +209,17 @@ class Caller:
         """Reply with `value`, or with an error if it cannot be sent. Runs in the replying
         process.
         """
-        reply = CallReply(self._request, True, value, "")
+        reply = CallReply(self._request, CallStatus.OK, value, "")
         reason = self._host.handle_call(self._connection, reply, self.number)
         if reason is not None:
             self.fail(f"refused: {reason}")
 
-    def fail(self, text: str) -> None:
-        """Reply with the error `text`, and with its crash site if it has one."""
-        site = text_to_wire(getattr(text, "crash_site", "")) or None
-        reply = CallReply(self._request, False, site, text_to_wire(str(text)))
+    def fail(self, text: str, status: CallStatus = CallStatus.FAILED) -> None:
+        """Reply with the error `text`, and with its crash site if it has one.
+
+        A `Refusal` has the status `INCOMPATIBLE`.
+        """
+        reply = failure_reply(self._request, text, status)
         self._host.handle_call(self._connection, reply, self.number)
 
     def track(self, request: DeferredRequest | None) -> None:

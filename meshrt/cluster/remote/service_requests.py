@@ -12,11 +12,12 @@ from math import ceil, inf
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.cluster.remote.remote_pid import RemotePid, text_to_wire
-from meshrt.cluster.wire.messages import CallReply, Request, TracedRequest
+from meshrt.cluster.remote.failures import failure_reply
+from meshrt.cluster.remote.remote_pid import RemotePid
+from meshrt.cluster.wire.messages import CallReply, CallStatus, Request, TracedRequest
 from meshrt.cluster.wire.statuses import INCOMPATIBLE
 from meshrt.process.behaviours.ask import ASK, refusal_of
-from meshrt.process.behaviours.call_failure import OVERLOADED, CallFailed
+from meshrt.process.behaviours.call_failure import OVERLOADED, CallFailed, Refusal
 from meshrt.process.behaviours.service import (
     CALL_TIMEOUT,
     STOP,
@@ -130,7 +131,10 @@ def serve_delivery(process: Process, connection: Connection, request: Request) -
         reason = _enqueue(process, None, request.args, context, limits_backlog=False)
     else:
         reason = accept_delivery(process, request.args, context)
-    connection.send(CallReply(request.request, reason is None, None, text_to_wire(reason or "")), 0)
+    if reason is None:
+        connection.send(CallReply(request.request, CallStatus.OK, None, ""), 0)
+    else:
+        connection.send(failure_reply(request.request, reason), 0)
 
 
 def accept_delivery(process: Process, fields: tuple[Any, ...], context: str) -> str | None:
@@ -146,7 +150,7 @@ def accept_delivery(process: Process, fields: tuple[Any, ...], context: str) -> 
             return NOPROC.text
         case ():
             return OVERLOADED if process.unread >= MAX_BACKLOG else None
-    return "refused: malformed delivery"
+    return Refusal("refused: malformed delivery")
 
 
 def is_alive(me: Process, pid: Pid) -> Generator[Any, Any, bool]:
@@ -213,11 +217,9 @@ def _missing(name: str) -> str:
 
 
 def _failure(reason: str) -> CallFailed:
-    # The handler has run if only its result is the problem.
-    is_refused = reason.startswith("refused: ") and not reason.startswith("refused: cannot send")
-    if not is_refused or reason.endswith(" in the result"):
-        return CallFailed(reason)
-    return incompatible(reason.removeprefix("refused: "))
+    if isinstance(reason, Refusal):
+        return incompatible(reason.removeprefix("refused: "))
+    return CallFailed(reason)
 
 
 def incompatible(text: str) -> CallFailed:

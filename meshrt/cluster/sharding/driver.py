@@ -26,6 +26,7 @@ from meshrt.cluster.state.joins import abbreviate_nodes
 from meshrt.cluster.terms.codec import MAX_ARRAY
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire import messages as wire
+from meshrt.process.behaviours.call_failure import Refusal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.observe.health import Readiness
 from meshrt.process.observe.runtime_metrics import SHARDED_MOVES, SHARDED_ROUNDS
@@ -150,7 +151,9 @@ class Driver:
         for host in self.hosts.values():
             host.region.on_lost(name, session.has_stopped)
         for number in lost_calls:
-            self.on_reply(wire.CallReply(number, False, None, "noconnection"))
+            self.on_reply(
+                wire.CallReply(number, wire.CallStatus.NO_CONNECTION, None, "noconnection")
+            )
         self._schedule()
 
     def unreachable(self, name: str) -> None:
@@ -174,7 +177,7 @@ class Driver:
             shard = _shard_of(host, arguments[0])
         except ProtocolError as error:
             self._node.report(f"request from {sender.name} refused: {error}")
-            Caller(self._node, connection, request.request, 0).fail(f"refused: {error}")
+            Caller(self._node, connection, request.request, 0).fail(Refusal(f"refused: {error}"))
             return
         entry = Entry(
             peer.marker.round,

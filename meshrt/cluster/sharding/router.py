@@ -12,12 +12,13 @@ from math import inf
 from time import monotonic
 from typing import TYPE_CHECKING, Any
 
+from meshrt.cluster.remote.failures import failure_reason
 from meshrt.cluster.remote.sending import unsendable_message
 from meshrt.cluster.sharding.protocol.ownership import Key, shard_of
 from meshrt.cluster.sharding.protocol.region import Region
 from meshrt.cluster.sharding.protocol.slots import KEYS, Entry, HandlerName
-from meshrt.cluster.wire.messages import CallReply, CancelCall, Request, TracedRequest
-from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
+from meshrt.cluster.wire.messages import CallReply, CallStatus, CancelCall, Request, TracedRequest
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import record_timeout
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -112,8 +113,8 @@ class Router:
                 scheduler.timers.cancel(call.timer)
             if call.number in self._calls:
                 self.cancel(call)
-        if not reply.ok:
-            raise CallFailed(with_crash_site(reply.text, reply.value))
+        if reply.status is not CallStatus.OK:
+            raise CallFailed(failure_reason(reply))
         return reply.value
 
     def cast(self, key: Key, name: HandlerName, arguments: tuple[Any, ...]) -> None:
@@ -241,7 +242,7 @@ def _time_out(call: PendingCall, name: HandlerName, ms: int, _timer: Timer) -> N
         time_out = partial(_time_out, call, name, ms)
         call.timer = scheduler.timers.start(monotonic() + 1, time_out, awaited=True)
     else:
-        call.on_reply(call, CallReply(0, False, None, record_timeout(name, ms)))
+        call.on_reply(call, CallReply(0, CallStatus.TIMEOUT, None, record_timeout(name, ms)))
 
 
 def checked_shard(key: Key) -> int:

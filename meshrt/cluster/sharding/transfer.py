@@ -18,6 +18,7 @@ from meshrt.cluster.sharding.protocol.slots import Entry, Slot, Snapshot
 from meshrt.cluster.terms.codec import MAX_ARRAY, UnknownType, Unsendable
 from meshrt.cluster.terms.primitives import ProtocolError, describe_unknown
 from meshrt.cluster.wire.messages import MAX_MESSAGE, ShardRequests, ShardSlot, WaitingRequest
+from meshrt.process.behaviours.call_failure import Refusal
 from meshrt.process.observe.runtime_metrics import SHARDED_MOVES
 
 if TYPE_CHECKING:
@@ -108,7 +109,9 @@ class Transfer:
             try:
                 entry.arguments = self._node.terms.decode(item.arguments)
             except UnknownType as error:
-                host.refuse(entry, f"refused: {describe_unknown(error.name)} in an argument")
+                host.refuse(
+                    entry, Refusal(f"refused: {describe_unknown(error.name)} in an argument")
+                )
                 continue
             if entry.arguments.__class__ is not tuple or not item.node:
                 raise ProtocolError("malformed WaitingRequest")

@@ -9,6 +9,8 @@ the return value or one of these errors:
     noconnection     The node is unreachable or was lost. The function may have run.
     timeout          No reply arrived in time. The function may still be running.
 
+These texts are for programs. The runtime decides by the `CallStatus` of the reply.
+
 A call fails when its session closes, and late replies are dropped. Remote service calls use the
 same reply message and follow the same rules.
 
@@ -21,27 +23,23 @@ from __future__ import annotations
 
 from heapq import heapify, heappop, heappush
 from math import inf
+from typing import Final
 
 from meshrt.cluster.state.effects import NOCONNECTION, Emit, Resolve
 from meshrt.cluster.state.session import Session
-from meshrt.cluster.wire.messages import CallReply
+from meshrt.cluster.wire.messages import CallReply, CallStatus
 
-TIMEOUT = "timeout"
-
-STOPPING = "refused: the node is stopping"
-"""The error of a function that has not begun, because its node is stopping."""
-
-INTERRUPTED = "exit: shutdown"
-"""The error of a function that has begun, and has not finished before its node stopped."""
+# The outcomes that the caller's node reports in place of a reply.
+TIMED_OUT: Final = CallReply(0, CallStatus.TIMEOUT, None, "timeout")
+DISCONNECTED: Final = CallReply(0, CallStatus.NO_CONNECTION, None, NOCONNECTION.text)
 
 # The deadline heap is rebuilt when finished calls outnumber pending ones by more than this.
 _SMALL_HEAP = 64
 
 
-def has_not_begun(error: str) -> bool:
-    """Return whether `error` is the refusal of a function, and not that of its result."""
-    is_of_result = error.startswith("refused: cannot send ") or error.endswith(" in the result")
-    return error.startswith("refused: ") and not is_of_result
+def refused_while_stopping(request: int) -> CallReply:
+    """Return the reply to a function call that has not begun, because its node is stopping."""
+    return CallReply(request, CallStatus.STOPPING, None, "refused: the node is stopping")
 
 
 class CallRequests:
@@ -85,14 +83,11 @@ class CallRequests:
         del self._calls[key]
         return True
 
-    def _fail(self, key: int, text: str) -> None:
-        self._emit(Resolve(key, CallReply(0, False, None, text)))
-
     def session_closed(self, session: Session | None) -> None:
         """Fail all calls on `session` with `noconnection`. None selects the calls to this node."""
         for key in [key for key, used in self._calls.items() if used is session]:
             del self._calls[key]
-            self._fail(key, NOCONNECTION.text)
+            self._emit(Resolve(key, DISCONNECTED))
 
     def tick(self, now: float) -> None:
         """Fail the calls that have timed out."""
@@ -100,7 +95,7 @@ class CallRequests:
             _, key, outlives_timeout = heappop(self._deadlines)
             if not outlives_timeout:
                 del self._calls[key]
-            self._fail(key, TIMEOUT)
+            self._emit(Resolve(key, TIMED_OUT))
 
     def next_deadline(self) -> float | None:
         """Return the time at which `tick` must next run, or None."""

@@ -27,6 +27,7 @@ from meshrt.cluster.wire.messages import (
     MESSAGES,
     Call,
     CallReply,
+    CallStatus,
     Entry,
     Incarnation,
     Message,
@@ -53,6 +54,7 @@ _SEND_MANY_TAG = SendMany.tag
 _REQUEST_TAG = Request.tag
 _CALL_TAG = Call.tag
 _REPLY_TAG = CallReply.tag
+_CALL_STATUSES = {status.value: status for status in CallStatus if status.value >= 0}
 _HEAD_OF_MANY = bytes((0x94, SendMany.tag))
 
 
@@ -78,7 +80,9 @@ class MessageCodec:
         if message.__class__ is Send:
             fields = [_SEND_TAG, message.number, message.creation, message.message]
         elif message.__class__ is CallReply:
-            fields = [_REPLY_TAG, message.request, message.ok, message.value, message.text]
+            # The property `value` of an enumeration is several times slower than `_value_`.
+            status = message.status._value_
+            fields = [_REPLY_TAG, message.request, status, message.value, message.text]
         elif message.__class__ is Request:
             fields = [
                 _REQUEST_TAG, message.request, message.requester, message.number, message.creation,
@@ -123,14 +127,14 @@ def message_of(fields: Any) -> Message:
         ):
             return Send(number, creation, value)
     elif tag == _REPLY_TAG and len(fields) == 5:
-        _, request, ok, value, text = fields
+        _, request, status, value, text = fields
         if (
-            request.__class__ is int
-            and ok.__class__ is bool
+            request.__class__ is status.__class__ is int
+            and status in _CALL_STATUSES
             and text.__class__ is str
             and request >= 0
         ):
-            return CallReply(request, ok, value, text)
+            return CallReply(request, _CALL_STATUSES[status], value, text)
     elif tag == _REQUEST_TAG and len(fields) == 9:
         _, request, requester, number, creation, service, handler, signature, args = fields
         if (
@@ -214,6 +218,12 @@ def _instance(cls: type) -> Check:
     return check
 
 
+def _call_status(value: Any) -> CallStatus:
+    if value.__class__ is not int or value not in _CALL_STATUSES:
+        raise ProtocolError("status expected")
+    return _CALL_STATUSES[value]
+
+
 def _any(value: Any) -> Any:
     return value
 
@@ -251,6 +261,7 @@ _KINDS: dict[Any, Check] = {
     str: _instance(str),
     bytes: _instance(bytes),
     PidTriple: triple_of,
+    CallStatus: _call_status,
 }
 
 

@@ -12,6 +12,7 @@ The supported field annotations are:
 ``I64``                a signed 64-bit integer
 ``bool``, ``str``      a Boolean or a string
 ``bytes``              a byte string
+``CallStatus``         the number of a status that is not negative
 ``Term``               any sendable Mesh value (see `meshrt.cluster.terms`)
 a record class         a nested dataclass declared with ``@record``
 ``X | None``           an optional X
@@ -26,12 +27,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from enum import Enum
 from itertools import chain, repeat
 from typing import Annotated, Any, ClassVar, TypeVar, dataclass_transform
 
 from meshrt.cluster.terms.primitives import U32, U64, PidTriple, record
 
-PROTOCOL_VERSION = 4
+PROTOCOL_VERSION = 5
 """The version in the handshake's HELLO. Increase it when a message changes its meaning or
 format.
 """
@@ -417,17 +419,61 @@ class Call(Message):
     args: tuple[Term, ...]
 
 
+class CallStatus(Enum):
+    """The outcome of a call of a function or a service. It shows whether the call has run."""
+
+    OK = 0
+
+    FAILED = 1
+    """The call has failed for a reason that has no status of its own. It may have run."""
+
+    INCOMPATIBLE = 2
+    """The call has not run, because the receiver's build lacks the function or the handler."""
+
+    BAD_ARGUMENT = 3
+    """The call has not run, because the receiver's build cannot read an argument."""
+
+    STOPPING = 4
+    """The function has not run, because its node is stopping."""
+
+    INTERRUPTED = 5
+    """The function has begun, and its node has stopped before the function returned."""
+
+    # Only the caller's own node reports the negative statuses. They are invalid on the wire.
+
+    TIMEOUT = -1
+    """No reply has arrived in time. The call may still be running."""
+
+    NO_CONNECTION = -2
+    """The node is unreachable or was lost. The call may have run."""
+
+    @property
+    def is_refusal(self) -> bool:
+        """Whether the receiver has refused the call before running it."""
+        return self in (CallStatus.INCOMPATIBLE, CallStatus.BAD_ARGUMENT, CallStatus.STOPPING)
+
+    @property
+    def is_loss(self) -> bool:
+        """Whether the call has failed with its node, so that it may succeed on another one."""
+        return self in (CallStatus.INTERRUPTED, CallStatus.NO_CONNECTION)
+
+
 @message(0x1C)
 class CallReply(Message):
-    """The reply to a call: the returned `value` if `ok`, and otherwise the error `text`.
+    """The reply to a call: the returned `value` if `status` is `OK`, or else the error `text`.
 
     If a panic caused the error, `value` is a string with its position and node.
     """
 
     request: U64
-    ok: bool
+    status: CallStatus
     value: Term
     text: str
+
+    @property
+    def ok(self) -> bool:
+        """Whether the call has returned a value."""
+        return self.status is CallStatus.OK
 
 
 @message(0x1D)

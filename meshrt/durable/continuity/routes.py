@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING, Any, Final
 from meshrt.cluster.admin.admin_server import QUERY_HANDLERS
 from meshrt.cluster.node import api
 from meshrt.cluster.placement import rank_nodes
-from meshrt.cluster.state.calls import INTERRUPTED, STOPPING
 from meshrt.cluster.state.effects import NOCONNECTION
+from meshrt.cluster.wire.messages import CallStatus
 from meshrt.durable.continuity import http_codec
 from meshrt.durable.continuity.event_log import events_as_json, log_event
 from meshrt.process.cluster_functions import DECLARED
@@ -25,7 +25,6 @@ from meshrt.process.core.reason import SHUTDOWN
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.spawning import FUNCTIONS, spawn
 from meshrt.process.core.suspending import Suspending, call
-from meshrt.values import Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Response
 
@@ -35,9 +34,6 @@ if TYPE_CHECKING:
 
 # The name, arity, signature and result type under which peers call `_handle`.
 _FUNCTION: Final = ("HTTP.clustered", 3, "(String, Bool, Request)", "Response")
-
-# The errors of `Node.call` after which another node is tried.
-_LOST: Final = (NOCONNECTION.text, INTERRUPTED)
 
 # The delay in milliseconds before a name registration is retried.
 _PAUSE: Final = 100
@@ -93,14 +89,14 @@ def _forward(
             continue
         arguments = (handler, node == local_node, values)
         reply = yield from api.call(me, node, max(deadline - monotonic(), 0), _handle, arguments)
-        if reply.__class__ is Ok and reply._0:
-            return http_codec.response_of(reply._0, key)
-        if reply.__class__ is Ok or reply._0 == STOPPING:
+        if reply.ok and reply.value:
+            return http_codec.response_of(reply.value, key)
+        if reply.status in (CallStatus.OK, CallStatus.STOPPING):
             # The node has withdrawn its offer. The handler has not run, so this does not count.
             continue
-        error = NOCONNECTION.text if reply._0 in _LOST else reply._0
+        error = NOCONNECTION.text if reply.status.is_loss else reply.text
         count -= 1
-        if error != NOCONNECTION.text or not count or node == local_node:
+        if not reply.status.is_loss or not count or node == local_node:
             break
         log_event("lost", key, node=node)
     log_event("rejected", key, node=node, error=error)

@@ -49,6 +49,12 @@ class CrashReason(str):
     crash_site: str
 
 
+class Refusal(str):
+    """The reason of a call that has not run, because the builds of the two sides differ."""
+
+    __slots__ = ()
+
+
 def with_crash_site(reason: str, site: object) -> str:
     """Attach `site` to `reason` if it is a valid crash site. It may come from another node."""
     if not isinstance(site, str) or not 0 < len(site) <= _MAX_SITE:

@@ -13,7 +13,7 @@ from meshrt.cluster.node.driver import Node
 from meshrt.cluster.remote.remote_pid import RemotePid
 from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire.connection import PeerInfo
-from meshrt.cluster.wire.messages import CallReply, Message, Ping, Pong, Send
+from meshrt.cluster.wire.messages import CallReply, CallStatus, Message, Ping, Pong, Send
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
@@ -107,7 +107,7 @@ def test_only_a_call_that_is_due_before_the_alarm_moves_it(
         for key, ms in enumerate((2000, 2000, None, 3000, 1000), start=1):
             call = node.request(Process(4, None), pid, HANDLER, (), ms)
             next(call)
-            reply = CallReply(key, True, "answer", "")
+            reply = CallReply(key, CallStatus.OK, "answer", "")
             node.messages_received(line, [reply])
             assert log[-2] == reply
             call.close()

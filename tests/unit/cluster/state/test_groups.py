@@ -12,7 +12,7 @@ from meshrt.cluster.remote.receiving import receive
 from meshrt.cluster.terms.codec import TermCodec
 from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire.codec import MessageCodec
-from meshrt.cluster.wire.messages import CallReply, Request, Send, SendMany
+from meshrt.cluster.wire.messages import CallReply, CallStatus, Request, Send, SendMany
 from meshrt.process import groups
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.commit_hook import defer_until_commit
@@ -108,7 +108,7 @@ def answer(me: Process, node: Node, line: Any, value: object, count: int = 1) ->
     """Wait until the peer has received `count` queries, and reply to the last one."""
     while len(queries(line)) < count:
         yield me.yield_turn()
-    receive(node, line, [CallReply(queries(line)[-1].request, True, value, "")])
+    receive(node, line, [CallReply(queries(line)[-1].request, CallStatus.OK, value, "")])
 
 
 @pytest.mark.parametrize("value", [None, (5,), List.adopt([5, "x"]), List.adopt([0])])
@@ -157,7 +157,7 @@ def test_malformed_publications_and_queries_are_harmless() -> None:
         assert (me.unread, (yield from me.receive())) == (1, 5)
         for handler, args in (("backlog", (KEY,)), ("backlog", ()), ("other", (junk,))):
             receive(node, peer, [Request(9, 5, 0, 1, "Group", handler, "", args)])
-            assert peer.sent.pop() == CallReply(9, True, None, "")
+            assert peer.sent.pop() == CallReply(9, CallStatus.OK, None, "")
 
     with_peers(test)
 
@@ -192,7 +192,7 @@ def test_slow_client_does_not_delay_a_room(monkeypatch: pytest.MonkeyPatch) -> N
         while not clients[2].received:
             yield from me.sleep(1)
         receive(node, peer, [Request(9, 5, 0, 1, "Group", "backlog", "", ("hall",))])
-        assert peer.sent[-1] == CallReply(9, True, 0, "")
+        assert peer.sent[-1] == CallReply(9, CallStatus.OK, 0, "")
         monkeypatch.setattr(rooms, "parkable", lambda: me)
         for _ in range(2):
             rooms.broadcast("hall", text)

@@ -10,7 +10,7 @@ import pytest
 from meshrt.cluster.node.driver import Node
 from meshrt.cluster.remote import responsiveness
 from meshrt.cluster.state.effects import NOCONNECTION
-from meshrt.cluster.wire.messages import CallReply, Request
+from meshrt.cluster.wire.messages import CallReply, CallStatus, Request
 from meshrt.process.behaviours.service import Service
 from meshrt.process.core.process import Process
 from meshrt.web.websocket import backpressure, rooms
@@ -26,7 +26,7 @@ def test_service_replies_to_a_hung_peer_without_blocking() -> None:
         for line in (hung, healthy):
             node.serve(line, Request(1, 5, store.number, 1, "Main.Store", "get", "", ()))
         assert (yield from get(me, store)) == 42
-        assert hung.sent[-1] == healthy.sent[-1] == CallReply(1, True, 42, "")
+        assert hung.sent[-1] == healthy.sent[-1] == CallReply(1, CallStatus.OK, 42, "")
 
     with_peers(test)
 

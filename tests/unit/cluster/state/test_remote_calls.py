@@ -8,7 +8,8 @@ import pytest
 
 from meshrt.cluster.node import api
 from meshrt.cluster.state import effects as do
-from meshrt.cluster.wire.messages import Call, CallReply, Request, Send
+from meshrt.cluster.state.calls import DISCONNECTED, TIMED_OUT
+from meshrt.cluster.wire.messages import Call, CallReply, CallStatus, Request, Send
 from meshrt.process.core.function_references import identified
 from meshrt.process.core.process import Process
 from meshrt.process.core.spawning import spawn
@@ -27,12 +28,10 @@ def ask(lab: Lab, node: str = PEER, timeout: float = TIMEOUT) -> int:
     return key
 
 
-def failure(text: str) -> CallReply:
-    return CallReply(0, False, None, text)
-
-
-@pytest.mark.parametrize("reply", [(True, "five", ""), (False, None, "panic: five")])
-def test_reply_resolves_the_call_once(reply: tuple[bool, object, str]) -> None:
+@pytest.mark.parametrize(
+    "reply", [(CallStatus.OK, "five", ""), (CallStatus.FAILED, None, "panic: five")]
+)
+def test_reply_resolves_the_call_once(reply: tuple[CallStatus, object, str]) -> None:
     lab = Lab()
     peer = lab.peer(PEER)
     key = ask(lab)
@@ -50,7 +49,7 @@ def test_node_loss_fails_a_pending_call() -> None:
     lab.lose(other)
     assert lab.results() == {}
     lab.lose(peer)
-    assert lab.results() == {key: failure("noconnection")}
+    assert lab.results() == {key: DISCONNECTED}
 
 
 def test_reply_after_the_timeout_is_dropped() -> None:
@@ -60,8 +59,8 @@ def test_reply_after_the_timeout_is_dropped() -> None:
     lab.wait(TIMEOUT - 0.5)
     assert lab.results() == {}
     lab.wait(0.5)
-    assert lab.results() == {key: failure("timeout")}
-    lab.hear(peer, CallReply(key, True, "five", ""))
+    assert lab.results() == {key: TIMED_OUT}
+    lab.hear(peer, CallReply(key, CallStatus.OK, "five", ""))
     assert lab.take() == []
 
 
@@ -70,7 +69,7 @@ def test_reply_from_a_different_peer_is_ignored() -> None:
     peer = lab.peer(PEER)
     other: FakeConnection = lab.peer("q@h")
     key = ask(lab)
-    answer = CallReply(key, True, "five", "")
+    answer = CallReply(key, CallStatus.OK, "five", "")
     lab.hear(other, answer)
     assert lab.take() == []
     lab.hear(peer, answer)
@@ -83,7 +82,7 @@ def test_call_without_a_timeout_waits_until_the_node_is_lost() -> None:
     key = ask(lab, timeout=inf)
     assert lab.cluster.calls.next_deadline() is None
     lab.lose(peer)
-    assert lab.results() == {key: failure("noconnection")}
+    assert lab.results() == {key: DISCONNECTED}
 
 
 def test_finished_calls_neither_accumulate_nor_hide_a_pending_one() -> None:
@@ -91,11 +90,11 @@ def test_finished_calls_neither_accumulate_nor_hide_a_pending_one() -> None:
     peer = lab.peer(PEER)
     slow = ask(lab)
     for _ in range(1000):
-        lab.hear(peer, CallReply(ask(lab), True, "five", ""))
+        lab.hear(peer, CallReply(ask(lab), CallStatus.OK, "five", ""))
     assert len(lab.results()) == 1000
     assert len(lab.cluster.calls._deadlines) < 100
     lab.wait(TIMEOUT)
-    assert lab.results() == {slow: failure("timeout")}
+    assert lab.results() == {slow: TIMED_OUT}
 
 
 def test_incoming_calls_bypass_the_state_machine_in_order() -> None:
@@ -112,7 +111,7 @@ def test_peer_cannot_answer_a_call_to_the_local_node() -> None:
     lab = Lab()
     peer = lab.peer(PEER)
     key = ask(lab, NAME)
-    lab.hear(peer, CallReply(key, True, "five", ""))
+    lab.hear(peer, CallReply(key, CallStatus.OK, "five", ""))
     assert lab.take() == []
     assert lab.cluster.calls.finish(None, key)
     assert not lab.cluster.calls.finish(None, key)
@@ -122,14 +121,14 @@ def test_call_to_the_local_node_times_out() -> None:
     lab = Lab()
     key = ask(lab, NAME)
     lab.wait(TIMEOUT)
-    assert lab.results() == {key: failure("timeout")}
+    assert lab.results() == {key: TIMED_OUT}
 
 
 def test_call_to_the_local_node_fails_when_the_node_stops() -> None:
     lab = Lab()
     key = ask(lab, NAME)
     lab.cluster.stop("test", lab.now)
-    assert lab.results() == {key: failure("noconnection")}
+    assert lab.results() == {key: DISCONNECTED}
 
 
 def test_call_has_the_types_of_messages() -> None:

@@ -32,6 +32,7 @@ from meshrt.cluster.wire import (
     outbox,
     transport,
 )
+from meshrt.cluster.wire.messages import CallStatus
 from meshrt.durable.continuity import api, entity, routes, runs
 from meshrt.system.settings import CLUSTER_PORT
 from tests.support.environment import only_variables
@@ -99,6 +100,11 @@ def test_frame_table_matches_the_code() -> None:
     assert mentions(PROTOCOL, f"at most {framing.MAX_PAYLOAD:,}")
 
 
+def test_call_status_table_matches_the_code() -> None:
+    expected = [f"{status.value} {status.name}" for status in CallStatus if status.value >= 0]
+    assert [row[0] for row in rows(PROTOCOL, "Call statuses")] == expected
+
+
 def test_term_table_matches_the_code() -> None:
     keys = [int(row[0][2:].partition(":")[0]) for row in rows(PROTOCOL, "Terms")]
     assert keys == [
@@ -137,7 +143,7 @@ def test_documented_defaults_match_the_code() -> None:
         f"heartbeat every {defaults.ticktime / heartbeat.TICKS:g} seconds",
         f"silent for {defaults.ticktime:g} seconds, the *tick time*",
         f"`Node.call` times out after {defaults.call_time:g} seconds",
-        f'Err("{calls.TIMEOUT}")',
+        f'Err("{calls.TIMED_OUT.text}")',
         f"{CLUSTER_PORT.default} unless you set `MESH_CLUSTER_PORT`",
     ):
         assert mentions(HOW_TO, phrase), phrase

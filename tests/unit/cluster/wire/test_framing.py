@@ -30,6 +30,7 @@ from meshrt.cluster.wire.messages import (
     MESSAGES,
     Call,
     CallReply,
+    CallStatus,
     Entry,
     Exit,
     Incarnation,
@@ -69,6 +70,7 @@ SAMPLES: dict[Any, Any] = {
     bytes: b"\x00\xff",
     ShardMember: ShardMember("a@h:1", 1024, True, ("Main.Room(String)",)),
     WaitingRequest: WaitingRequest(3, "a@h:1", 5, 9, "join", "(Int)", b"\x91\x01", ""),
+    CallStatus: CallStatus.BAD_ARGUMENT,
     PidTriple: B,
     WireReason: WireReason("linked", "boom", A),
     Entry: ENTRY,
@@ -86,6 +88,7 @@ def sample_of(annotation: str) -> Any:
         "NameStatus": NameStatus, "SessionStatus": SessionStatus,
         "U64 | None": "u64", "Incarnation": Incarnation, "bytes | None": bytes,
         "ShardMember": ShardMember, "WaitingRequest": WaitingRequest,
+        "CallStatus": CallStatus,
     }  # fmt: skip
     if annotation.startswith("tuple["):
         item = sample_of(annotation.removeprefix("tuple[").removesuffix(", ...]"))
@@ -486,7 +489,7 @@ def test_unknown_type_drops_only_its_message_from_a_frame() -> None:
     [
         Send(1, 2, "text"),
         Call(1, 2, "twice", 3, "(Int)", "Int", (4,)),
-        CallReply(1, True, 2, "text"),
+        CallReply(1, CallStatus.OK, 2, "text"),
         Request(1, 2, 3, 4, "Main.Till", "take", "(Int) -> Int", (5,)),
     ],
     ids=lambda message: type(message).__name__,
@@ -500,6 +503,7 @@ def test_fast_paths_agree_with_the_annotations(message: Message) -> None:
 
     codec = make_codec()
     fields = codec_module._GETTERS[type(message)](message)
+    fields = tuple(field.value if isinstance(field, CallStatus) else field for field in fields)
     assert codec.encode(message) == codec.terms.pack(fields)
     changed = [fields, fields[:-1], (*fields, 0)]
     for at in range(1, len(fields)):
@@ -507,6 +511,12 @@ def test_fast_paths_agree_with_the_annotations(message: Message) -> None:
             changed.append((*fields[:at], value, *fields[at + 1 :]))
     for case in changed:
         assert outcome(message_of, case) == outcome(codec_module._validate_message, case), case
+
+
+@pytest.mark.parametrize("status", [CallStatus.TIMEOUT.value, -2, 6, True, False, 0.0, "", ()])
+def test_reply_with_an_invalid_or_local_status_is_rejected(status: object) -> None:
+    with pytest.raises(ProtocolError, match="malformed CallReply: status expected"):
+        message_of((CallReply.tag, 1, status, None, ""))
 
 
 def test_call_with_too_many_arguments_is_rejected(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -13,7 +13,7 @@ import pytest
 from meshrt.cluster.terms.codec import TermCodec
 from meshrt.cluster.wire.codec import MessageCodec
 from meshrt.cluster.wire.framing import FrameReader, FrameWriter
-from meshrt.cluster.wire.messages import CallReply, Message, Send
+from meshrt.cluster.wire.messages import CallReply, CallStatus, Message, Send
 from meshrt.values import Some
 from tests.unit.cluster.wire.frames import drain, each, make_codec, never
 
@@ -36,7 +36,7 @@ def reset_peak() -> int:
 
 
 @pytest.mark.usefixtures("traced")
-@pytest.mark.parametrize("message", [Send(1, 7, Some(DATA)), CallReply(1, True, DATA, "")])
+@pytest.mark.parametrize("message", [Send(1, 7, Some(DATA)), CallReply(1, CallStatus.OK, DATA, "")])
 def test_each_side_allocates_one_buffer_for_a_long_message(message: Message) -> None:
     writer = FrameWriter(make_codec())
     reader = FrameReader(make_codec(), never)

@@ -8,9 +8,13 @@ from unittest.mock import Mock
 
 import pytest
 
-from meshrt.cluster.state.calls import STOPPING
+from meshrt.cluster.state.calls import refused_while_stopping
+from meshrt.cluster.wire.messages import CallReply, CallStatus
 from meshrt.durable.continuity import routes
-from meshrt.values import Err, Ok
+
+
+def returned(value: object) -> CallReply:
+    return CallReply(1, CallStatus.OK, value, "")
 
 
 @pytest.fixture
@@ -35,7 +39,7 @@ def test_refusal_of_a_stopping_node_does_not_count_as_an_attempt(
 ) -> None:
     def call(_me: object, node: str, *_: object) -> Generator[Any, Any, Any]:
         yield node
-        return Ok("response") if node == "local" else Err(STOPPING)
+        return returned("response") if node == "local" else refused_while_stopping(1)
 
     api.configure_mock(call=call, self_name=lambda: "local", nodes=lambda: ["peer"])
     monkeypatch.setattr(routes, "http_codec", Mock())
@@ -52,7 +56,7 @@ def test_node_that_stops_during_an_earlier_attempt_is_skipped(
         called.append(node)
         api.whereis.return_value.maybe_alive = False
         yield
-        return Ok("response" if node == "local" else ())
+        return returned("response" if node == "local" else ())
 
     api.configure_mock(call=call, self_name=lambda: "local", nodes=lambda: ["first", "second"])
     monkeypatch.setattr(routes, "http_codec", Mock())

@@ -13,7 +13,7 @@ from meshrt.cluster.admin import admin_client
 from meshrt.cluster.remote.remote_pid import MAX_REASON_LENGTH, text_to_wire
 from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.terms.stored import encode_term
-from meshrt.cluster.wire.messages import CallReply, NameStatus, StatusReply
+from meshrt.cluster.wire.messages import CallReply, CallStatus, NameStatus, StatusReply
 from meshrt.durable.entities.rules.failure_log import entity_name
 from meshrt.durable.entities.rules.protocol import Request
 from meshrt.durable.entities.rules.turn import Turn
@@ -113,8 +113,8 @@ def test_admin_tools_receive_no_password_from_a_node(monkeypatch: pytest.MonkeyP
     names = (NameStatus(URL, PidTriple("a@b:1", 1, 1)),)
     replies = [
         StatusReply(1, "a@b:1", 1, 0, 0, (), (), names, 1, 0, 0, 0),
-        CallReply(1, True, json.dumps({URL: [f'{URL}?token=canary" x', 1]}), ""),
-        CallReply(1, False, None, URL),
+        CallReply(1, CallStatus.OK, json.dumps({URL: [f'{URL}?token=canary" x', 1]}), ""),
+        CallReply(1, CallStatus.FAILED, None, URL),
     ]
     monkeypatch.setattr(admin_client, "_query_node", lambda *_arguments: replies.pop(0))
     assert admin_client.query_status("a@b:1", "", 1)["names"][0]["name"] == HIDDEN
