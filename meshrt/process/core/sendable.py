@@ -13,12 +13,16 @@ from typing import Any
 
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
-from meshrt.values import Panic
+from meshrt.process.core.reply_address import ReplyAddress
+from meshrt.values import Panic, Variant
 from meshrt.values.collections.iter import Iter
 from meshrt.values.containers import container_of
 from meshrt.values.structural import LEAVES
 
 _MAX_VALUES = 100
+
+# The most frequent classes of values without parts.
+_PLAIN = frozenset({*LEAVES, Process, ReplyAddress})
 
 
 def require_local(pid: Pid, kind: str) -> Pid:
@@ -33,15 +37,22 @@ def require_local(pid: Pid, kind: str) -> Pid:
 
 def sendable(message: Any) -> Any:
     """Return `message`. Panics if it is or contains an iterator."""
-    if message.__class__ in LEAVES:
+    if message.__class__ in _PLAIN:
         return message
+    if isinstance(message, Variant):
+        # Most messages are flat variants, which do not need the general search.
+        for part in message.__class__.mesh_parts(message):
+            if part.__class__ not in _PLAIN:
+                break
+        else:
+            return message
     pending = [message]
     for _ in range(_MAX_VALUES):
         if not pending:
             break
         value = pending.pop()
         cls = value.__class__
-        if cls in LEAVES:
+        if cls in _PLAIN:
             continue
         if cls is Iter:
             raise Panic("send: an iterator cannot be sent to another process")

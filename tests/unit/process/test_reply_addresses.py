@@ -85,3 +85,72 @@ def test_peer_that_repeats_a_request_number_abandons_the_earlier_call() -> None:
     assert abandoned == ["first"]
     calls.connection_closed(connection)
     assert abandoned == ["first", "second"]
+
+
+ASKER = """
+from meshrt.process.behaviours.ask import start_ask
+from meshrt.process.core.scheduler import scheduler
+
+def echo(me, ms):
+    while True:
+        address = yield from receive(me)
+        if ms:
+            yield from me.sleep(ms)
+        address.send("reply")
+
+def ask(me, pid, ms):
+    try:
+        log.append((yield from start_ask(me, pid, lambda address: address, ms)))
+    except Panic as panic:
+        log.append(panic.kind)
+"""
+
+
+def test_timeout_of_an_ask_precedes_a_later_reply(program: Program) -> None:
+    # Timers fire in the order of their deadlines, however slow the machine is.
+    ran = program(
+        ASKER
+        + """
+def main(me):
+    for ms in (1, 150):
+        yield from ask(me, spawn(echo, ms + 20), ms)
+    yield from ask(me, spawn(echo, 110), 60_000)
+    log.append(scheduler.timers.keep_alive())
+"""
+    )
+    assert (ran.log, ran.error) == (["timeout", "timeout", "reply", False], "")
+
+
+def test_unanswered_ask_keeps_the_program_alive_until_its_timeout(program: Program) -> None:
+    ran = program(
+        ASKER
+        + """
+def main(me):
+    spawn(ask, spawn(silent), 150)
+    yield me.yield_turn()
+
+def silent(me):
+    while True:
+        yield from receive(me)
+"""
+    )
+    assert (ran.log, ran.error) == (["timeout"], "")
+
+
+def test_waiting_asks_share_one_timer_at_first(program: Program) -> None:
+    ran = program(
+        ASKER
+        + """
+def main(me):
+    before = len(scheduler.timers)
+    asks = [start_ask(me, spawn(echo, 0), lambda address: address, 60_000) for _ in range(10)]
+    for steps in asks:
+        next(steps)
+    me.awaiting = None
+    log.append(len(scheduler.timers) - before)
+    for steps in asks:
+        steps.close()
+    yield me.yield_turn()
+"""
+    )
+    assert (ran.log, ran.error) == ([1], "")
