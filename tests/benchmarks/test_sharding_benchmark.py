@@ -8,7 +8,7 @@ from scripts.benchmarks.remote.sides import SIDES, Failed
 from scripts.benchmarks.sharding import __main__ as sharding
 from scripts.benchmarks.sharding import measurements
 from scripts.benchmarks.sharding.cluster import RAY_ACTORS, Cluster, Usage, child, ray_driver
-from scripts.benchmarks.sharding.measurements import PLAIN, SHARDED, Cost, Move, Workload
+from scripts.benchmarks.sharding.measurements import LARGE, PLAIN, SHARDED, Cost, Move, Workload
 
 REMOTE = Workload(is_remote=True, callers=2, count=10)
 LOCAL = Workload(is_remote=False, callers=1, count=10)
@@ -50,6 +50,19 @@ def test_half_of_the_keys_move_there_and_back() -> None:
 
 
 @pytest.mark.slow
+def test_large_states_move_there_and_back() -> None:
+    [join], [stop] = measurements.moves(50, 1, LARGE).values()
+    assert 20 <= join.keys == stop.keys <= 80
+
+
+@pytest.mark.slow
+def test_local_operations_are_measured_in_each_round() -> None:
+    names = [name for part in sharding.LOCAL_PARTS.values() for name in part.titles]
+    costs = measurements.local_costs(names, 1_000, 2)
+    assert [[cost > 0 for cost in costs[name]] for name in names] == [[True, True]] * 6
+
+
+@pytest.mark.slow
 def test_audit_detects_keys_without_their_state() -> None:
     with Cluster() as cluster:
         host = cluster.start("host")
@@ -57,6 +70,7 @@ def test_audit_detects_keys_without_their_state() -> None:
         assert host.child.ask("fill-plain", 100) == [100]
         assert host.child.ask("fill-sharded", 7) == [7]
         assert host.usage().processes >= before.processes + 107
+        assert (before.keys, host.usage().keys) == (0, 7)
         measurements.audit(host, 7)
         with pytest.raises(Failed, match="3 of 10 keys lost their state"):
             measurements.audit(host, 10)
@@ -74,8 +88,8 @@ def test_exit_of_a_child_is_reported_with_its_log() -> None:
 
 def test_move_lasts_until_the_last_key_arrives_despite_a_stall() -> None:
     counts = enumerate([10, 50, 50, 50, 90, 105, 105])
-    polls = (Usage(2.0 * at, 0, 0, processes) for at, processes in counts)
-    assert measurements.last_change(polls.__next__, next(polls), 80) == Usage(10.0, 0, 0, 105)
+    polls = (Usage(2.0 * at, 0, 0, 0, keys) for at, keys in counts)
+    assert measurements.last_change(polls.__next__, next(polls), 80) == Usage(10.0, 0, 0, 0, 105)
 
 
 def test_calls_are_judged_by_the_ratio_of_median_cpu_times() -> None:
@@ -100,6 +114,21 @@ def test_moves_are_judged_by_scaled_duration_and_by_the_worst_round() -> None:
         "slowest call in ms, join: 200 (target ≤ 150): missed",
         "failed calls, join: 0 (target ≤ 0): met",
     ]
+
+
+def test_large_moves_are_judged_only_by_their_calls() -> None:
+    move = Move(keys=500, seconds=4.0, calls=2000, p99=0.05, slowest=0.1, failed=0)
+    assert sharding.moves_report({"join": [move]}, LARGE).targets[:-1] == [
+        "slowest call in ms, join: 100 (target ≤ 150): met",
+        "failed calls, join: 0 (target ≤ 0): met",
+    ]
+
+
+def test_local_operations_are_judged_by_the_ratio_of_medians() -> None:
+    costs = {"ask": [6e-6, 40e-6, 5e-6], "queued": [1e-6, 1e-6, 3e-6]}
+    report = sharding.local_report(sharding.LOCAL_PARTS["ask"], costs)
+    assert report.tables[0][1:] == [["Process.ask", "6.00"], ["queued call", "1.00"]]
+    assert report.targets == ["Process.ask ÷ queued call: 6.00 (target ≤ 5): missed"]
 
 
 def test_command_rejects_unknown_parts(capsys: pytest.CaptureFixture[str]) -> None:

@@ -1,12 +1,17 @@
 """Benchmark of sharded services: ./scripts/bench sharding [--quick] [--rounds N] [--only PART,PART]
 
-    calls    remote and local calls, beside plain services and Ray actors
-    memory   the memory for each key, beside a plain service and a Ray actor
-    million  a million keys on three nodes
-    move     a move of 100,000 keys under load, by a join and by a graceful stop
+    calls       remote and local calls, beside plain services and Ray actors
+    key-call    the CPU time of a local call of a key, beside a call of a plain service
+    ask         the CPU time of a local `Process.ask`, beside a queued call
+    messages    the CPU time of a later reply, and of a send between plain processes
+    memory      the memory for each key, beside a plain service and a Ray actor
+    million     a million keys on three nodes
+    move        a move of 100,000 idle keys under load, by a join and by a graceful stop
+    large-move  the same with 500 keys whose states have 130 KB
 
 Rates and latencies are in wall-clock time, so the machine should be idle. `memory` and `million`
-run once, and `move` at most three times. Ray is included if `bench remote` would include it.
+run once, and the moves at most three times.
+Ray is included if `bench remote` would include it.
 """
 
 from __future__ import annotations
@@ -20,6 +25,7 @@ from scripts.benchmarks.options import Parser, setting
 from scripts.benchmarks.remote.sides import SIDES, Failed
 from scripts.benchmarks.sharding import measurements
 from scripts.benchmarks.sharding.measurements import (
+    LARGE,
     PLAIN,
     RAY,
     SHARDED,
@@ -30,8 +36,9 @@ from scripts.benchmarks.sharding.measurements import (
     percentile,
 )
 
-PARTS = ("calls", "memory", "million", "move")
+PARTS = ("calls", "key-call", "ask", "messages", "memory", "million", "move", "large-move")
 MOVED_KEYS = 100_000
+MOVED_LARGE_KEYS = 500
 
 MAX_CALL_RATIO = 1.25
 MAX_KEY_BYTES = 4_000
@@ -45,6 +52,21 @@ class Report:
 
     tables: list[list[list[str]]]
     targets: list[str]
+
+
+@dataclass(frozen=True, slots=True)
+class LocalPart:
+    """The titles of two local operations by name, and the limit of their ratio if it has one."""
+
+    titles: dict[str, str]
+    max_ratio: float | None = None
+
+
+LOCAL_PARTS = {
+    "key-call": LocalPart({"key": "call of a key", "plain": "plain call"}, max_ratio=3),
+    "ask": LocalPart({"ask": "Process.ask", "queued": "queued call"}, max_ratio=5),
+    "messages": LocalPart({"later": "call with a later reply", "send": "send and receive"}),
+}
 
 
 def target(title: str, value: float, limit: float) -> str:
@@ -83,6 +105,17 @@ def _comparison(values: dict[str, float]) -> list[str]:
     return [*amounts, *shares]
 
 
+def local_report(part: LocalPart, costs: dict[str, list[float]]) -> Report:
+    """Return the median CPU times of local operations, and the ratio of those medians."""
+    cpu = {title: 1e6 * median(costs[name]) for name, title in part.titles.items()}
+    rows = [[title, f"{value:.2f}"] for title, value in cpu.items()]
+    table = [["local operation", "CPU time, µs"], *rows]
+    if part.max_ratio is None:
+        return Report([table], [])
+    measured, baseline = cpu.values()
+    return Report([table], [target(" ÷ ".join(cpu), measured / baseline, part.max_ratio)])
+
+
 def memory_report(sizes: dict[str, float]) -> Report:
     """Return the bytes for each process of each contender."""
     table = [["memory", *sizes], ["bytes for each key or actor", *map(amount, sizes.values())]]
@@ -108,9 +141,10 @@ def population_report(keys: int, found: Population) -> Report:
     return Report([totals, calls], [line])
 
 
-def moves_report(found: dict[str, list[Move]]) -> Report:
+def moves_report(found: dict[str, list[Move]], kind: str = SHARDED) -> Report:
     """Return the medians of the moves. The slowest and the failed calls are those of all rounds."""
-    table = [["move", "keys", "seconds", "calls", "p99, ms", "slowest, ms", "failed calls"]]
+    title = "move of 130 KB states" if kind == LARGE else "move"
+    table = [[title, "keys", "seconds", "calls", "p99, ms", "slowest, ms", "failed calls"]]
     targets = []
     for cause, moves in found.items():
         slowest = 1000 * max(move.slowest for move in moves)
@@ -126,9 +160,12 @@ def moves_report(found: dict[str, list[Move]]) -> Report:
                 str(failed),
             ]
         )
-        seconds = median(move.seconds * MOVED_KEYS / move.keys for move in moves)
+        if kind != LARGE:
+            seconds = median(move.seconds * MOVED_KEYS / move.keys for move in moves)
+            targets += [
+                target(f"seconds for {MOVED_KEYS:,} keys, {cause}", seconds, MAX_MOVE_SECONDS)
+            ]
         targets += [
-            target(f"seconds for {MOVED_KEYS:,} keys, {cause}", seconds, MAX_MOVE_SECONDS),
             target(f"slowest call in ms, {cause}", slowest, MAX_CALL_MS),
             target(f"failed calls, {cause}", failed, 0),
         ]
@@ -145,6 +182,13 @@ def run(part: str, rounds: int, divisor: int, has_ray: bool) -> Report:
             Workload(is_remote=False, callers=64, count=50_000 // divisor),
         ]
         return calls_report(measurements.call_costs(workloads, rounds, has_ray))
+    if local := LOCAL_PARTS.get(part):
+        costs = measurements.local_costs([*local.titles], 100_000 // divisor, rounds)
+        return local_report(local, costs)
+    if part == "large-move":
+        # Fewer keys could all be in the shards of one host.
+        keys = max(MOVED_LARGE_KEYS // divisor, 50)
+        return moves_report(measurements.moves(keys, min(rounds, 3), LARGE), LARGE)
     if part == "memory":
         sizes = {kind: measurements.memory(kind, 100_000 // divisor) for kind in (SHARDED, PLAIN)}
         return memory_report(sizes | ({RAY: measurements.ray_memory()} if has_ray else {}))
@@ -177,7 +221,7 @@ def main(arguments: list[str]) -> int:
             print(f"bench sharding: {part} failed: {failure}", file=sys.stderr)
             return 1
         tables = map(markdown if options.markdown else text, report.tables)
-        print("", "\n\n".join([*tables, "\n".join(report.targets)]), sep="\n", flush=True)
+        print("", "\n\n".join([*tables, "\n".join(report.targets)]).rstrip(), sep="\n", flush=True)
     if options.quick:
         print("\nThe targets apply to the full sizes, not to --quick.")
     if ray is None:

@@ -88,12 +88,13 @@ def ray_driver() -> Iterator[Child]:
 
 @dataclass(frozen=True, slots=True)
 class Usage:
-    """A node's counters at the monotonic time `at`, in seconds, bytes and processes."""
+    """A node's counters at the monotonic time `at`, in seconds, bytes, processes and keys."""
 
     at: float
     cpu: float
     memory: int
     processes: int
+    keys: int
 
 
 @dataclass(frozen=True, slots=True)

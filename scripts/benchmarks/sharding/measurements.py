@@ -4,18 +4,24 @@ from __future__ import annotations
 
 import statistics
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from scripts.benchmarks.remote.sides import TIMEOUT, Failed
 from scripts.benchmarks.sharding.cluster import Child, Cluster, Node, Usage, ray_driver
 
 SHARDED, PLAIN, RAY = "sharded", "plain", "Ray"
+LARGE = "large"
+"""The sharded service whose states have 130 KB."""
+
 TARGETS = 1_000
 """The number of keys, and of plain services, over which calls are spread."""
 
+LOCAL_TARGETS = 100
+"""The same for `local_costs`."""
+
 _POLL_INTERVAL = 0.02
-# A move is complete when the receiver's number of processes has been constant for these seconds.
+# A move is complete when the receiver's number of keys has been constant for these seconds.
 _QUIET = 1.0
 
 
@@ -127,6 +133,22 @@ def _ray_cost(ray: Child, workload: Workload) -> Cost:
     return Cost(calls / seconds, cpu / calls)
 
 
+def local_costs(operations: Sequence[str], count: int, rounds: int) -> dict[str, list[float]]:
+    """Return the CPU seconds for one of each operation of `time_local`, in each round.
+
+    The operations alternate on one node, after a warm-up round.
+    """
+    costs: dict[str, list[float]] = {name: [] for name in operations}
+    with Cluster() as cluster:
+        host = cluster.start("host")
+        for number in range(rounds + 1):
+            for name in operations if number % 2 else operations[::-1]:
+                [seconds] = host.child.ask("local", name, LOCAL_TARGETS, count)
+                if number:
+                    costs[name].append(seconds / count)
+    return costs
+
+
 def memory(kind: str, count: int) -> float:
     """Return the bytes for each of `count` keys or plain services on a new node."""
     with Cluster() as cluster:
@@ -162,35 +184,36 @@ def population(keys: int, calls: dict[int, int]) -> Population:
     if not all(sample.is_ok for found in samples.values() for sample in found):
         raise Failed("a call failed in a stable cluster")
     used = sum(new.memory - old.memory for old, new in pairs)
-    spread = [new.processes - old.processes for old, new in pairs]
+    spread = [new.keys - old.keys for old, new in pairs]
     return Population(seconds, used / keys, spread, samples)
 
 
-def moves(keys: int, rounds: int) -> dict[str, list[Move]]:
+def moves(keys: int, rounds: int, kind: str = SHARDED) -> dict[str, list[Move]]:
     """Move about `keys` keys to a host that joins, and back when it stops, in each round.
 
-    The first host has twice as many keys, of which the second takes half.
+    The first host has twice as many keys, of which the second takes half. `kind` is `SHARDED` or
+    `LARGE`.
     """
     total = 2 * keys
     found: dict[str, list[Move]] = {"join": [], "graceful stop": []}
     with Cluster() as cluster:
         host, caller = cluster.start("host"), cluster.start("caller")
-        _fill(caller, SHARDED, total)
+        _fill(caller, kind, total)
         for _ in range(rounds):
-            caller.child.ask("probe", total)
+            caller.child.ask(f"probe-{kind}", total)
             guest = cluster.start("host")
             found["join"].append(_observe(guest, guest.initial, caller, keys))
-            caller.child.ask("probe", total)
+            caller.child.ask(f"probe-{kind}", total)
             before = host.usage()
             guest.child.process.terminate()
             found["graceful stop"].append(_observe(host, before, caller, keys))
-        audit(caller, total)
+        audit(caller, total, kind)
     return found
 
 
-def audit(caller: Node, keys: int) -> None:
+def audit(caller: Node, keys: int, kind: str = SHARDED) -> None:
     """Check that each key still has the balance with which it was filled. No probe changes it."""
-    [intact] = caller.child.ask("audit", keys)
+    [intact] = caller.child.ask(f"audit-{kind}", keys)
     if intact != keys:
         raise Failed(f"{keys - intact:,} of {keys:,} keys lost their state")
 
@@ -203,12 +226,12 @@ def _fill(node: Node, kind: str, count: int) -> None:
 
 def _observe(receiver: Node, before: Usage, caller: Node, keys: int) -> Move:
     """Wait until about `keys` keys have reached `receiver`, and stop the caller's probes."""
-    # The shares of two hosts differ by a few percent.
-    after = last_change(receiver.usage, before, int(0.8 * keys))
+    # The shares of two hosts differ by a few percent, and by more if there are few keys.
+    after = last_change(receiver.usage, before, int((0.8 if keys >= 1_000 else 0.4) * keys))
     samples = [Sample(**found) for found in caller.child.ask("stop")]
     during = [sample for sample in samples if before.at <= sample.at <= after.at] or samples
     return Move(
-        keys=after.processes - before.processes,
+        keys=after.keys - before.keys,
         seconds=after.at - before.at,
         calls=len(during),
         p99=percentile(during, 0.99),
@@ -218,12 +241,12 @@ def _observe(receiver: Node, before: Usage, caller: Node, keys: int) -> Move:
 
 
 def last_change(usage: Callable[[], Usage], before: Usage, least: int) -> Usage:
-    """Poll until the processes have grown by `least` and stay constant. Return the last change."""
+    """Poll until the keys have grown by `least` and stay constant. Return the last change."""
     changed = before
     while (current := usage()).at < before.at + TIMEOUT:
-        if current.processes != changed.processes:
+        if current.keys != changed.keys:
             changed = current
-        elif current.at >= changed.at + _QUIET and changed.processes >= before.processes + least:
+        elif current.at >= changed.at + _QUIET and changed.keys >= before.keys + least:
             return changed
         time.sleep(_POLL_INTERVAL)
-    raise Failed(f"only {changed.processes - before.processes:,} keys moved in {TIMEOUT} s")
+    raise Failed(f"only {changed.keys - before.keys:,} keys moved in {TIMEOUT} s")
