@@ -10,7 +10,8 @@ from typing import TYPE_CHECKING, Protocol
 import trio
 
 from meshrt.cluster.formation.bootstrap import BadEnvironment, cluster_port
-from meshrt.cluster.formation.discovery import Discovery
+from meshrt.cluster.formation.discovery import MAX_ADDRESSES, Discovery
+from meshrt.cluster.formation.isolation import Obstacles, describe_lookup_failure
 from meshrt.cluster.state.session import Outcome
 from meshrt.cluster.wire.connection import PeerInfo
 from meshrt.cluster.wire.names import NodeName
@@ -35,6 +36,10 @@ If the handshake has been slow up to the claim, the peer gets twice the time tha
 FIRST_PAUSE = 0.1
 MAX_EARLY_PAUSE = 1.0
 """The range of the seconds between two lookups while a starting node has not reached all peers."""
+MAX_ISOLATED_PAUSE = 4.0
+"""The maximum seconds between two lookups while the node has no peers, but may not be alone."""
+LOOKUP_TIME = 30.0
+"""The seconds that a lookup may take. A resolver waits 5 s for each query that gets no answer."""
 
 SEED_FILTERS: list[Callable[[str, str], str]] = []
 """Hooks that map the name of a starting node and its seed to the seed to use, or "" for none."""
@@ -72,6 +77,9 @@ class DiscoveryTask:
         self._interval = interval
         self._discovery = Discovery()
         self._has_joined = False
+        self._obstacles = Obstacles()
+        self._lookup_obstacle = f"the DNS lookup of {seed} has not finished"
+        self._listed_endpoints: set[str] = set()
         self.on_change: Callable[[], object] = lambda: None
         self._report_success = Reporter(partial(log_line, level="info"))
 
@@ -88,8 +96,17 @@ class DiscoveryTask:
             pause = min(2 * pause, MAX_EARLY_PAUSE)
             await self.resolve_and_dial()
         while True:
-            await trio.sleep(self._interval)
+            if self.reason_for_isolation() and not self._connected_names():
+                await trio.sleep(min(pause, self._interval))
+                pause = min(2 * pause, MAX_ISOLATED_PAUSE)
+            else:
+                await trio.sleep(self._interval)
+                pause = FIRST_PAUSE
             await self.resolve_and_dial()
+
+    def reason_for_isolation(self) -> str:
+        """Return why the seed may have other nodes than this one, or "". See `isolation`."""
+        return self._lookup_obstacle or self._obstacles.reason()
 
     def unreached_addresses(self, connected: Collection[str]) -> list[str]:
         """Return the addresses that belong neither to this node nor to one in `connected`.
@@ -103,12 +120,14 @@ class DiscoveryTask:
         """Resolve the seed once and dial the addresses that are not connected."""
         # Each failure, and whether it only means that no node is listening.
         failures: dict[str, bool] = {}
-        try:
-            addresses = await _resolve(self._seed)
-        except OSError as error:
-            addresses = []
-            failures[error.strerror or str(error)] = False
+        addresses = await self._look_up(failures)
         due = self._discovery.to_dial(addresses, self._connected_names())
+        listed = {self._endpoint(address) for address in addresses[:MAX_ADDRESSES]}
+        self._obstacles.retain(listed)
+        for endpoint in map(self._endpoint, due):
+            if endpoint not in self._listed_endpoints:
+                self._obstacles.expect(endpoint)
+        self._listed_endpoints = listed
         self.on_change()
         places = trio.Semaphore(MAX_DIALS)
         async with trio.open_nursery() as nursery:
@@ -124,6 +143,26 @@ class DiscoveryTask:
             # unauthenticated peers.
             report = self._wire.report_unauthenticated or self._host.report
             (self._report_success if is_routine else report)(line)
+
+    async def _look_up(self, failures: dict[str, bool]) -> list[str]:
+        """Return the seed's addresses. If the lookup fails, record the error and return none."""
+        from meshrt.cluster.wire.dialling import is_unknown_host
+
+        problem, is_temporary = f"no response within {LOOKUP_TIME:g} s", True
+        with trio.move_on_after(LOOKUP_TIME):
+            try:
+                addresses = await _resolve(self._seed)
+            except OSError as error:
+                problem, is_temporary = error.strerror or str(error), not is_unknown_host(error)
+            else:
+                self._lookup_obstacle = ""
+                return addresses
+        failures[problem] = False
+        self._lookup_obstacle = describe_lookup_failure(self._seed, problem) if is_temporary else ""
+        return []
+
+    def _endpoint(self, address: str) -> str:
+        return f"[{address}]:{self._port}" if ":" in address else f"{address}:{self._port}"
 
     def _connected_names(self) -> list[str]:
         return [session.name for session in self._host.cluster.sessions.all()]
@@ -141,8 +180,8 @@ class DiscoveryTask:
         from meshrt.cluster.wire.dialling import DialFailed, dial
         from meshrt.cluster.wire.handshake import Rejection
 
-        host = f"[{address}]" if ":" in address else address
-        where = NodeName(f"discovery@{host}:{self._port}", "discovery", address, self._port)
+        endpoint = self._endpoint(address)
+        where = NodeName(f"discovery@{endpoint}", "discovery", address, self._port)
         attempts: list[tuple[str, int]] = []
         scope, started_at = trio.CancelScope(), trio.current_time()
 
@@ -163,6 +202,7 @@ class DiscoveryTask:
             if scope.cancelled_caught:
                 raise DialFailed(f"{where} did not authenticate in time")
         except DialFailed as failure:
+            self._obstacles.on_dial_failed(endpoint, failure, trio.current_time())
             if attempts:
                 self._host.dial_failed(*attempts[0], failure)
                 if failure.rejection is not None:
@@ -180,6 +220,7 @@ class DiscoveryTask:
                 return
             failures[str(failure)] = failure.tcp
             return
+        self._obstacles.remove(endpoint)
         self._host.adopt_connection(connection)
 
 
@@ -205,7 +246,7 @@ async def _resolve(seed: str) -> list[str]:
     except socket.gaierror as error:
         raise real_cause(error) from None
     except UnicodeError:
-        raise OSError(f"not a host name: {seed}") from None
+        raise socket.gaierror(socket.EAI_NONAME, f"not a host name: {seed}") from None
     return sorted({str(address[0]) for *_, address in address_infos})
 
 

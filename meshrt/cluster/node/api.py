@@ -103,8 +103,7 @@ def start_from_env(me: Process, started: Callable[[], object]) -> Generator[Any,
         code = yield from start(me, name, cookie, startup_plan.cookie_file)
         if code == STARTED:
             for peer in startup_plan.peers:
-                node.cluster.join(peer, _now())
-                node.flush()
+                node.join(peer)
             status = BootstrapStatus("cluster", self_name(), startup_plan.seed, startup_plan.port)
             # The peers that are connected already may send work during the wait.
             started()
@@ -157,10 +156,7 @@ def ping(me: Process, name: str) -> Generator[Any, Any, bool]:
 
 def disconnect(name: str) -> int:
     """Disconnect from a node. Return 0, or 1 if it is not connected."""
-    node = program_node()
-    was_connected = node.cluster.disconnect(name, _now())
-    node.flush()
-    return 0 if was_connected else 1
+    return 0 if program_node().disconnect(name) else 1
 
 
 def self_name() -> str:

@@ -29,6 +29,7 @@ from meshrt.cluster.clients.gateway import services as services  # Registers its
 from meshrt.cluster.clients.gateway.server import ClientServer
 from meshrt.cluster.formation.bootstrap import LAUNCHED, bind_address, describe_bind
 from meshrt.cluster.formation.discovery_task import DiscoveryTask, configured_discovery, outcome_of
+from meshrt.cluster.formation.isolation import Obstacles
 from meshrt.cluster.formation.static_peers import StaticPeers, configured_peers
 from meshrt.cluster.node.main_exit import report_losses
 from meshrt.cluster.node.preload import preload
@@ -137,6 +138,7 @@ class Node:
         self._listener: Listener | None = None
         self.discovery: DiscoveryTask | None = None
         self._static_peers = StaticPeers((), 0.0, self.report)
+        self._obstacles = Obstacles()
         # The nodes of a launcher start and stop together, which is news only after a failure.
         self._quiet_peers = {peer for plan in LAUNCHED for peer in plan.peers}
         self._changed: trio.Event | None = None
@@ -307,10 +309,13 @@ class Node:
         become_server()
         for listener_of_start in ON_NODE_START:
             listener_of_start()
-        self._configure_sharding()
         self.discovery = configured_discovery(self, self._wire)
         if self.discovery is not None:
             self.discovery.on_change = self.announce_change
+        self._obstacles = Obstacles()
+        for peer in peers:
+            self._expect_peer(peer)
+        self._configure_sharding()
         self.nursery.start_soon(self._serve, self._wire, listener, self._serving)
         self.nursery.start_soon(self._run_timer)
         due = self.started_at + self.cluster.settings.join_time
@@ -322,6 +327,40 @@ class Node:
         if ENTITIES.runtime is not None:
             ENTITIES.runtime.node_started()
         return STARTED
+
+    def join(self, peer: str) -> None:
+        """Dial the node `peer` now, and whenever it is missing."""
+        self._expect_peer(peer)
+        self.cluster.join(peer, self.now)
+        self.flush()
+
+    def _expect_peer(self, peer: str) -> None:
+        if peer != self.cluster.name and self.cluster.sessions.find(peer) is None:
+            self._obstacles.expect(peer)
+
+    def disconnect(self, peer: str) -> bool:
+        """Disconnect from `peer`, and stop dialling it. Return False if it is not connected."""
+        self._obstacles.remove(peer)
+        was_connected = self.cluster.disconnect(peer, self.now)
+        self.flush()
+        return was_connected
+
+    def reason_for_isolation(self) -> str:
+        """Return why this node, which has no peers, may not be alone. Return "" if it is.
+
+        The result is a clause for operators about "it", the node. See `formation.isolation`.
+
+        The caller is expected to poll. A call dials the rejecting peers again when their backoff
+        has passed, so a failed `Node.connect` is repeated only while its result matters.
+        """
+        if not self.cluster.is_started:
+            return ""
+        if due := self._obstacles.due_for_redial(self.now):
+            for peer in due:
+                self.cluster.sessions.want(peer, self.now)
+            self.flush()
+        discovered = "" if self.discovery is None else self.discovery.reason_for_isolation()
+        return self._obstacles.reason() or discovered
 
     @contextmanager
     def joining(self) -> Iterator[None]:
@@ -536,6 +575,7 @@ class Node:
         else:
             self.nursery.start_soon(connection.run, self)
             self._static_peers.on_connected(connection.peer.name)
+            self._obstacles.remove(connection.peer.name)
             self.group_events.connection_opened(connection)
             if SHARDING.value is not None:
                 SHARDING.value.connection_opened(session)
@@ -617,6 +657,7 @@ class Node:
         outcome = outcome_of(failure)
         if self.cluster.sessions.is_dialling(name, attempt):
             self._static_peers.on_dial_failed(name, outcome, failure.reason, self.now)
+            self._obstacles.on_dial_failed(name, failure, self.now)
             if outcome is Outcome.NO_ANSWER and SHARDING.value is not None:
                 SHARDING.value.unreachable(name)
         self.cluster.sessions.dial_failed(name, attempt, outcome, failure.reason, self.now)

@@ -62,7 +62,8 @@ _BACKLOG: Final = 1024
 # backlog of a busy node. With many, a connection could be evicted before its task has run.
 _ACCEPT_BATCH: Final = 8
 _TLS_HANDSHAKE_RECORD: Final = b"\x16"  # RFC 8446, section 5.1
-
+# Not every platform defines the second code.
+_UNKNOWN_HOST: Final = (socket.EAI_NONAME, getattr(socket, "EAI_NODATA", socket.EAI_NONAME))
 _MATCH_VERSIONS = "Install the same version of Mesh on all nodes and clients"
 _PORT_ATTEMPTS: Final = 20
 _PAUSE_AFTER_FAILED_PROOF: Final = 0.2
@@ -76,6 +77,7 @@ class DialFailed(Exception):
     Attributes:
         reason: The error without the peer's name, for messages that already include it.
         tcp: Whether the attempt failed before TLS began.
+        is_lookup_failure: Whether the DNS lookup of the peer's host failed temporarily.
         rejection: The peer's rejection code, if it sent one.
         own_name: Whether the peer has this node's name.
         rejected_locally: Whether this side rejected the peer.
@@ -91,6 +93,7 @@ class DialFailed(Exception):
     rejected_locally: bool = False
     is_cookie_rejected: bool = False
     cut_off: bool = False
+    is_lookup_failure: bool = False
 
     def __post_init__(self) -> None:
         super().__init__(self.text)
@@ -165,7 +168,12 @@ async def dial(
         except (OSError, UnicodeError) as error:
             text = _os_text(error)
             drop_tracebacks(error)
-            raise DialFailed(f"cannot connect to {name}: {text}", reason=text, tcp=True) from None
+            raise DialFailed(
+                f"cannot connect to {name}: {text}",
+                reason=text,
+                tcp=True,
+                is_lookup_failure=isinstance(error, socket.gaierror) and not is_unknown_host(error),
+            ) from None
         connected = True
         expected = name.text if check_name else None
         return await _initiate(wire, sock, name, expected, inspect, scope)
@@ -173,6 +181,11 @@ async def dial(
     raise DialFailed(
         f"no response from {name} {limit}", reason=f"no response {limit}", tcp=not connected
     )
+
+
+def is_unknown_host(error: OSError) -> bool:
+    """Return whether a lookup failed because the name has no address, and not temporarily."""
+    return isinstance(error, socket.gaierror) and error.errno in _UNKNOWN_HOST
 
 
 async def _connect(host: str, port: int) -> socket.socket:
