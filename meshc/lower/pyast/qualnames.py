@@ -50,7 +50,7 @@ def _titles(module: TypedModule) -> dict[str, str]:
                 title = mesh_name.rpartition(" for ")[2]
             case ("actor" | "supervisor", title):
                 pass
-            case ("init" | "upgrade" | "view" | "terminate" as part, service, *_):
+            case ("init" | "upgrade" | "resume" | "view" | "terminate" as part, service, *_):
                 title = f"{service}.{part}"
             case ("messages", service):
                 title = f"{service}.receive"

@@ -8,17 +8,13 @@ data.
 from __future__ import annotations
 
 from meshc.syntax import tree
-from meshc.syntax.tree import Span
-from meshc.types.bodies.services import ServiceChecking
-from meshc.types.constraints.coercions import coerce
+from meshc.types.bodies.keyed_services import KeyedChecking
 from meshc.types.constraints.solver import Context
 from meshc.types.durable.views import check_relation, row_struct
-from meshc.types.environment.declarations import ClientInfo, ServiceInfo, Upgrade, ViewInfo
+from meshc.types.environment.declarations import ClientInfo, ServiceInfo, ViewInfo
 from meshc.types.environment.scopes import Env, Frame
-from meshc.types.expressions.blocks import tail_span
-from meshc.types.expressions.functions import declare_signature, function_frame, infer_bodies
-from meshc.types.resolution.stored_types import Declared, check_stored
-from meshc.types.terms.print import show, show_stored
+from meshc.types.expressions.functions import function_frame, infer_bodies
+from meshc.types.resolution.stored_types import check_stored
 from meshc.types.terms.term import (
     INT,
     TFun,
@@ -29,7 +25,7 @@ from meshc.types.terms.term import (
 )
 
 
-class EntityChecking(ServiceChecking):
+class EntityChecking(KeyedChecking):
     """Inference state of one entity in a binding group."""
 
     def __init__(self, cx: Context, service: ServiceInfo) -> None:
@@ -48,8 +44,6 @@ class EntityChecking(ServiceChecking):
     def infer_body(self, cx: Context) -> None:
         """Check `init`, the handlers, the `upgrade` functions and `view`."""
         super().infer_body(cx)
-        for upgrade in self.entity.upgrades:
-            self._upgrade(cx, upgrade)
         if self.entity.view is not None:
             self._view(cx, self.entity.view)
 
@@ -70,30 +64,10 @@ class EntityChecking(ServiceChecking):
         finally:
             cx.entity = None
 
-    def _upgrade(self, cx: Context, upgrade: Upgrade) -> None:
-        frame = function_frame(cx, upgrade.clauses[0], None)
-        frame.kind, frame.mailbox = "entity", self._mailbox
-        signature = declare_signature(cx, frame, upgrade.clauses)
-        upgrade.old = signature.params[0]
-        infer_bodies(cx, Env(None, frame), upgrade.clauses, signature)
-        span = tail_span(upgrade.clauses[0].clause.body)
-        failure = coerce(cx, self.state, frame.result, span)
-        if failure is not None:
-            helps = ["`upgrade` must return the entity's current state type"]
-            label = "this has type {found}"
-            cx.mismatch(failure, self.state, frame.result, span, label, self._state_label(), helps)
-
     def _view(self, cx: Context, view: ViewInfo) -> None:
-        first = view.clauses[0]
-        frame = function_frame(cx, first, None)
+        frame = function_frame(cx, view.clauses[0], None)
         frame.kind, frame.mailbox = "entity", self._mailbox
-        signature = declare_signature(cx, frame, view.clauses)
-        declared, span = signature.params[0], first.clause.params[0].span
-        failure = cx.unify(self.state, declared, span)
-        if failure is not None:
-            helps = ["the parameter of `view` is the entity's state"]
-            label = "this has type {found}"
-            cx.mismatch(failure, self.state, declared, span, label, self._state_label(), helps)
+        signature = self._declare_state_parameter(cx, frame, view.clauses)
         cx.entity = self.service
         try:
             infer_bodies(cx, Env(None, frame), view.clauses, signature)
@@ -106,8 +80,6 @@ class EntityChecking(ServiceChecking):
         entity = self.entity
         entity.state = resolve(self.state)
         entity.key = entity.key and resolve(entity.key)
-        for upgrade in entity.upgrades:
-            upgrade.old = resolve(upgrade.old)
         if (view := entity.view) is not None:
             view.result = resolve(view.result)
             view.row = row_struct(cx, view.result)
@@ -119,30 +91,7 @@ class EntityChecking(ServiceChecking):
         super().generalise(cx)
 
     def _check_stored_types(self, cx: Context) -> None:
-        state = self.entity.state
         advice = "entities store their states and requests; use plain data, such as a key or a name"
         for value in self._declared_values():
             check_stored(cx, "E0057", value, advice)
-        seen: dict[str, Span] = {}
-        for upgrade in self.entity.upgrades:
-            old, span = upgrade.old, upgrade.clauses[0].clause.params[0].span
-            value = Declared("the old state", old, span, "fn upgrade(old :: {})")
-            if check_stored(cx, "E0057", value, advice):
-                _check_upgraded_type(cx, old, state, span, seen.setdefault(show_stored(old), span))
-
-
-def _check_upgraded_type(cx: Context, old: Type, state: Type, span: Span, first: Span) -> None:
-    """Report an `upgrade` that would never run. `first` is the first one for the same type."""
-    if show_stored(old) == show_stored(state):
-        cx.error(
-            "E0056",
-            f"`upgrade` takes the current state type, {show(state)}",
-            span,
-            label="a stored state of this type is loaded without an upgrade",
-            helps=["keep the old type under its old name, and give the new type another name"],
-        )
-    elif first != span:
-        message = f"`upgrade` is already defined for {show(old)}"
-        cx.redefinition(
-            message, span, first, "put all clauses for one type next to each other", "E0056"
-        )
+        self._check_upgrades(cx, lambda old: check_stored(cx, "E0057", old, advice))

@@ -9,12 +9,16 @@ from __future__ import annotations
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.bodies.services import ServiceChecking
+from meshc.types.bodies.keyed_services import KeyedChecking
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, uses
+from meshc.types.durable.entity_rules import check_never_waits
 from meshc.types.durable.options import check_options
 from meshc.types.environment.declarations import ServiceInfo
 from meshc.types.environment.refs import library_name
+from meshc.types.environment.scopes import Env
+from meshc.types.expressions.functions import function_frame
+from meshc.types.expressions.type_parameters import check_type_parameters
 from meshc.types.resolution.sendable import data_help, find_local_value, report_remote
 from meshc.types.resolution.stored_types import Declared, check_known
 from meshc.types.terms.print import show
@@ -24,7 +28,7 @@ from meshc.types.terms.term import ERROR, INT, TFun, Type, list_of, resolve
 _LINKING = ("Process.link", "Process.spawn_link", "Node.spawn_link", "Pg.listen")
 
 
-class ShardedChecking(ServiceChecking):
+class ShardedChecking(KeyedChecking):
     """Inference state of one sharded service in a binding group."""
 
     def __init__(self, cx: Context, service: ServiceInfo) -> None:
@@ -38,6 +42,17 @@ class ShardedChecking(ServiceChecking):
         self.service.clients["keys"].type = TFun((), list_of(key))
         self.service.clients["monitor"].type = TFun((key, cx.fresh()), INT)
         return (key,)
+
+    def infer_body(self, cx: Context) -> None:
+        """Check `resume` last. It runs in the key's process, like a handler."""
+        super().infer_body(cx)
+        if clauses := self.sharding.resume:
+            frame = function_frame(cx, clauses[0], None)
+            frame.kind, frame.mailbox = "handler", self._mailbox
+            self._bind_state(cx, Env(None, frame), None)
+            signature = self._declare_state_parameter(cx, frame, clauses)
+            self._infer_new_state(cx, frame, clauses, signature)
+            check_type_parameters(cx, frame, clauses[0])
 
     def generalise(self, cx: Context) -> None:
         """Check the types, which are final now."""
@@ -53,6 +68,7 @@ class ShardedChecking(ServiceChecking):
                 if check_known(cx, "E0096", value):
                     report_remote(cx, value.type, value.span, value.subject)
             self._check_messages(cx)
+            self._check_upgrades(cx, lambda old: check_known(cx, "E0096", old))
         if self.message is not None:
             cx.generalise(self.message)
         super().generalise(cx)
@@ -83,6 +99,9 @@ def check_sharded_services(cx: Context, modules: Modules) -> None:
         if service.sharding is None or definition.sharded is None:
             continue
         service.sharding.options = check_options(cx, definition.sharded)
+        for upgrade in service.sharding.upgrades:
+            for function in upgrade.clauses:
+                check_never_waits(cx, function, "a sharded service", modules)
         init = (function.clause for function in service.init)
         roots = filter(None, (*init, *definition.handlers, definition.messages))
         for use in () if cx.errors else uses(cx.typed, roots, modules):

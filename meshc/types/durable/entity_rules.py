@@ -44,7 +44,7 @@ def check_entities(cx: Context, modules: Modules) -> None:
         for function in service.definition.functions:
             # `meshc.types.durable.determinism.views` has a stricter rule for `view`.
             if function.name != "view":
-                _check_never_waits(cx, function, modules)
+                check_never_waits(cx, function, "an entity", modules)
                 _note_unrepeatable(cx, service, function, modules)
     check_index_placement(cx)
     _check_turn_operations(cx)
@@ -84,14 +84,17 @@ def _report_no_process(cx: Context, action: str, span: Span, help_: str) -> None
 # ---------------------------------------------------------------- `init` and `upgrade`
 
 
-def _check_never_waits(cx: Context, function: tree.FunctionDef, modules: Modules) -> None:
+def check_never_waits(
+    cx: Context, function: tree.FunctionDef, owner: str, modules: Modules
+) -> None:
+    """Report the first operation of a clause that may wait. `owner` describes its service."""
     # A state cannot hold a function, so these functions mention one only to call it.
     for use in uses(cx.typed, [function.clause], modules, with_values=True):
         if _may_wait(cx, use):
             labels = use.labels("this may wait")
             cx.error_along(
                 "E0058",
-                f"`{function.name}` of an entity cannot wait",
+                f"`{function.name}` of {owner} cannot wait",
                 labels,
                 helps=[
                     f"`{function.name}` may only compute the state; move this into a handler, "

@@ -34,6 +34,7 @@ class _Option(NamedTuple):
     example: str
     doc: str
     minimum: int = 0
+    choices: tuple[str, ...] = ()
 
 
 OPTIONS = {
@@ -132,6 +133,14 @@ OPTIONS = {
             "a role in a string",
             '"game"',
             "The role that a node must have in `MESH_NODE_ROLES` to host keys.",
+        ),
+        "unreadable": _Option(
+            str,
+            '`"keep"` or `"discard"`',
+            '"discard"',
+            'With `"discard"`, a key whose state this build cannot read starts again from `init`. '
+            'The default is `"keep"`.',
+            choices=("keep", "discard"),
         ),
     },
 }
@@ -232,7 +241,7 @@ def _check_value(cx: Context, option: tree.FieldInit, rule: _Option) -> OptionVa
     if value is None and not isinstance(option.value, tree.Float | tree.Atom):
         message, label = "must be a constant", "the compiler cannot evaluate this"
         help_ = "write a literal, or the name of a top-level `let` that is bound to a literal"
-    elif type(value) is not rule.value_class:
+    elif type(value) is not rule.value_class or (rule.choices and value not in rule.choices):
         message, label = f"must be {rule.description}", "invalid value"
     elif type(value) is int and value < rule.minimum:
         message, label = f"must be at least {rule.minimum}", f"this is {value}"

@@ -89,6 +89,7 @@ _RESTRICTED: Final = {
         "in an entity",
         "an entity is not a process; use a `cast` handler, with `after:` for a timer",
     ),
+    "upgrade": ("in `upgrade`", "`upgrade` may only compute the state; move this into `resume`"),
     "workflow": ("in a workflow or step", "wait for a signal with `Workflow.receive`"),
     "method": ("in a method", "move it into an ordinary function"),
     "generalized": ("while the type of its receiver is unknown", "annotate the receiver"),

@@ -7,7 +7,7 @@ Room_join = Room.call("join", Room_on_join, "(String) -> Bool")    # Room.join("
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -86,6 +86,9 @@ class ShardedService(ReceivingService):
         *,
         idle: int = 0,
         role: str = "",
+        unreadable: str = "keep",
+        upgrades: Mapping[str, Callable[..., Any]] | None = None,
+        resume: Callable[..., Any] | None = None,
     ) -> None:
         """Register the service. The arguments are as in `Sharded`."""
         self.key_type = key_type
