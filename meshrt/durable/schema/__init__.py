@@ -11,6 +11,7 @@ renames      the heuristics that recognize a renamed definition
 report       collects differences, and the uses of each type
 moves        the heuristic that recognizes a field that was moved to another struct
 declarations compares the structs and sum types
+sharded_services compares the types that the keys of a sharded service take along
 comparison   compares two schemas
 call_schema  the part of a schema on which a client's call depends
 record       a schema that a store has recorded

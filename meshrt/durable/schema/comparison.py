@@ -42,6 +42,7 @@ from meshrt.durable.schema.model import (
 )
 from meshrt.durable.schema.renames import Rename, as_annotation
 from meshrt.durable.schema.report import Report, Use
+from meshrt.durable.schema.sharded_services import compare_sharding
 from meshrt.durable.schema.versions import result_type_of
 
 _NOT_STORED = Use()
@@ -135,7 +136,8 @@ class _Comparison:
                 )
             elif name in new:
                 self._handlers(name, subject, before, new[name], _NOT_STORED, _NOT_STORED)
-                self._sharded_types(subject, before, new[name])
+                if before.sharded and (after_keys := new[name].sharded):
+                    compare_sharding(report, subject, before.sharded, after_keys)
             elif name in self._new.entities:
                 advice = "keep the service while it is in use, and use another name for the entity"
                 text = f"{subject} became an entity{loss}"
@@ -146,17 +148,6 @@ class _Comparison:
         for name, after in new.items():
             if name not in old and name not in self._old.entities:
                 report.add(after, "safe", f"service {after.source_name} was added")
-
-    def _sharded_types(self, owner: str, old: Service, new: Service) -> None:
-        advice = "restore the type, or each running key restarts from `init` in the new build"
-        for part, before in old.sharded.items():
-            subject, after = f"{part} type of {owner}", new.sharded[part]
-            if self._report.compare_endpoints(subject, before, after, advice):
-                self._report.follow(before, after, _NOT_STORED, _NOT_STORED)
-                if self._old.wire_names(before.accepts) - self._new.wire_names(after.accepts):
-                    self._report.add(
-                        after, "breaking", f"{subject} contains a changed type", advice
-                    )
 
     def _handlers(
         self, name: str, owner: str, old: Service, new: Service, rows: Use, replies: Use

@@ -41,12 +41,19 @@ def _replacement(report: Report, declaration: Struct | Sum, use: Use) -> str:
         if key in use.entities
         and declaration.stored_name in report.old.reach(entity.state.accepts.mentions)
     ]
+    kind = "stored states" if states else "the states"
+    states += [
+        (service.source_name, as_annotation(keys.state.signature, report.old))
+        for _, service in sorted(report.old.services.items())
+        if (keys := service.sharded)
+        and declaration.stored_name in report.old.reach(keys.state.accepts.mentions)
+    ]
     if not states:
         return f"{advice}. Use that in new handlers, functions, steps or workflows"
     if any(state != name for _, state in states):
         advice += ". Do the same with each type that contains it"
     upgrades = [f"`fn upgrade(old :: {state})` in {entity}" for entity, state in states]
-    return f"{advice}. Convert stored states with {' and '.join(upgrades)}"
+    return f"{advice}. Convert {kind} with {' and '.join(upgrades)}"
 
 
 def _compare_variants(report: Report, name: str, old: Sum, new: Sum, use: Use) -> None:

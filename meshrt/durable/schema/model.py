@@ -140,14 +140,28 @@ class Sum(Definition):
 
 
 @dataclass(repr=False, kw_only=True)
-class Service(Definition):
-    """A service. `handlers` is keyed by the names in requests, such as `add_item`.
+class Sharding:
+    """The types that the keys of a sharded service take to another build.
 
-    `sharded` has the types "key", "state" and "message" if the service is sharded.
+    Attributes:
+        message: The messages of the `receive` block, or None if there is no such block.
+        upgrades: The former states that `upgrade` converts.
+        discards: Whether a key with an unreadable state starts again from `init`.
     """
 
+    key: Endpoint
+    state: Endpoint
+    message: Endpoint | None
+    upgrades: tuple[Endpoint, ...]
+    discards: bool
+
+
+@dataclass(repr=False, kw_only=True)
+class Service(Definition):
+    """A service. `handlers` is keyed by the names in requests, such as `add_item`."""
+
     handlers: dict[str, Endpoint] = field(default_factory=dict)
-    sharded: dict[str, Endpoint] = field(default_factory=dict)
+    sharded: Sharding | None = field(default=None, metadata=LOCAL)
 
 
 @dataclass(repr=False)

@@ -27,6 +27,10 @@ end
 end
 """
 PLAIN = edited(ROOM, "@sharded ", "")
+RECEIVE = "  receive do |board|\n    Tick(_) -> board\n  end\n"
+COUNTING = edited(ROOM, "Board { tick: 0 }", "0")
+UPGRADING = edited(COUNTING, "  cast", "  fn upgrade(old :: Board) = old.tick\n  cast")
+DISCARD = "@sharded", '@sharded(unreadable: "discard")'
 LOSS = ". Its running keys lose their state"
 
 
@@ -39,7 +43,7 @@ LOSS = ". Its running keys lose their state"
         ),
         (
             ("Board { tick: 0 }", "0"),
-            "state type of service Main.Room changed from Main.Board to Int",
+            "state type of service Main.Room changed from Main.Board to Int, without an upgrade",
         ),
         (("tick", "round"), "state type of service Main.Room contains a changed type"),
         (
@@ -54,6 +58,7 @@ LOSS = ". Its running keys lose their state"
             ("_times :: Int", "_times :: Bool"),
             "handler Tap of service Main.Room changed from (Int) to (Bool)",
         ),
+        ((RECEIVE, ""), "`receive` of service Main.Room was removed"),
         (("@sharded ", ""), f"service Main.Room is no longer sharded{LOSS}"),
         (("service Room", "service Hall"), f"service Main.Room was removed{LOSS}"),
     ],
@@ -65,11 +70,6 @@ def test_incompatible_change_is_breaking(edits: tuple[str, str], expected: str) 
 def test_service_that_becomes_sharded_is_breaking() -> None:
     expected = "breaking: service Main.Room became sharded. No process becomes a key"
     assert compare(PLAIN, ROOM) == [expected]
-
-
-def test_advice_says_what_happens_to_running_keys() -> None:
-    (change,) = differences(contract(ROOM), contract(edited(ROOM, "Board { tick: 0 }", "0")))
-    assert "each running key restarts from `init`" in change.advice
 
 
 @pytest.mark.parametrize(
@@ -87,3 +87,49 @@ def test_optional_field_and_stored_name_are_safe(edits: tuple[str, ...]) -> None
 def test_new_variant_of_a_message_is_staged() -> None:
     new = edited(ROOM, "  Tick(Int)\n", "  Tick(Int)\n  Stop\n")
     assert [change.partition(":")[0] for change in compare(ROOM, new)] == ["staged"]
+
+
+def classes(old: str, new: str) -> list[str]:
+    return sorted(change.partition(":")[0] for change in compare(old, new))
+
+
+def test_advice_for_an_unreadable_state_names_the_upgrade_and_the_stall() -> None:
+    (change,) = differences(contract(ROOM), contract(COUNTING))
+    assert "`fn upgrade(old :: Board)`" in change.advice
+    assert "the deployment stalls" in change.advice
+
+
+def test_advice_for_a_changed_struct_in_the_state_names_the_upgrade() -> None:
+    changes = differences(
+        contract(ROOM),
+        contract(edited(ROOM, "  tick :: Int", "  tick :: Bool", "tick: 0", "tick: true")),
+    )
+    assert ["`fn upgrade(old :: Board)`" in change.advice for change in changes] == [True, True]
+
+
+def test_upgrade_is_staged_because_it_is_one_way() -> None:
+    (change,) = differences(contract(ROOM), contract(UPGRADING))
+    assert change.severity == "staged"
+    assert "one-way" in change.advice
+
+
+def test_upgrade_from_an_edited_old_type_is_breaking() -> None:
+    assert "breaking" in classes(ROOM, edited(UPGRADING, "tick", "round"))
+
+
+def test_upgrade_can_be_removed_after_its_deployment() -> None:
+    assert compare(UPGRADING, COUNTING) == []
+
+
+@pytest.mark.parametrize("new", [COUNTING, edited(ROOM, "tick", "round")])
+def test_discarded_state_is_safe_if_the_old_build_discards_too(new: str) -> None:
+    discarding = edited(new, *DISCARD)
+    (change,) = compare(edited(ROOM, *DISCARD), discarding)
+    assert change.startswith("safe") and change.endswith("each running key restarts from `init`")
+    assert classes(ROOM, discarding) == ["safe", "staged"]
+    assert "breaking" in classes(edited(ROOM, *DISCARD), new)
+
+
+def test_first_receive_block_is_staged() -> None:
+    expected = "staged: `receive` of service Main.Room was added"
+    assert compare(edited(ROOM, RECEIVE, ""), ROOM) == [expected]
