@@ -92,8 +92,11 @@ def _roots(module: TypedModule) -> Iterator[Type]:
     names = "Signal", "Stream"
     yield from (t for t in module.types.values() if isinstance(t, TCon) and t.built_in in names)
     for service in module.interface.services.values():
+        yield from (upgrade.old for upgrade in service.upgrades)
+        if service.sharding is not None:
+            # The next build must read the state and the mailbox of each key.
+            yield from filter(None, (service.sharding.state, service.sharding.message))
         if service.entity is not None:
             yield service.entity.state
-            yield from (upgrade.old for upgrade in service.entity.upgrades)
             for client in service.clients.values():
                 yield client.type.type if isinstance(client.type, Scheme) else client.type

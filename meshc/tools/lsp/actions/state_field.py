@@ -32,8 +32,8 @@ def add_state_field(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[
     struct = next((s for s in structs if s.name == name), None)
     if struct is not None:
         edits = _more_fields(view, service, struct)
-    elif service.is_entity:
-        # A new state type would make the stored states unreadable.
+    elif not service.has_start:
+        # A new state type would make the existing states unreadable.
         return
     else:
         edits = _as_struct(view, service, values, written_type(type_))
@@ -73,14 +73,17 @@ def _more_fields(view: View, service: tree.ServiceDef, struct: tree.StructDef) -
     name = next(n for n in (_NEW, *(f"{_NEW}{at}" for at in range(2, 99))) if n not in taken)
     last = struct.fields[-1].span
     indent = indent_at(view.text, last.start)
-    # The stored states of an entity lack the field, so it needs a default.
-    default = " = 0" if service.is_entity else ""
+    # The states from earlier builds lack the field, so it needs a default.
+    default = "" if service.has_start else " = 0"
     edits = [(Span(last.end, last.end), f"\n{indent}{name} :: Int{default}")]
+    bodies = [(handler.state, handler.body) for handler in service.handlers]
+    resume = (function.clause for function in service.functions if function.name == "resume")
+    bodies += [(param.pattern, clause.body) for clause in resume for param in clause.params]
     states = {
-        literal: part.state.name
-        for part in service.handlers
-        for literal in preorder(part.body)
-        if isinstance(part.state, tree.PName | tree.PAs)
+        literal: pattern.name
+        for pattern, body in bodies
+        for literal in preorder(body)
+        if isinstance(pattern, tree.PName | tree.PAs)
     }
     for node in preorder(*view.analysis.module.tree.items):
         if isinstance(node, tree.StructLiteral) and _is_called(node.name, struct.name):
