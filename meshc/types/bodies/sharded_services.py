@@ -1,4 +1,4 @@
-"""Type inference for sharded services, and the warnings about what cannot move with a key.
+"""Type inference for sharded services.
 
 A sharded service is checked like a service, with the key in place of the pid. It has no `start`
 that could choose types for an instance, so its own definition must determine them. A request may
@@ -7,25 +7,23 @@ go to another node, and so may the state and the mailbox when a key moves.
 
 from __future__ import annotations
 
-from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.bodies.keyed_services import KeyedChecking
 from meshc.types.constraints.solver import Context
-from meshc.types.declarations.reachable_code import Modules, uses
-from meshc.types.durable.entity_rules import check_never_waits
-from meshc.types.durable.options import check_options
 from meshc.types.environment.declarations import ServiceInfo
-from meshc.types.environment.refs import library_name
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.functions import function_frame
 from meshc.types.expressions.type_parameters import check_type_parameters
-from meshc.types.resolution.sendable import data_help, find_local_value, report_remote
+from meshc.types.resolution.sendable import (
+    data_help,
+    find_function,
+    find_local_value,
+    report_remote,
+)
 from meshc.types.resolution.stored_types import Declared, check_known
 from meshc.types.terms.print import show
 from meshc.types.terms.schemes import is_only_printed
 from meshc.types.terms.term import ERROR, INT, TFun, Type, list_of, resolve
-
-_LINKING = ("Process.link", "Process.spawn_link", "Node.spawn_link", "Pg.listen")
 
 
 class ShardedChecking(KeyedChecking):
@@ -63,12 +61,12 @@ class ShardedChecking(KeyedChecking):
         # An earlier error may be the reason why a type is unknown.
         if cx.errors == self._errors and self._check_key(cx, "E0096"):
             state, *requests = self._declared_values()
-            _check_moved(cx, state, "restarts from `init`")
+            _check_moved(cx, state, "loses its state")
             for value in requests:
                 if check_known(cx, "E0096", value):
                     report_remote(cx, value.type, value.span, value.subject)
             self._check_messages(cx)
-            self._check_upgrades(cx, lambda old: check_known(cx, "E0096", old))
+            self._check_upgrades(cx, lambda old: _check_data(cx, old))
         if self.message is not None:
             cx.generalise(self.message)
         super().generalise(cx)
@@ -83,33 +81,29 @@ class ShardedChecking(KeyedChecking):
         _check_moved(cx, Declared(subject, type_, span, "let _ :: {} = message"), "loses it")
 
 
+def _check_data(cx: Context, value: Declared) -> bool:
+    """Return whether the type of a value is known and has no function. If not, report it."""
+    function = find_function(cx.world, value.type)
+    if function is None:
+        return check_known(cx, "E0096", value)
+    cx.error(
+        "E0096",
+        f"{value.subject} cannot move to another build, because it contains {function}",
+        value.span,
+        label=f"this has type {show(value.type)}",
+        notes=["the next build may not have the code of the function"],
+        helps=["use a sum type with a variant for each behaviour, and select the code with `case`"],
+    )
+    return False
+
+
 def _check_moved(cx: Context, value: Declared, outcome: str) -> None:
     """Check a value that moves with its key. `outcome` is what a key does if the value cannot."""
-    if check_known(cx, "E0096", value) and (local := find_local_value(cx.world, value.type)):
+    if _check_data(cx, value) and (local := find_local_value(cx.world, value.type)):
         message = f"{value.subject} cannot move to another node, because it contains {local}"
-        helps = [f"a key that moves {outcome}", *data_help(cx.world, value.type)]
+        helps = [
+            f"a key that moves {outcome}; keep the value in a linked service that `resume` starts",
+            *data_help(cx.world, value.type),
+        ]
         label = f"this has type {show(value.type)}"
         cx.error("W0015", message, value.span, label=label, helps=helps, warning=True)
-
-
-def check_sharded_services(cx: Context, modules: Modules) -> None:
-    """Evaluate the options of the module's sharded services, and warn about their links."""
-    for service in cx.typed.services:
-        definition = service.definition
-        if service.sharding is None or definition.sharded is None:
-            continue
-        service.sharding.options = check_options(cx, definition.sharded)
-        for upgrade in service.sharding.upgrades:
-            for function in upgrade.clauses:
-                check_never_waits(cx, function, "a sharded service", modules)
-        init = (function.clause for function in service.init)
-        roots = filter(None, (*init, *definition.handlers, definition.messages))
-        for use in () if cx.errors else uses(cx.typed, roots, modules):
-            if isinstance(use.node, tree.Link) or library_name(use.ref) in _LINKING:
-                cx.error_along(
-                    "W0015",
-                    f"a link does not move with a key of `{definition.name}`",
-                    use.labels("this links the key's process"),
-                    helps=["a move restarts a linked key from `init`; use `Process.monitor`"],
-                    warning=True,
-                )

@@ -62,7 +62,9 @@ def test_text_and_json_output_agree(code: str) -> None:
         source = files[record["file"]].encode()
         text = render(diagnostic)
         assert record["message"] in text
-        assert record["fix"] is None or f"Help: {record['fix']}" in text or "Help 1:" in text
+        first, *rest = (record["fix"] or "").split("\n")
+        assert not first or f"Help: {first}" in text or "Help 1:" in text
+        assert all(line in text for line in rest)
         for span in record["spans"]:
             marked = files[span.get("file", record["file"])].encode()[span["start"] : span["end"]]
             assert marked and len(marked) < len(source)

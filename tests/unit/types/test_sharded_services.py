@@ -30,7 +30,70 @@ def main(code: str) -> str:
     return room(GET) + f"fn main() do\nlet _ = {code}\nend\n"
 
 
+def holding(type_: str) -> str:
+    return TYPES + room(init=f"fn init(_key :: Int) -> List<{type_}> = []")
+
+
+TYPES = """\
+type Rule = Fun(Int) -> Bool
+struct Alert do
+  rule :: Rule
+end
+struct Box<T> do
+  item :: T
+end
+struct Address<T> do
+  pid :: Pid<T>
+end
+type Chain<A, B> do
+  Last(A)
+  Swapped(Chain<B, A>)
+end
+"""
+EVENT = "type Event do\nUp(String)\nDown(String)\nend\n"
+EVENTS = "receive do |n|\nUp(_) -> n\nDown(_) -> n\nend"
+COMPUTED = "Node.subscribe(Up, fn name -> Down(name) end)"
+FROM_TEXT = "fn upgrade(old :: String) = old.length()"
+
 REJECTED = [
+    (room(init="fn init(key :: Int) = fn n -> n + key end"), "E0096", "contains a function"),
+    (holding("Alert"), "E0096", "a function in `Alert`"),
+    (holding("(Int, Map<Int, Option<Rule>>)"), "E0096", "contains a function"),
+    (holding("(Box<Int>, Box<Box<Rule>>, Box<Bool>)"), "E0096", "contains a function"),
+    (holding("Chain<Int, Rule>"), "E0096", "contains a function"),
+    (TYPES + room("receive do |n|\nAlert { rule: _ } -> n\nend"), "E0096", "a message of `Room`"),
+    (TYPES + room("fn upgrade(_old :: Alert) = 0"), "E0096", "the old state cannot move"),
+    (EVENT + room(running(COMPUTED), EVENTS), "E0096", "only variants to `Node.subscribe`"),
+    (
+        EVENT + room("fn resume(n) = watch(n)", EVENTS) + f"fn watch(n) do\n{COMPUTED}\nn\nend",
+        "E0096",
+        "this calls `watch`",
+    ),
+    (
+        room(running('Group.of("g") |> Group.subscribe(tag, tag)'), ATOMS)
+        + "fn tag(_pid :: Pid<Int>) = :tick",
+        "E0096",
+        "only variants to `Group.subscribe`",
+    ),
+    (room("fn resume() = 0"), "E0096", "`resume` must have one parameter"),
+    (room('fn resume(_n) = "a"'), "E0001", "`resume` must return"),
+    (room("fn resume(_n :: String) = 0"), "E0001", "the parameter of `resume`"),
+    (room("fn resume<T>(n :: T) -> T = n"), "E0001", "expected T, found Int"),
+    (room("fn resume(_n) do\nreceive do\nm -> m\nend\nend"), "E0017", "in a service"),
+    (room("fn resume(n) do\nsend(self(), 1)\nn\nend", ATOMS), "E0014", "expected Atom"),
+    (room("fn resum(n) = n"), "P0001", "rename it to `resume`"),
+    ("service A do\nfn resume(n) = n\nend", "P0001", "write `@sharded service A`"),
+    ("@entity service A do\nfn resume(n) = n\nend", "P0001", "only a sharded service"),
+    ("service A do\nfn upgrade(n :: Bool) = 0\nend", "P0001", "add `@entity` or `@sharded`"),
+    (room("fn upgrade(old) = 0"), "E0096", "with a type annotation"),
+    (room("fn upgrade(old :: Int) = old"), "E0096", "takes the current state type"),
+    (room(FROM_TEXT, "fn upgrade(_old :: Bool) = 0", FROM_TEXT), "E0096", "already defined"),
+    (room("fn upgrade(old :: String) = old"), "E0001", "`upgrade` must return"),
+    (room(GET, "fn upgrade(old :: String) = Room.get(old)"), "E0058", "of a sharded service"),
+    (room("fn upgrade(_old :: Bool) do\nself()\n0\nend"), "E0015", "move this into `resume`"),
+    (room("fn upgrade(old :: Pid) do\nlink(old)\n0\nend"), "E0096", "`upgrade` cannot link"),
+    (room(options='(unreadable: "drop")'), "E0073", 'must be `"keep"` or `"discard"`'),
+    (room(options="(unreadable: :discard)"), "E0073", 'must be `"keep"` or `"discard"`'),
     (room(init=""), "E0096", "the key is the only parameter"),
     (room(init="fn init() = 0"), "E0096", "the key is the only parameter"),
     (room(init="fn init(_a :: Int, _b :: Int) = 0"), "E0096", "the key is the only parameter"),
@@ -94,7 +157,19 @@ def test_misplaced_decorator_is_a_syntax_error(text: str, expected: str) -> None
         main("List.map(Room.keys(), Room.get)"),
         main('"a" |> Room.get(timeout: 5)'),
         room(init="fn init(key) = key + 1"),
-        room(init="fn init(key :: Int) = (self(), fn n -> n + key end)"),
+        room(init="fn init(key :: Int) = (self(), key)"),
+        holding("(Pid<Rule>, Address<Alert>, Box<Address<Rule>>)"),
+        room(FROM_TEXT, "fn upgrade(_old :: Pid<Int>) = 0", options='(unreadable: "keep")'),
+        room("fn resume(0) = 1", 'fn resume(n) do\nTimer.sleep(1)\nRoom.get("a") + n\nend', GET),
+        room('fn resume(n) do\nRoom.monitor("a", :tick)\nsend(self(), :tick)\nn\nend', ATOMS),
+        EVENT + room("fn resume(n) do\nNode.subscribe(Up, Event.Down)\nn\nend", EVENTS),
+        # The subscriber is another process.
+        EVENT
+        + f"service Child do\nfn init() do\n{COMPUTED}\n0\nend\n{EVENTS}\nend\n"
+        + room(running("Process.link(Child.start())"), "fn resume(n) = n"),
+        # `resume` is inferred after a function that only it calls.
+        room("fn resume(n) = same(n)") + 'fn same(x) = x\nfn text() = same("a")',
+        room("cast Start() do |n| n end", running('Room.start("a")')),
         room("cast Start() do |n| n end", running("Service.stop(self())")),
         room("receive do |n|\n(:down, _, _, _) -> n\nend"),
         room(running("spawn(fn -> Process.link(Process.self()) end)")),
@@ -144,22 +219,53 @@ def test_monitor_is_checked_like_a_monitor_of_a_pid(
 
 
 IDLER = "actor idler() do\nreceive do\n:stop -> ()\nend\nend\n"
+CHILDREN = IDLER + "service Dice do\nfn init() = 0\nend\nsupervisor Tree do\nend\n"
+WORK = "fn work(n) do\nspawn_link(idler)\nn\nend\n"
 
 
 @pytest.mark.parametrize(
     ("text", "expected"),
     [
-        (room(running("link(spawn(idler))")), "a link does not move"),
-        (room(running("Process.link(spawn(idler))")), "a link does not move"),
-        (room(running('Node.spawn_link("b", idler)')), "a link does not move"),
-        (room(init="fn init(_key :: Int) -> Pid = spawn_link(idler)"), "a link does not move"),
-        (
-            room("receive do |n|\n:go -> work(n)\nend")
-            + "fn work(n) do\nspawn_link(idler)\nn\nend",
-            "calls `work`",
-        ),
-        (room(running("spawn_link(Tree)")) + "supervisor Tree do\nend", "a link does not move"),
-        (room(init="fn init(_key :: Int) = ~r/a/"), "restarts from `init`"),
+        (room(running("link(spawn(idler))")), "a linked process stops"),
+        (room(running("Process.link(spawn(idler))")), "a linked process stops"),
+        (room(running('Node.spawn_link("b", idler)')), "a linked process stops"),
+        (room(init="fn init(_key :: Int) -> Pid = spawn_link(idler)"), "a linked process stops"),
+        (room("receive do |n|\n:go -> work(n)\nend") + WORK, "calls `work`"),
+        (room(running("spawn_link(Tree)")), "`Room` has no `resume`"),
+        (room(running("spawn(Tree)")), "this supervisor does not move"),
+        (room(init="fn init(_key :: Int) = (Dice.start(), 0)"), "this service does not move"),
+        (room(running("Process.link(Dice.start())")), "fn resume(game) = %{game | dice: linked_"),
+    ],
+)
+def test_child_process_has_a_warning_unless_there_is_resume(
+    check: Check, text: str, expected: str
+) -> None:
+    checked = check(CHILDREN + text)
+    assert checked.codes == ["W0015"], checked.report()
+    assert expected in checked.report()
+    with_resume = text.replace("service Room do", "service Room do\nfn resume(state) = state")
+    assert check(CHILDREN + with_resume).codes == []
+
+
+@pytest.mark.parametrize(
+    "code",
+    [
+        "spawn(idler)",
+        "spawn(fn -> Dice.start() end)",
+        "Job.async(fn -> 1 end)",
+        'Singleton.start(Name.of("dice"), fn -> Dice.start() end)',
+    ],
+)
+def test_process_that_needs_no_resume_has_no_warning(check: Check, code: str) -> None:
+    checked = check(CHILDREN + room(running(code)))
+    assert checked.codes == [], checked.report()
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        (room(init="fn init(_key :: Int) = ~r/a/"), "loses its state"),
+        (room("fn resume(r) = r", init="fn init(_key :: Int) = ~r/a/"), "in a linked service"),
         (
             room(running("Timer.send_after(self(), 1, ~r/a/)"), "receive do |n|\n_ -> n\nend"),
             "a message of `Room` cannot move",
