@@ -319,6 +319,23 @@ end
         assert "Rooms" in verified_build(inputs_of(version)).lowered
 
 
+def test_resume_is_lowered_again_when_its_helper_starts_to_wait() -> None:
+    rooms = """\
+import Base
+@sharded service Room do
+  fn init(_key :: String) = 0
+  fn upgrade(old :: String) = old.length()
+  fn resume(count) = Base.next(count)
+end
+"""
+    base, main = "pub fn next(n :: Int) do\n  n + 1\nend\n", "fn main() = Room.keys()\n"
+    sources = {"base": base, "rooms": rooms, "main": f"import Rooms\n{main}"}
+    built(sources)
+    assert work(built(sources)) == ("", "")
+    waiting = edited(sources, "base", "  n + 1", "  Timer.sleep(n)\n  n + 1")
+    assert "Rooms" in verified_build(inputs_of(waiting)).lowered
+
+
 def test_field_default_from_a_module_with_a_conversion_is_cached() -> None:
     base = """\
 pub struct Page do

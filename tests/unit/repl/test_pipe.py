@@ -407,6 +407,7 @@ def test_entities_of_the_project_work_but_new_ones_are_rejected(tmp_path: Path) 
 @pytest.mark.slow
 def test_local_session_can_define_a_sharded_service(tmp_path: Path) -> None:
     members = "fn init(key :: Int) = key\ncall Next() :: Int do |n| (n + 1, n) end"
+    members += "\n  fn upgrade(old :: String) = old.length()\n  fn resume(n) = n"
     done = repl(f"@sharded service Till do\n{members}\nend\nTill.next(4)\nTill.next(4)\n", tmp_path)
     assert (done.stdout.splitlines()[-2:], done.stderr) == (["4 :: Int", "5 :: Int"], "")
 
