@@ -32,7 +32,7 @@ from meshrt.cluster.state.name_table import is_global_name
 from meshrt.cluster.state.session import CONNECTED, REFUSED
 from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire import names
-from meshrt.cluster.wire.messages import CallReply, CallStatus
+from meshrt.cluster.wire.messages import CALL_OK, CallReply, CallStatus
 from meshrt.process.behaviours import subscriptions
 from meshrt.process.behaviours.supervisor import supervisor_state
 from meshrt.process.core import spawning
@@ -287,7 +287,7 @@ def call(
         seconds = max(0.0, end - _now())
     identity, args = _request(function, args)
     reply: CallReply = yield from node.call_function(me, session, identity, args, seconds)
-    if reply.status is CallStatus.OK or session is None:
+    if reply.status is CALL_OK or session is None:
         return reply
     if isinstance(reply.value, str):
         report_failed_call(identity[0].removeprefix("Main."), reply.value[:1000])
@@ -299,7 +299,7 @@ def call(
 
 def result_of(reply: CallReply) -> Variant:
     """Return `Ok(value)`, or `Err` with one of the reasons listed in `state.calls`."""
-    return Ok(reply.value) if reply.status is CallStatus.OK else Err(reply.text)
+    return Ok(reply.value) if reply.status is CALL_OK else Err(reply.text)
 
 
 def _request(

@@ -30,6 +30,7 @@ from meshrt.cluster.state.calls import DISCONNECTED, TIMED_OUT
 from meshrt.cluster.state.effects import NOCONNECTION, NOPROC
 from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire.messages import (
+    CALL_OK,
     Call,
     CallReply,
     CallStatus,
@@ -187,7 +188,7 @@ class Requests:
             next(self._keys), me.number, triple.number, triple.creation, service, name, types, args
         )
         reply = yield from self._exchange(me, session, request, timeout)
-        if reply.status is CallStatus.OK:
+        if reply.status is CALL_OK:
             return reply.value, None
         timed_out = reply.status is CallStatus.TIMEOUT
         if timed_out and reply is not _NOT_SENT:

@@ -22,6 +22,7 @@ from meshrt.cluster.state.calls import refused_while_stopping
 from meshrt.cluster.state.effects import StartProcess
 from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire.messages import (
+    CALL_OK,
     Call,
     CallReply,
     CallStatus,
@@ -209,7 +210,7 @@ class Caller:
         """Reply with `value`, or with an error if it cannot be sent. Runs in the replying
         process.
         """
-        reply = CallReply(self._request, CallStatus.OK, value, "")
+        reply = CallReply(self._request, CALL_OK, value, "")
         reason = self._host.handle_call(self._connection, reply, self.number)
         if reason is not None:
             self.fail(f"refused: {reason}")

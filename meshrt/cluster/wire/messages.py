@@ -29,7 +29,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from enum import Enum
 from itertools import chain, repeat
-from typing import Annotated, Any, ClassVar, TypeVar, dataclass_transform
+from typing import Annotated, Any, ClassVar, Final, TypeVar, dataclass_transform
 
 from meshrt.cluster.terms.primitives import U32, U64, PidTriple, record
 
@@ -458,6 +458,10 @@ class CallStatus(Enum):
         return self in (CallStatus.INTERRUPTED, CallStatus.NO_CONNECTION)
 
 
+CALL_OK: Final = CallStatus.OK
+"""An alias for hot paths. In Python 3.11, reading a member from its enumeration takes 0.1 µs."""
+
+
 @message(0x1C)
 class CallReply(Message):
     """The reply to a call: the returned `value` if `status` is `OK`, or else the error `text`.
@@ -473,7 +477,7 @@ class CallReply(Message):
     @property
     def ok(self) -> bool:
         """Whether the call has returned a value."""
-        return self.status is CallStatus.OK
+        return self.status is CALL_OK
 
 
 @message(0x1D)
