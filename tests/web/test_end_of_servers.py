@@ -9,7 +9,7 @@ import pytest
 
 from tests.cluster.mesh_programs import Program, killing_programs
 from tests.web.http_client import Client, port_of, request
-from tests.web.websocket_client import Peer
+from tests.web.websocket_client import PATIENT_SHUTDOWN, Peer
 
 pytestmark = pytest.mark.slow
 
@@ -34,7 +34,7 @@ def start(tmp_path):  # type: ignore[no-untyped-def]
         def run(text: str) -> Program:
             path = tmp_path / "server.mpl"
             path.write_text(text)
-            return Program(path)
+            return Program(path, constants=PATIENT_SHUTDOWN)
 
         yield run
 
@@ -102,6 +102,8 @@ def test_running_websocket_handler_completes_on_shutdown(start: Callable[[str], 
             Peer(port)
         program.write("go on")
         assert busy.receive_text() == "finished"
+        program.expect("second")
+        program.write("go on")
         assert busy.wait_for_close() == b"\x03\xe9"
     status, lines, _ = program.end()
     assert (status, lines) == (143, ["left 1001"])

@@ -22,7 +22,7 @@ from tests.cluster.mesh_programs import Program, killing_programs
 from tests.support.websocket_frames import client_frame
 from tests.web.http_client import TIMEOUT, Client, port_of
 from tests.web.tcp_peer import read_to_end
-from tests.web.websocket_client import Peer, handshake
+from tests.web.websocket_client import PATIENT_SHUTDOWN, Peer, handshake
 
 PROGRAM = Path(__file__).parent / "programs" / "ws.mpl"
 PROTOCOL_ERROR = b"\x03\xeaprotocol error"
@@ -356,6 +356,78 @@ def test_shutdown_sends_close_to_the_owner_and_1001_to_the_client() -> None:
             program.process.send_signal(signal.SIGTERM)
             assert peer.wait_for_close() == b"\x03\xe9"
         assert program.end()[:2] == (143, ["left 1001 [] -1"])
+
+
+BOTH_SERVERS = """
+fn hear(text :: String) do
+  println(text)
+  if text == "slow" do
+    let _ = IO.read_line()
+  end
+end
+
+actor owner(socket :: Pid<Frame>) do
+  receive do
+    Text(text) ->
+      hear(text)
+      send(socket, Text("heard ${text}"))
+      owner(socket)
+    frame -> println("${frame}")
+  end
+end
+
+fn heard(conn :: Int, text :: String) do
+  hear(text)
+  Ws.send(conn, "heard ${text}")
+end
+
+fn left(_ :: Int, code :: Int, _ :: String) = println("Close(${code})")
+
+fn upgrade(request) = Ws.upgrade(request, fn frame -> frame end, fn s -> spawn(owner, s) end)
+
+fn main() do
+  Ws.serve(fn _ -> 1 end, heard, left, 0)
+  HTTP.router() |> HTTP.on_get("/", upgrade) |> HTTP.serve(0)
+end
+"""
+
+
+@pytest.mark.parametrize("server", [0, 1], ids=["callbacks", "owner"])
+def test_shutdown_delivers_frames_until_the_close_frame_of_the_client(
+    tmp_path: Path, server: int
+) -> None:
+    (tmp_path / "main.mpl").write_text(BOTH_SERVERS)
+    with killing_programs():
+        program = Program(tmp_path / "main.mpl", constants=PATIENT_SHUTDOWN)
+        port = (port_of(program), port_of(program))[server]
+        with Peer(port) as idle, Peer(port) as busy:
+            busy.send_text("slow")
+            program.expect("slow")
+            program.process.send_signal(signal.SIGTERM)
+            assert idle.wait_for_close() == b"\x03\xe9"
+            program.expect("Close(1001)")
+            program.write("go on")
+            assert busy.receive_text() == "heard slow"
+            assert busy.frame() == (8, b"\x03\xe9")
+            # There are more frames than an owner may leave unread.
+            late = [f"late {number}" for number in range(100)]
+            frames = [client_frame(1, text.encode()) for text in late]
+            busy.send(b"".join(frames) + client_frame(8, b"\x03\xe8"))
+            assert busy.read_to_end() == b""
+        assert program.end()[:2] == (143, [*late, "Close(1001)"])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("server", [0, 1], ids=["callbacks", "owner"])
+def test_shutdown_does_not_wait_for_a_silent_client(tmp_path: Path, server: int) -> None:
+    (tmp_path / "main.mpl").write_text(BOTH_SERVERS)
+    with killing_programs():
+        program = Program(tmp_path / "main.mpl")
+        with Peer((port_of(program), port_of(program))[server]) as silent:
+            silent.send_text("hello")
+            program.expect("hello")
+            program.process.send_signal(signal.SIGTERM)
+            assert program.end()[:2] == (143, ["Close(1001)"])
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux reveals unacknowledged output")

@@ -16,6 +16,11 @@ HANDSHAKE = {
     "Sec-WebSocket-Version": "13",
 }
 
+PATIENT_SHUTDOWN = {
+    f"meshrt.web.websocket.shutdown._{step}_SECONDS": 600 for step in ("BUSY", "CLIENT", "INPUT")
+}
+"""The constants of a server whose shutdown does not depend on the speed of the machine."""
+
 
 class Peer(Client):
     """A client that has completed the WebSocket handshake."""

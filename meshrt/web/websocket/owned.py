@@ -6,12 +6,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
+from functools import partial
 from time import monotonic
 from typing import Any, Final
 
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.suspending import Suspending, call
 from meshrt.process.sockets.connection import CHUNK, Connection
 from meshrt.process.sockets.reactor import READ
 from meshrt.process.sockets.session import INTERNAL_ERROR, Session, Transport
@@ -41,12 +43,13 @@ def own_closing(code: int, reason: str) -> CloseFrame:
 class OwnedConnection(WebSocketConnection):
     """A server's connection that passes its messages to a session instead of keeping an inbox."""
 
-    __slots__ = ("_closing", "_is_paused", "_is_released", "session")
+    __slots__ = ("_closing", "_is_paused", "_is_released", "_owner", "session")
 
     def __init__(self, server: Server, stream: Any, wrap: Callable[..., Any]) -> None:
         # The close event that has ended the input. The reply waits until the owner has read it.
         self._closing: CloseFrame | None = None
         self._is_paused = self._is_released = False
+        self._owner: object = None
         super().__init__(server, stream)
         self.session = open_session(self, self.label("WebSocket"), wrap)
         self.process = self.session.socket
@@ -56,10 +59,17 @@ class OwnedConnection(WebSocketConnection):
         """Call the program's function that starts the owner, in the process `me`."""
         shutdown.begin(self)
         try:
-            yield from self.session.start(me, start)
+            yield from self.session.start(me, Suspending(partial(self._start_owner, start)))
         except Exception as error:
             DECLARED.handler_panicked()
             report(error, title="[mesh-rt] Ws.upgrade could not start the owner")
+
+    @preemptible_in_callback
+    def _start_owner(
+        self, start: Callable[..., Any], me: Process, socket: Process
+    ) -> Generator[Any, Any, object]:
+        self._owner = yield from call(me, start, socket)
+        return self._owner
 
     def ready(self, events: int) -> None:
         """Handle socket events, with a fast path for one short text message."""
@@ -89,8 +99,9 @@ class OwnedConnection(WebSocketConnection):
         self.size = 0
         for message in messages:
             if isinstance(message, CloseFrame):
-                self._closing = self._closing or message
-                self.session.end(message.text)
+                closing = self.reported(message)
+                self._closing = self._closing or closing
+                self.session.end(closing.text)
             else:
                 self.session.receive(message)
         self._unregister_if_flushed()
@@ -116,10 +127,11 @@ class OwnedConnection(WebSocketConnection):
         else:
             super().overdue(now)
 
-    def depart(self) -> None:
-        """Send `Close` to the owner because the program is shutting down."""
-        self.inbox.append(failure(shutdown.AWAY, ""))
-        self._wake()
+    @property
+    def is_idle(self) -> bool:
+        """Whether the session has delivered all frames, and the owner waits in `receive`."""
+        owner, session = self._owner, self.session
+        return isinstance(owner, Process) and owner.waiting and session.socket.awaiting is session
 
     def leave(self, code: int, reason: str) -> None:
         """Start the closing handshake, unless the close frame already has another cause."""
@@ -136,6 +148,8 @@ class OwnedConnection(WebSocketConnection):
     def release(self) -> None:
         """Let a shutdown continue as soon as the output is flushed."""
         self._is_released = True
+        # The connection may linger, and must not keep the owner's memory.
+        self._owner = None
         self._unregister_if_flushed()
 
     def finish(self, lingering: bool = True) -> None:
