@@ -52,6 +52,10 @@ try:
     from meshrt import check_build
 
     check_build({mesh_version!r})
+    if __name__ == "__main__":
+        from meshrt.system import restart_signal
+
+        restart_signal.defer()
     from meshrt.system.loading.loader import install_built, reload_built
     from meshrt.program.startup import finish, start
 except ImportError as problem:
@@ -74,6 +78,8 @@ __import__("meshrt").check_build(__mesh_version__)
 _SHELL_SCRIPT = """\
 #!/bin/sh
 # A Mesh program for Python {major}.{minor}: this shell script, then a zip archive.
+# SIGUSR2 must not kill a launcher that is starting. Python has yet to read the program.
+trap '' USR2
 built={built}
 case ${{MESH_PYTHON:-}} in *[![:space:]]*) exec "$MESH_PYTHON" "$0" "$@" ;; esac
 if [ -x "$built" ]{guard}; then exec "$built" "$0" "$@"; fi

@@ -10,6 +10,7 @@ from __future__ import annotations
 import os
 import sys
 
+from meshrt.system import restart_signal
 from meshrt.system.settings import InvalidSetting
 
 INTERRUPTED = 130
@@ -22,6 +23,8 @@ def main(argv: list[str] | None = None) -> int:
 
         prepare_streams()
     arguments = sys.argv[1:] if argv is None else argv
+    if arguments[:1] == ["run"]:
+        restart_signal.defer()
     try:
         plain = _plain_run(arguments)
         if plain is not None:

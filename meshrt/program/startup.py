@@ -14,7 +14,7 @@ from __future__ import annotations
 import os
 import sys
 
-from meshrt.system import settings
+from meshrt.system import restart_signal, settings
 from meshrt.system.gc_tuning import set_collector
 from meshrt.system.loading.loader import PACKAGE, start_logging
 from meshrt.system.recursion_limit import allow_recursion
@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from typing import Any
 
     from meshrt.system.crash.report import Context
+    from meshrt.system.service_manager import ServiceManager
 
 # The recursion limit. Frames of compiled code use no C stack, so only memory bounds their number.
 _DEPTH = 1_000_000
@@ -46,9 +47,9 @@ def start(
     from Python code with a non-integer code propagates.
 
     With `halt`, a running node does not prevent the exit: the program stops once `main` has
-    returned and all actors are idle. Without `admin`, the program ignores `MESH_ADMIN` and
-    `MESH_NODES`. With `MESH_NODES`, the function returns in the launcher and in each node. The
-    launcher calls `reload` before a rolling restart, as `launch` describes.
+    returned and all actors are idle. Without `admin`, the program ignores `MESH_ADMIN`,
+    `MESH_NODES` and `NOTIFY_SOCKET`. With `MESH_NODES`, the function returns in the launcher and in
+    each node. The launcher calls `reload` before a rolling restart, as `launch` describes.
     """
     if not check_program_settings():
         return 1
@@ -56,7 +57,12 @@ def start(
     if not uses_processes:
         allow_recursion(_DEPTH)
         set_collector()
+    manager = _take_service_manager() if admin else None
     try:
+        if manager and not uses_processes:
+            # Without a scheduler, the program has no later point at which it could report.
+            manager.ready()
+            manager = None
         if admin and (nodes := settings.NODES.get()):
             from meshrt.system.platforms import require_posix
 
@@ -65,8 +71,13 @@ def start(
 
             # A program that a node starts must not launch nodes too.
             settings.NODES.unset()
-            if (status := launch(nodes, reload, uses_processes=uses_processes)) is not None:
+            status = launch(nodes, reload, manager, uses_processes=uses_processes)
+            if status is not None:
                 return status
+            # The launcher reports for all of its nodes.
+            manager = None
+        else:
+            restart_signal.stop_deferring()
         main = load_main(entry)
         if run_setup := getattr(sys.modules.get(PACKAGE), "__mesh_setup__", None):
             from meshrt.process.core.test_mode import TEST_MODE
@@ -75,7 +86,7 @@ def start(
             if not TEST_MODE.is_active:
                 run_setup()
         if uses_processes:
-            return run(main, halt=halt, admin=admin)
+            return run(main, halt=halt, admin=admin, manager=manager)
         result = main()
         if result is not None:
             from meshrt.system.crash.report import check_end
@@ -101,6 +112,16 @@ def start(
 
         report(failure)
         return 1
+
+
+def _take_service_manager() -> ServiceManager | None:
+    """Return the manager that `NOTIFY_SOCKET` names, and hide the variable from subprocesses."""
+    if not (address := settings.NOTIFY_SOCKET.get()):
+        return None
+    from meshrt.system.service_manager import ServiceManager
+
+    settings.NOTIFY_SOCKET.unset()
+    return ServiceManager(address)
 
 
 def load_main(entry: str) -> Any:
@@ -133,16 +154,23 @@ def check_host_settings() -> None:
         report("warning", settings.LOGGER, message)
 
 
-def run(main: Callable[..., Any], *, halt: bool = False, admin: bool = False) -> int:
+def run(
+    main: Callable[..., Any],
+    *,
+    halt: bool = False,
+    admin: bool = False,
+    manager: ServiceManager | None = None,
+) -> int:
     """Run `main(process)` as process 1 until the program stops, and return the exit status.
 
     With `admin`, the run opens the admin port if `MESH_ADMIN` is set, and a node of the launcher
-    sends heartbeats. See `meshrt.process.lifecycle.run` for `main`, `halt` and the status. Raises
-    `StartupFailure` if tracing cannot start.
+    sends heartbeats. It also tells `manager` when the program is ready and when it stops. See
+    `meshrt.process.lifecycle.run` for `main`, `halt` and the status. Raises `StartupFailure` if
+    tracing cannot start.
     """
     from meshrt.process import lifecycle
 
-    before_main = _start_reporting if admin else None
+    before_main = (lambda: _start_reporting(manager)) if admin else None
     status = lifecycle.run(main, halt=halt, install=_install_observers, before_main=before_main)
     if status == 0:
         # Python may still wait for threads. The launcher must not run a finished program again.
@@ -175,12 +203,16 @@ def _describe_process(failure: BaseException, with_values: bool) -> tuple[Contex
     return describe(failure, with_values)
 
 
-def _start_reporting() -> None:
+def _start_reporting(manager: ServiceManager | None) -> None:
     if address := settings.ADMIN.get():
         from meshrt.web.http.admin import open_port
 
         open_port(*address)
     RUN_MODE.start_heartbeats()
+    if manager:
+        from meshrt.process.observe.readiness_wait import report_to
+
+        report_to(manager)
 
 
 def finish(status: int) -> int:

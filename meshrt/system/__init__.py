@@ -6,6 +6,8 @@ loading            makes a compiled program importable
 settings           the environment variables that Mesh reads, and their validation
 unknown_variables  warnings about misspelt `MESH_` variables
 run_mode           whether Mesh runs standalone, in a Python host or under the launcher
+service_manager    tells systemd that the program is ready
+restart_signal     defers SIGUSR2 until the launcher can handle it
 platforms          the error for features that Windows lacks
 connect_policy     keeps a Python test from connecting to the application's cluster
 crash_mode         the level of detail of crash reports

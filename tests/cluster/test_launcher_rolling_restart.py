@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import json
 import os
 import signal
+import sys
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
@@ -40,7 +42,9 @@ RUN = [*forking.meshc_with(WITHOUT_TRIAL), "run", "main.mpl"]
 
 
 @contextmanager
-def cluster(command: list[str], directory: Path, nodes: int) -> Iterator[tuple[Launcher, int]]:
+def cluster(
+    command: list[str], directory: Path, nodes: int, **extra: str
+) -> Iterator[tuple[Launcher, int]]:
     """Yield a launcher whose nodes serve, and their HTTP port."""
     variables = {
         "TMPDIR": str(directory),
@@ -48,7 +52,7 @@ def cluster(command: list[str], directory: Path, nodes: int) -> Iterator[tuple[L
         "MESH_LOG": "mesh.launcher=debug",
         "MESH_CLUSTER_PORT": str(consecutive_ports(nodes)[0]),
     }
-    launcher = Launcher(command, directory, variables)
+    launcher = Launcher(command, directory, variables | extra)
     with launcher.process:
         try:
             yield launcher, int(launcher.expect(r"listening on \S+:(\d+)", nodes)[0])
@@ -102,6 +106,98 @@ def test_broken_builds_lose_no_state_and_a_later_one_replaces_them(tmp_path: Pat
             launcher.expect(line, 1)
         assert "undefined variable" in launcher.text
         assert get(port, *KEYS) == ["new 2"] * len(KEYS)
+
+
+JOIN_STATUS = """
+from meshrt.process.observe.health import JOIN_STATUS, NotReady
+
+def refuse():
+    JOIN_STATUS.value = lambda: NotReady("it cannot read postgres://a:canary@b", is_final=True)
+"""
+PLAIN = """
+@python("joining.refuse", :here)
+fn refuse() -> ()
+
+fn main() do
+  # refuse()
+  HTTP.router() |> HTTP.serve(0)
+end
+"""
+
+
+def test_rollback_replaces_a_node_that_cannot_become_ready(tmp_path: Path) -> None:
+    source = tmp_path / "main.mpl"
+    source.write_text(PLAIN)
+    (tmp_path / "joining.py").write_text(JOIN_STATUS)
+    with cluster(RUN, tmp_path, 2, MESH_ADMIN="0", MESH_WATCHDOG_MS="0") as (launcher, _):
+        admin = int(launcher.expect(r"launcher\] admin server listening on \S+:(\d+)", 1)[0])
+        source.write_text(PLAIN.replace("# ", ""))
+        launcher.process.send_signal(signal.SIGUSR2)
+        launcher.expect("node1.* cannot become ready, .* It cannot read postgres:.*", 1)
+        node, _ = json.loads(get(admin, "/healthz")[0])["nodes"]
+        assert node["reason"] == "it cannot read postgres://***@b"
+        source.write_text(PLAIN)
+        launcher.process.send_signal(signal.SIGUSR2)
+        launcher.expect(FINISHED, 1)
+        assert launcher.expect(r"replacing (node\d).*", 3) == ["node1", "node1", "node2"]
+        assert "[warning]" not in launcher.text
+
+
+GREETING = 'fn main() = println("old build")\n'
+SIGNALLED = """
+import os, signal, sys
+from pathlib import Path
+from meshc.cli import main
+from meshc.cli.commands import run
+
+def load_and_deploy(*arguments, load=run.load_program, **options):
+    program, run.load_program = load(*arguments, **options), load
+    Path("main.mpl").write_text(Path("main.mpl").read_text().replace("old", "new"))
+    os.kill(os.getpid(), signal.SIGUSR2)
+    return program
+
+run.load_program = load_and_deploy
+sys.exit(main(["run", "--nodes", "1", "main.mpl"]))
+"""
+
+
+def test_signal_during_compilation_makes_the_launcher_start_the_new_build(tmp_path: Path) -> None:
+    (tmp_path / "main.mpl").write_text(GREETING)
+    variables = {"TMPDIR": str(tmp_path), "MESH_CLUSTER_PORT": str(consecutive_ports(1)[0])}
+    launcher = Launcher([sys.executable, "-c", SIGNALLED], tmp_path, variables)
+    with launcher.process:
+        assert launcher.finish() == 0
+    assert launcher.text.endswith("[node1] new build\n")
+
+
+SIGNALLING_IMPORT = """
+import os, signal, sys
+
+def on_event(event, arguments):
+    if event == "import" and arguments[0] == "meshrt.program.startup":
+        os.kill(os.getpid(), signal.SIGUSR2)
+
+os.kill(os.getpid(), signal.SIGUSR2)
+sys.addaudithook(on_event)
+"""
+
+
+@pytest.mark.slow
+def test_executable_survives_the_signal_while_python_starts(tmp_path: Path) -> None:
+    (tmp_path / "app.mpl").write_text(GREETING)
+    assert forking.meshc(["build", "app.mpl"], tmp_path, os.environ).returncode == 0
+    (tmp_path / "sitecustomize.py").write_text(SIGNALLING_IMPORT)
+    variables = {
+        "TMPDIR": str(tmp_path),
+        "PYTHONPATH": str(tmp_path),
+        "MESH_LOG": "info",
+        "MESH_NODES": "1",
+        "MESH_CLUSTER_PORT": str(consecutive_ports(1)[0]),
+    }
+    launcher = Launcher([str(tmp_path / "app")], tmp_path, variables)
+    with launcher.process:
+        assert launcher.finish() == 0
+    assert "SIGUSR2 has arrived during start-up" in launcher.text
 
 
 @pytest.mark.slow

@@ -22,6 +22,7 @@ from meshc.cli.commands.run import load_program, start_program
 from meshc.cli.commands.run_preflight import preflight
 from meshc.cli.file_watcher import WAITING, FileWatcher
 from meshc.reporting.reporter import Reporter
+from meshrt.system import restart_signal
 from meshrt.system.lifeline import kill_group_at_eof
 from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS, WORKFLOW_DRAIN_MS
 
@@ -43,6 +44,8 @@ class _Fork:
             os.setsid()
             kill_group_at_eof(lifeline)
             os.close(self._lifeline)
+            # The watcher ignores SIGUSR2, and so must not pass it on to each later launcher.
+            restart_signal.take_deferred()
             for number in _SIGNALS:
                 signal.signal(number, signal.SIG_DFL)
             signal.signal(signal.SIGINT, signal.default_int_handler)

@@ -20,7 +20,10 @@ class NodeHealth:
         pid: The ID of the node's OS process, or None if it has none.
         restarts: The number of restarts since the launcher has started.
         failing: The names of the checks that failed when they last ran.
+        reason: The reason why the node has not taken its share of the keys, or "".
         is_new: Whether the node is in the first seconds of its first run.
+        is_first_join: Whether the node has sharded services, and none of its runs has taken its
+            share of the keys.
     """
 
     name: str
@@ -28,7 +31,14 @@ class NodeHealth:
     pid: int | None = None
     restarts: int = 0
     failing: Sequence[str] = ()
+    reason: str = ""
     is_new: bool = False
+    is_first_join: bool = False
+
+    @property
+    def delays_launcher(self) -> bool:
+        """Whether the launcher is not ready because of this node, even if another one is ready."""
+        return self.is_first_join or (self.is_new and self.status == "starting")
 
 
 def overall_status(nodes: Sequence[NodeHealth], *, is_stopping: bool) -> str:
@@ -39,9 +49,8 @@ def overall_status(nodes: Sequence[NodeHealth], *, is_stopping: bool) -> str:
     if is_stopping:
         return "stopping"
     # A rolling update must not replace a whole launcher with one whose first node is ready.
-    if any(node.is_new and node.status == "starting" for node in nodes):
-        return "starting"
-    statuses = {node.status for node in nodes} - {"finished"}
+    deciding = [node for node in nodes if node.delays_launcher] or nodes
+    statuses = {node.status for node in deciding} - {"finished"}
     if "ready" in statuses:
         return "ready"
     return "starting" if statuses == {"starting"} else "failing"
@@ -53,7 +62,11 @@ def health_json(status: str, nodes: Sequence[NodeHealth]) -> bytes:
     document = {
         "status": status,
         "failing": sorted({name for node in nodes for name in node.failing}),
-        "nodes": [{member: getattr(node, member) for member in members} for node in nodes],
+        "nodes": [
+            {member: getattr(node, member) for member in members}
+            | ({"reason": node.reason} if node.reason else {})
+            for node in nodes
+        ],
     }
     return json.dumps(document, separators=(",", ":")).encode()
 

@@ -46,6 +46,8 @@ class Node:
         self.flags = mmap.mmap(-1, 2)
         self.pipes = [Pipe(plan.name, target, output) for target in (1, 2)]
         self._output = output
+        # Whether an earlier run has taken its share of the keys, or has found that it cannot.
+        self._has_joined = self._has_failed_to_join = False
         # Only the launcher keeps the writing end, which is never written to.
         self.lifeline, writer = os.pipe()
         for pipe in self.pipes:
@@ -59,6 +61,8 @@ class Node:
     def close_run(self) -> None:
         """Close the descriptors of the current run, and forget it."""
         if self.run:
+            self._has_joined |= _has_joined(self.run)
+            self._has_failed_to_join |= self.run.health.is_final
             self.run.close()
             self.run = None
 
@@ -81,7 +85,7 @@ class Node:
         """
         if self.run is None or self._is_unresponsive(now):
             return False
-        return self.run.phase == "" or self.uptime(now) >= STABLE_SECONDS
+        return self.run.health.phase == "" or self.uptime(now) >= STABLE_SECONDS
 
     def is_stuck(self, now: float) -> bool:
         """Return whether the watchdog has expired. Call this once in each `watchdog.INTERVAL`."""
@@ -97,12 +101,12 @@ class Node:
         if self.run is None or self._is_unresponsive(now):
             return False
         # A node that still imports the program cannot reply, and its status is known.
-        has_reported = self.run.watchdog.heartbeat_at > self.run.started_at
-        return has_reported and now < self.run.requests.get(kind, now)
+        return self.run.has_reported and now < self.run.requests.get(kind, now)
 
     def health(self, now: float) -> NodeHealth:
         """Return the state of the node for the probes."""
         name, restarts, run = self.plan.name, max(0, self.starts - 1), self.run
+        is_first_join = self._awaits_first_join()
         if run is None:
             if self.due < math.inf:
                 status = "restarting" if self.starts else "starting"
@@ -110,20 +114,36 @@ class Node:
                 status = "refused"
             else:
                 status = "finished" if self.code == 0 else "stopped"
-            return NodeHealth(name, status, None, restarts, is_new=not self.starts)
-        if run.phase == "starting" and not run.cause:
+            return NodeHealth(
+                name, status, None, restarts, is_new=not self.starts, is_first_join=is_first_join
+            )
+        health = run.health
+        if health.phase == "starting" and not run.cause:
             status = "starting"
         elif self._is_unresponsive(now) or now >= run.requests.get(HEALTH, math.inf):
             status = "unresponsive"
         else:
-            status = run.phase or ("failing" if run.failing else "ready")
+            status = health.status
         is_new = not restarts and self.uptime(now) < STABLE_SECONDS
-        return NodeHealth(name, status, run.pid, restarts, run.failing, is_new)
+        reason = health.not_ready.reason if health.not_ready else ""
+        return NodeHealth(
+            name, status, run.pid, restarts, health.failing, reason, is_new, is_first_join
+        )
+
+    def _awaits_first_join(self) -> bool:
+        run = self.run
+        if self._has_joined or (run and _has_joined(run)):
+            return False
+        return self._has_failed_to_join or bool(run and run.health.not_ready)
 
     def _is_unresponsive(self, now: float) -> bool:
         assert self.run is not None
         is_late = self.run.watchdog.is_late(now) and not self.flags[IS_UNWATCHED]
         return is_late or bool(self.run.cause)
+
+
+def _has_joined(run: Run) -> bool:
+    return run.health.phase != "starting" and run.health.not_ready is None
 
 
 def _is_full(descriptor: int) -> bool:

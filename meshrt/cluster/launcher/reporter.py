@@ -1,8 +1,9 @@
 """A node's reports to the launcher: heartbeats, and replies about its health and metrics.
 
 The launcher sends the byte `HEALTH` or `METRICS`. Each message of the node is a line with the JSON
-array `[kind, phase, reply]`. The kind is the request or `HEARTBEAT`, and the phase is that of
-`meshrt.process.observe.health`. The reply is null if the node could not compute it.
+array `[kind, phase, not_ready, reply]`. The kind is the request or `HEARTBEAT`. The next two are
+the `phase` and the `join_status` of `meshrt.process.observe.health`. The reply is null if the node
+could not compute it.
 """
 
 from __future__ import annotations
@@ -10,6 +11,7 @@ from __future__ import annotations
 import json
 import socket
 from contextlib import suppress
+from dataclasses import asdict
 from typing import Final
 
 import trio
@@ -17,7 +19,7 @@ import trio
 from meshrt.cluster.launcher.health import labelled_families
 from meshrt.cluster.launcher.watchdog import check_interval
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.observe.health import Readiness, phase
+from meshrt.process.observe.health import Readiness, join_status, phase
 from meshrt.system import settings
 from meshrt.system.crash.report import report
 from meshrt.system.redaction import redact_data
@@ -57,7 +59,7 @@ class Reporter:
     async def _reply(self, kind: str) -> None:
         reply = None
         try:
-            reply = await (_failing_checks() if kind == HEALTH else self._metrics())
+            reply = await (_failed_checks() if kind == HEALTH else self._metrics())
         except Exception as failure:
             # The collector of a Python library must not stop the node.
             report(failure)
@@ -72,10 +74,14 @@ class Reporter:
     async def _send(self, kind: str, reply: object) -> None:
         with suppress(trio.BrokenResourceError):
             async with self._lock:
-                await self._stream.send_all(json.dumps([kind, phase(), reply]).encode() + b"\n")
+                not_ready = join_status()
+                message = [kind, phase(), not_ready and redact_data(asdict(not_ready)), reply]
+                await self._stream.send_all(json.dumps(message).encode() + b"\n")
 
 
-async def _failing_checks() -> object:
+async def _failed_checks() -> object:
     readiness = Readiness()
     await readiness.wait()
-    return redact_data(sorted(name for name, passed in readiness.result()[1].items() if not passed))
+    health = readiness.health()
+    # The checks have not run, although the phase may be over when the reply is sent.
+    return None if health.phase else redact_data(health.failed_checks)

@@ -12,6 +12,8 @@ from typing import Final
 
 from meshrt.cluster.launcher.reporter import HEALTH, METRICS
 from meshrt.cluster.launcher.watchdog import Activity, Watchdog
+from meshrt.process.observe.health import Health, NotReady
+from meshrt.process.sockets.sharing import Port
 
 DUMP_SIGNAL: Final = signal.SIGVTALRM
 """The signal that makes a node write its stack and die.
@@ -34,9 +36,8 @@ class Run:
         reports: The socket of the node's `Reporter`. `node_reports` is the node's end.
         dumps: The pipe to which the node writes its stack. `node_dumps` is the node's end.
         streams: Those of `reports` and `dumps` that the node has not closed.
-        phase: `starting`, `stopping`, or "" between the two.
-        failing: The names of the checks that failed when they last ran.
-        is_ready: Whether the last reply about the node's health said that it is ready.
+        health: The node's last report, with the results of the checks when they last ran.
+        ports: The shared ports on which the node has listened at any time.
         metrics: The reply to the last request for metrics, or None.
         requests: The deadlines of the requests without a reply, by kind.
         is_replaced: Whether a rolling restart has asked the node to stop.
@@ -55,9 +56,9 @@ class Run:
         self.streams = [self.reports.fileno(), reader]
         for descriptor in self.streams:
             os.set_blocking(descriptor, False)
-        self.phase = "starting"
-        self.failing: list[str] = []
-        self.is_ready = self.is_replaced = False
+        self.health = Health("starting")
+        self.ports: set[Port] = set()
+        self.is_replaced = self._is_checked = False
         self.metrics: list[tuple[str, str]] | None = None
         self.requests: dict[str, float] = {}
         self.cause = ""
@@ -65,6 +66,18 @@ class Run:
         self._is_killed = False
         self._partial = bytearray()
         self._dump: list[bytes] = []
+
+    @property
+    def has_reported(self) -> bool:
+        """Whether the node has sent a message. It cannot while it imports the program."""
+        return self.watchdog.heartbeat_at > self.started_at
+
+    @property
+    def obstacle(self) -> str:
+        """A clause that says why the node is not known to be ready, or "" if it is ready."""
+        if self.health.phase == "starting" and not self.has_reported:
+            return "it is loading the program"
+        return self.health.obstacle or ("" if self._is_checked else "its checks have not finished")
 
     def close_node_ends(self) -> None:
         """Close the descriptors that only the node needs."""
@@ -106,16 +119,18 @@ class Run:
                     self._on_message(line, now)
 
     def _on_message(self, line: bytearray, now: float) -> None:
-        kind, self.phase, reply = json.loads(line)
+        kind, phase, not_ready, reply = json.loads(line)
         self.watchdog.record_heartbeat(now)
-        if self.phase != "starting":
+        if phase != "starting":
             self.watchdog.finish_start()
         self.requests.pop(kind, None)
+        failed_checks = self.health.failed_checks
         if kind == HEALTH:
-            self.failing = reply or []
-            self.is_ready = reply == [] and not self.phase
+            failed_checks = tuple(reply or ())
+            self._is_checked = reply is not None
         elif kind == METRICS:
             self.metrics = reply
+        self.health = Health(phase, failed_checks, not_ready and NotReady(**not_ready))
 
     def stack(self) -> list[str]:
         """Return the lines that the node wrote after `DUMP_SIGNAL`."""

@@ -9,15 +9,18 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import Final
 
+from meshrt.cluster.launcher.health import overall_status
 from meshrt.cluster.launcher.node import FORBIDS_RESTART, Node
 from meshrt.cluster.launcher.reporter import HEALTH
 from meshrt.cluster.launcher.restarts import DRAINED, must_give_up
-from meshrt.cluster.launcher.rolling_restart import READY_SECONDS, RollingRestart
+from meshrt.cluster.launcher.rolling_restart import READY_SECONDS, OldPorts, RollingRestart
 from meshrt.cluster.launcher.run import KILL_SECONDS
 from meshrt.cluster.launcher.watchdog import INTERVAL, START_FACTOR, check_interval
+from meshrt.process.observe.readiness_wait import ReadinessWait
 from meshrt.process.sockets.rotation import remove_node, shared_times
 from meshrt.process.sockets.sharing import SharedPorts
 from meshrt.system import log
+from meshrt.system.service_manager import ServiceManager
 from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS, WATCHDOG_MS
 
 EXIT_SECONDS: Final = 2 * KILL_SECONDS + 1
@@ -27,19 +30,26 @@ EXIT_SECONDS: Final = 2 * KILL_SECONDS + 1
 class Supervision:
     """The nodes of a launcher. Times are in the seconds of an `AwakeClock`.
 
+    `manager` is the service manager that waits until the launcher is ready, if there is one.
+
     Attributes:
         status: The launcher's exit status once the shutdown has begun, and None before.
         exit_due: The time at which the launcher must exit, whatever is unfinished.
     """
 
-    def __init__(self, nodes: Sequence[Node]) -> None:
+    def __init__(self, nodes: Sequence[Node], manager: ServiceManager | None = None) -> None:
         self.nodes = nodes
         self.ports = SharedPorts()
         self.accept_times = shared_times(len(nodes))
         self.status: int | None = None
         self.exit_due = math.inf
         self._check_due = 0.0
+        self._manager = manager
+        self._launch_wait = ReadinessWait(0.0) if manager else None
         self._restart: RollingRestart | None = None
+        self._restart_wait = ReadinessWait(0.0)
+        # These outlast a restart that fails, so that its build does not set the standard.
+        self._old_ports: OldPorts | None = None
 
     def is_active(self) -> bool:
         """Return whether a node is running or will be started."""
@@ -79,7 +89,7 @@ class Supervision:
                             f"{START_FACTOR * limit:g} s ({START_FACTOR} times {WATCHDOG_MS})"
                         )
                     _terminate(node, problem, "was stuck", now)
-            for node in self._restart.awaited() if self._restart else ():
+            for node in self._awaited():
                 if node.run and not node.run.is_replaced:
                     node.run.request(HEALTH, now + 2 * INTERVAL)
         for node in self.nodes:
@@ -90,6 +100,37 @@ class Supervision:
                 self.on_exit(node, -signal.SIGKILL, now)
         if self._restart:
             self._continue_restart(self._restart, now)
+        if self._launch_wait:
+            self._continue_launch(self._launch_wait, now)
+
+    def _awaited(self) -> Sequence[Node]:
+        """Return the nodes whose checks must run, because the launcher waits for their results."""
+        if self._launch_wait:
+            return self.nodes
+        return self._restart.awaited() if self._restart else ()
+
+    def _continue_launch(self, wait: ReadinessWait, now: float) -> None:
+        """Tell the service manager that the launcher is ready, or what it waits for."""
+        assert self._manager is not None
+        healths = {node: node.health(now) for node in self.nodes}
+        is_ready = overall_status([*healths.values()], is_stopping=False) == "ready"
+        # Without a reply, the status of a node does not include its checks.
+        if is_ready and any(node.run and not node.run.obstacle for node in self.nodes):
+            self._launch_wait = None
+            self._manager.ready()
+            return
+        unfinished = [node for node in self.nodes if healths[node].status != "finished"]
+        if node := max(unfinished, key=lambda node: healths[node].delays_launcher, default=None):
+            obstacle = (node.run and node.run.obstacle) or f"it is {healths[node].status}"
+            text = f"waiting for {node.plan.name}: {obstacle}"
+            if wait.should_report(text, now):
+                self._announce("info", text)
+
+    def _announce(self, level: str, text: str) -> None:
+        """Log a step of the launch or of a rolling restart, and show it in `systemctl status`."""
+        report(level, text)
+        if self._manager:
+            self._manager.status(text)
 
     def begin_restart(self, reload: Callable[[], bool], now: float) -> None:
         """Begin a rolling restart, if `reload` succeeds in loading the program for later forks."""
@@ -97,39 +138,59 @@ class Supervision:
         if self.status is not None:
             return
         if len(unfinished) < 2:
-            report("error", "a rolling restart needs at least two nodes; the node keeps running")
+            text = "a rolling restart needs at least two nodes; the node keeps running"
+            self._announce("error", text)
         elif not reload():
-            report("error", "cannot load the new build; the nodes keep running")
+            self._announce("error", "cannot load the new build; the nodes keep running")
         else:
-            self._restart = RollingRestart(self.nodes)
+            self._old_ports = self._old_ports or OldPorts(self.nodes, self.ports)
+            self._restart = RollingRestart(self.nodes, self._old_ports)
+            self._restart_wait = ReadinessWait(now)
             # The new build may repair the nodes that keep failing, or that the store has refused.
             for node in unfinished:
                 if node.run is None:
                     node.start_afresh(now)
 
     def _continue_restart(self, restart: RollingRestart, now: float) -> None:
-        if late := restart.overdue(now):
-            self._abort_restart(f"{late.plan.name} is not ready after {READY_SECONDS:g} s")
-        elif restart.awaited() or restart.is_on_trial(now):
+        if (failed := restart.failed(now)) and failed.run:
+            is_final = failed.run.health.is_final
+            problem = (
+                "cannot become ready" if is_final else f"is not ready after {READY_SECONDS:g} s"
+            )
+            self._abort_restart(f"{failed.plan.name} {problem}", restart.obstacle(failed))
+        elif awaited := restart.awaited():
+            name, obstacle = awaited[0].plan.name, restart.obstacle(awaited[0])
+            text = f"rolling restart: waiting for {name}: {obstacle}"
+            if awaited[0].run and self._restart_wait.should_report(text, now):
+                self._announce("info", text)
+        elif restart.is_on_trial(now):
             return
         elif (node := restart.next_node(now)) and node.run:
-            report("info", f"rolling restart: replacing {node.plan.name}")
+            self._announce("info", f"rolling restart: replacing {node.plan.name}")
+            self._restart_wait = ReadinessWait(now)
             node.run.is_replaced = True
             node.run.stop(signal.SIGTERM, now + SHUTDOWN_TIMEOUT_MS.seconds())
         else:
-            self._restart = None
-            report("info", "rolling restart: all nodes run the new build")
+            self._restart = self._old_ports = None
+            self._announce("info", "rolling restart: all nodes run the new build")
 
-    def _abort_restart(self, problem: str) -> None:
+    def _abort_restart(self, problem: str, reason: str = "") -> None:
         self._restart = None
-        advice = "Repair or revert the program, and send SIGUSR2 again"
-        report("error", f"rolling restart: {problem}, so no further node is replaced. {advice}")
+        sentences = (
+            f"rolling restart: {problem}, so no further node is replaced",
+            reason[:1].upper() + reason[1:].removesuffix("."),
+            "Repair or revert the program, and send SIGUSR2 again",
+        )
+        self._announce("error", ". ".join(filter(None, sentences)))
 
     def stop(self, status: int, number: int, now: float) -> None:
         """Begin the shutdown with the signal `number`, unless it has already begun."""
         if self.status is not None:
             return
-        self.status, self._restart = status, None
+        self.status = status
+        self._restart = self._launch_wait = None
+        if self._manager:
+            self._manager.stopping()
         deadline = now + SHUTDOWN_TIMEOUT_MS.seconds()
         self.exit_due = deadline + EXIT_SECONDS
         self.ports.hand_over({node.channel for node in self.nodes if node.run})
@@ -149,10 +210,15 @@ class Supervision:
 
     def serve_port(self, node: Node) -> None:
         """Handle a node's request to open or close a shared port."""
-        self.ports.serve(node.channel)
+        port = self.ports.serve(node.channel)
+        if node.run is None:
+            return
         # The first request to the server may block the node before its next heartbeat.
-        if node.run:
-            node.run.watchdog.finish_start()
+        node.run.watchdog.finish_start()
+        if port:
+            node.run.ports.add(port)
+            if self._old_ports:
+                self._old_ports.record_listen(node, port)
 
     def on_exit(self, node: Node, code: int, now: float) -> None:
         """Handle the exit of a node. `code` is its status, or the negated number of a signal."""

@@ -29,7 +29,8 @@ from meshrt.cluster.launcher.supervision import Supervision, report
 from meshrt.cluster.launcher.watchdog import AwakeClock
 from meshrt.cluster.wire.cookies import NoCookie
 from meshrt.process.sockets.listener import listen, listen_error
-from meshrt.system import log, settings
+from meshrt.system import log, restart_signal, settings
+from meshrt.system.service_manager import ServiceManager
 from meshrt.system.stalled_output import INTERRUPT, discard_when_stalled
 from meshrt.system.stdio import ERROR, write_now
 
@@ -38,7 +39,13 @@ _SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGUSR2, signal
 _FILES_PER_NODE = 13
 
 
-def launch(setting: str, reload: Callable[[], bool], *, uses_processes: bool) -> int | None:
+def launch(
+    setting: str,
+    reload: Callable[[], bool],
+    manager: ServiceManager | None,
+    *,
+    uses_processes: bool,
+) -> int | None:
     """Run the number of nodes that `setting`, the value of `MESH_NODES`, requests.
 
     Like `os.fork`, this returns in several OS processes: None in each node, which must then run
@@ -47,6 +54,8 @@ def launch(setting: str, reload: Callable[[], bool], *, uses_processes: bool) ->
 
     SIGUSR2 begins a rolling restart. `reload` then installs the current build of the program, and
     returns True. After an error, it reports the error and returns False.
+
+    `manager` is told when the nodes are ready, and when the shutdown begins.
     """
     log.configure()
     # A pipe must not take the descriptor of a closed standard stream.
@@ -59,7 +68,7 @@ def launch(setting: str, reload: Callable[[], bool], *, uses_processes: bool) ->
             _allow_more_files(_FILES_PER_NODE * len(plans) + MAX_CLIENTS, files)
             if not plans[0].cookie:
                 plans = with_private_cookie(plans, files, removals)
-            status = _Launcher(plans, files, reload, uses_processes).run()
+            status = _Launcher(plans, files, reload, manager, uses_processes).run()
         except (BadEnvironment, NoCookie, OSError) as error:
             ERROR.write = write_now
             report("error", f"cannot run the nodes: {error}")
@@ -99,13 +108,18 @@ class _Launcher:
     """The event loop. `files` closes its descriptors, also in a forked node."""
 
     def __init__(
-        self, plans: list[Plan], files: ExitStack, reload: Callable[[], bool], uses_processes: bool
+        self,
+        plans: list[Plan],
+        files: ExitStack,
+        reload: Callable[[], bool],
+        manager: ServiceManager | None,
+        uses_processes: bool,
     ) -> None:
         self._reload = reload
         self._output = Output()
         files.callback(self._output.close)
         self._nodes = [Node(plan, self._output, files) for plan in plans]
-        self._supervision = Supervision(self._nodes)
+        self._supervision = Supervision(self._nodes, manager)
         self._clock = AwakeClock(time.monotonic())
         self._uses_processes = uses_processes
         self._is_signalled = self._is_stopping = False
@@ -123,6 +137,11 @@ class _Launcher:
     def run(self) -> int | None:
         """Return None in a new node, or the exit status when all nodes have exited."""
         supervision, clock = self._supervision, self._clock
+        if restart_signal.take_deferred():
+            # The program may have changed since it was read, and no node has to be replaced yet.
+            report("info", "SIGUSR2 has arrived during start-up; loading the program again")
+            if not self._reload():
+                report("error", "cannot load the new build; starting the previous one")
         while (supervision.is_active() or self._output) and clock.now < supervision.exit_due:
             node = min(self._nodes, key=lambda candidate: candidate.due)
             if node.due <= clock.now:

@@ -8,6 +8,7 @@ collection     a scrape of all metrics
 timing         the switch for HTTP timing and scheduler lag
 log_context    the process and the node of a log record
 health         readiness and its checks
+readiness_wait the reports of a wait for readiness, to the log and to systemd
 prometheus     the export of metrics
 extra          the loading of optional packages
 memory         the approximate size of a process's state and mailbox

@@ -53,6 +53,60 @@ JOIN_STATUS: Final[RunLocal[Callable[[], NotReady | None]]] = RunLocal()
 """The check of a node with sharded services. It returns None once the node has joined."""
 
 
+def join_status() -> NotReady | None:
+    """Return the reason why this node has not taken its share of the keys, if there is one."""
+    return None if JOIN_STATUS.value is None else JOIN_STATUS.value()
+
+
+@dataclass(frozen=True, slots=True)
+class Health:
+    """The facts that determine whether a node is ready.
+
+    Attributes:
+        phase: The result of the function `phase`.
+        failed_checks: The names of the checks that have failed, except for `SHARDED_SERVICES`.
+        not_ready: The result of `join_status`.
+    """
+
+    phase: str
+    failed_checks: tuple[str, ...] = ()
+    not_ready: NotReady | None = None
+
+    @property
+    def status(self) -> str:
+        """One of `STATUSES`. A node that is taking its keys is still `starting`."""
+        if self.phase:
+            return self.phase
+        if self.failed_checks or self.is_final:
+            return "failing"
+        return "starting" if self.not_ready else "ready"
+
+    @property
+    def is_final(self) -> bool:
+        """Whether the node will never become ready."""
+        return self.not_ready is not None and self.not_ready.is_final
+
+    @property
+    def failing(self) -> list[str]:
+        """The sorted names of all checks that fail."""
+        is_joining = self.not_ready is not None and not self.phase
+        return sorted([*self.failed_checks, *([SHARDED_SERVICES] if is_joining else [])])
+
+    @property
+    def obstacle(self) -> str:
+        """A clause that says why the node is not ready, or "" if it is ready."""
+        if self.phase == "stopping":
+            return "it is stopping"
+        # A node takes keys only after its start and its checks, so these come first.
+        if self.phase and not self.is_final:
+            return "`main` has not returned and no server listens"
+        if self.failed_checks and not self.is_final:
+            names = ", ".join(f"`{name}`" for name in self.failed_checks)
+            is_single = len(self.failed_checks) == 1
+            return f"the check {names} fails" if is_single else f"the checks {names} fail"
+        return self.not_ready.reason if self.not_ready else ""
+
+
 class Check:
     """A check of the program, and its latest result.
 
@@ -110,8 +164,7 @@ class Readiness:
 
     def __init__(self, *, includes_join: bool = True) -> None:
         self._phase = phase()
-        join_status = JOIN_STATUS.value if includes_join else None
-        self.not_ready = None if join_status is None else join_status()
+        self.not_ready = join_status() if includes_join else None
         self.checks = {} if self._phase else dict(CHECKS)
         for check in self.checks.values():
             check.refresh()
@@ -126,21 +179,27 @@ class Readiness:
 
     def result(self) -> tuple[str, dict[str, bool]]:
         """Return one of `STATUSES`, and whether each check has passed, by name."""
-        if self._phase:
-            return self._phase, {}
-        results = {name: passes() for name, passes in BUILT_IN.items()}
-        results |= {name: check.passed for name, check in self.checks.items()}
-        if self.not_ready is not None:
-            results[SHARDED_SERVICES] = False
+        health = self.health()
+        return health.status, self._results() | dict.fromkeys(health.failing, False)
+
+    def health(self) -> Health:
+        """Return the outcome of the evaluation."""
+        failed = sorted(name for name, passed in self._results().items() if not passed)
         # A shutdown may have begun while the checks ran.
-        return phase() or ("ready" if all(results.values()) else "failing"), results
+        return Health(self._phase or phase(), tuple(failed), self.not_ready)
+
+    def _results(self) -> dict[str, bool]:
+        if self._phase:
+            return {}
+        results = {name: passes() for name, passes in BUILT_IN.items()}
+        return results | {name: check.passed for name, check in self.checks.items()}
 
 
-def readiness(me: Process) -> Generator[Any, Any, tuple[str, list[str]]]:
-    """Return the status of the program, and the sorted names of the checks that fail.
+def readiness(me: Process) -> Generator[Any, Any, Health]:
+    """Run the checks, and return the health of the program.
 
-    The status is `starting`, `ready`, `failing` or `stopping`. The checks run concurrently, so `me`
-    waits for at most one timeout. They do not run while the program is starting or stopping.
+    The checks run concurrently, so `me` waits for at most one timeout. They run only while the
+    program has no `phase`.
     """
     run = Readiness()
     for check in run.checks.values():
@@ -148,8 +207,7 @@ def readiness(me: Process) -> Generator[Any, Any, tuple[str, list[str]]]:
             check.waiters.append(partial(me.resume, check, None))
             me.awaiting = check
             yield
-    status, results = run.result()
-    return status, sorted(name for name, passed in results.items() if not passed)
+    return run.health()
 
 
 def phase() -> str:

@@ -18,27 +18,35 @@ from collections.abc import Callable
 from contextlib import suppress
 from itertools import count
 from time import monotonic
+from typing import NamedTuple
 
 from meshrt.process.sockets.listener import listen
 from meshrt.process.sockets.rotation import PORTS, Rotation
 
-_Key = tuple[int, str, int]
 _MAX_MESSAGE = 4096
+
+
+class Port(NamedTuple):
+    """A shared socket, as the nodes request it. `number` is 0 for a port that the OS selects."""
+
+    number: int
+    address: str
+    ordinal: int
 
 
 class SharedPorts:
     """The launcher's side: the open sockets, and the channels of the nodes that use each."""
 
     def __init__(self) -> None:
-        self._open: dict[_Key, tuple[socket.socket, set[socket.socket]]] = {}
+        self._open: dict[Port, tuple[socket.socket, set[socket.socket]]] = {}
 
-    def serve(self, channel: socket.socket) -> None:
-        """Handle one request from `channel`."""
+    def serve(self, channel: socket.socket) -> Port | None:
+        """Handle one request from `channel`, and return the port if the node now listens on it."""
         is_open, port, address, ordinal = json.loads(channel.recv(_MAX_MESSAGE))
-        key = port, address, ordinal
+        key = Port(port, address, ordinal)
         if not is_open:
             self.release(channel, key)
-            return
+            return None
         try:
             if key not in self._open:
                 self._open[key] = listen(port, address), set()
@@ -48,6 +56,16 @@ class SharedPorts:
         except (OSError, OverflowError, TypeError) as error:
             is_bind = isinstance(error, OSError) and (error.errno or 0) > 0
             channel.send(b"%d" % (getattr(error, "errno", 0) if is_bind else 0))
+            return None
+        return key
+
+    def used_by(self, channel: socket.socket) -> dict[Port, int]:
+        """Return the ports of a node, each with the number to which its socket is bound."""
+        return {
+            key: stream.getsockname()[1]
+            for key, (stream, users) in self._open.items()
+            if channel in users
+        }
 
     def discard_pending(self, channel: socket.socket, far: socket.socket) -> None:
         """Handle the last requests of a node that has exited, and remove the replies from `far`.
@@ -61,7 +79,7 @@ class SharedPorts:
             while True:
                 far.recv(1, socket.MSG_DONTWAIT)
 
-    def release(self, channel: socket.socket | None, only: _Key | None = None) -> None:
+    def release(self, channel: socket.socket | None, only: Port | None = None) -> None:
         """Release one socket of a node or all of them, and close those that no node uses.
 
         If `channel` is None, close all sockets.
@@ -102,11 +120,11 @@ class PortClient:
         self._channel = channel
         self._times = times
         self._index = index
-        self._held: set[_Key] = set()
+        self._held: set[Port] = set()
 
     def listen(self, port: int, address: str) -> socket.socket:
         """Return the shared socket for a port. Raises the same errors as `listener.listen`."""
-        key = next(key for n in count() if (key := (port, address, n)) not in self._held)
+        key = next(key for n in count() if (key := Port(port, address, n)) not in self._held)
         request = json.dumps([True, *key]).encode()
         if len(request) > _MAX_MESSAGE // 2:
             raise TypeError(address)
@@ -126,7 +144,7 @@ class PortClient:
         self._held.add(key)
         return stream
 
-    def _release(self, key: _Key) -> None:
+    def _release(self, key: Port) -> None:
         self._held.discard(key)
         with suppress(OSError):
             self._channel.send(json.dumps([False, *key]).encode())

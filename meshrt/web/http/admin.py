@@ -51,9 +51,12 @@ def _healthz(_request: Request) -> Response:
 
 
 def _readyz(me: Process, _request: Request) -> Generator[Any, Any, Response]:
-    status, failing = yield from readiness(me)
-    body = json.dumps({"status": status, "failing": redact_data(failing)}, separators=(",", ":"))
-    return Response(200 if status == "ready" else 503, body, (_NO_STORE,))
+    health = yield from readiness(me)
+    document = {"status": health.status, "failing": health.failing}
+    if health.not_ready:
+        document["reason"] = health.not_ready.reason
+    body = json.dumps(redact_data(document), separators=(",", ":"))
+    return Response(200 if health.status == "ready" else 503, body, (_NO_STORE,))
 
 
 def open_port(host: str, port: int) -> None:

@@ -18,7 +18,8 @@ from meshrt.process.observe import health
 from meshrt.std.health import check
 
 def ask(me):
-    log.append((yield from health.readiness(me)))
+    result = yield from health.readiness(me)
+    log.append((result.status, result.failing))
 """
 
 SERVING = f"""{IMPORTS}
@@ -61,6 +62,24 @@ def test(me):
 """)
     assert (ran.status, ran.log) == (0, [("failing", ["crash", "false"])])
     assert "no database" in ran.error
+
+
+def test_joining_node_is_starting_unless_it_cannot_become_ready(program: Program) -> None:
+    ran = program(f"""{SERVING}
+def test(me):
+    for not_ready in health.NotReady("joining"), health.NotReady("unreadable", True), None:
+        health.JOIN_STATUS.value = lambda: not_ready
+        yield from ask(me)
+    not_ready = health.NotReady("joining")
+    check("a", lambda: False)
+    yield from ask(me)
+""")
+    assert ran.log == [
+        ("starting", ["sharded_services"]),
+        ("failing", ["sharded_services"]),
+        READY,
+        ("failing", ["a", "sharded_services"]),
+    ]
 
 
 @pytest.mark.parametrize("body", ["Suspending(idle)", "lambda: forever(None)"])

@@ -19,6 +19,7 @@ const MAX_NAMES = 5
 const CHECKS = new Map([
   ["entity_store", "no access to the store"],
   ["entity_peers", "unreachable from the other nodes"],
+  ["sharded_services", "cannot take its share of the keys"],
 ])
 
 const lacksStore = node => latest(FIGURES.commitAge, node) >= STORE_SILENCE_SECONDS
@@ -37,6 +38,7 @@ export function unreadyReason({state, readiness: {status, failing}}) {
   if (state !== "up") return ""
   if (status === "stopping") return "shutting down"
   // A program whose `main` never returns is `starting` forever, so that status raises no alarm.
+  if (status === "starting") return ""
   return list(failing.map(name => CHECKS.has(name) ? `${CHECKS.get(name)} (${name})` : `the check ${name} fails`))
 }
 

@@ -5,8 +5,10 @@ from __future__ import annotations
 import json
 import os
 import signal
+import socket
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
+from dataclasses import asdict
 from unittest.mock import Mock, patch
 
 from meshrt.cluster.formation.bootstrap import Plan
@@ -16,17 +18,25 @@ from meshrt.cluster.launcher.output import Output
 from meshrt.cluster.launcher.reporter import HEARTBEAT
 from meshrt.cluster.launcher.run import Run
 from meshrt.cluster.launcher.watchdog import Activity
+from meshrt.process.observe.health import NotReady
+from meshrt.system.service_manager import ServiceManager
 from meshrt.system.settings import WATCHDOG_MS
 from tests.support.environment import only_variables
 
 
 class FakeNodes:
-    """Two running nodes. The ID of a node's OS process is its index."""
+    """Two running nodes. The ID of a node's OS process is its index.
 
-    def __init__(self, files: ExitStack) -> None:
+    Attributes:
+        not_ready: The join status that each node reports from now on, by index.
+    """
+
+    def __init__(self, files: ExitStack, manager: ServiceManager | None) -> None:
         self.output = Mock(Output)
         self.nodes = [Node(Plan(f"node{n}", "", "", 0, ""), self.output, files) for n in (1, 2)]
-        self.supervision = supervision.Supervision(self.nodes)
+        self.supervision = supervision.Supervision(self.nodes, manager)
+        files.callback(self.supervision.ports.release, None)
+        self.not_ready: dict[int, NotReady | None] = {}
         self.now = 0.0
         self.activity = Activity.PAUSED
         self.signals: list[tuple[int, int]] = []
@@ -49,8 +59,19 @@ class FakeNodes:
         self, index: int, kind: str = HEARTBEAT, phase: str = "", reply: object = None
     ) -> None:
         run = self.run(index)
-        run.node_reports.sendall(json.dumps([kind, phase, reply]).encode() + b"\n")
+        not_ready = self.not_ready.get(index)
+        message = [kind, phase, not_ready and asdict(not_ready), reply]
+        run.node_reports.sendall(json.dumps(message).encode() + b"\n")
         run.receive(run.reports.fileno(), self.now)
+
+    def listen(self, index: int, ordinal: int = 0) -> int:
+        """Let a node open a shared port that the OS selects, and return its number."""
+        node = self.nodes[index]
+        node.far.send(json.dumps([True, 0, "127.0.0.1", ordinal]).encode())
+        self.supervision.serve_port(node)
+        (descriptor,) = socket.recv_fds(node.far, 16, 1)[1]
+        with socket.socket(fileno=descriptor) as stream:
+            return int(stream.getsockname()[1])
 
     def wait(self, seconds: int, *responsive: int) -> None:
         """Let time pass, in which the `responsive` nodes send heartbeats."""
@@ -69,10 +90,10 @@ class FakeNodes:
 
 
 @contextmanager
-def fake_nodes(**variables: str) -> Iterator[FakeNodes]:
+def fake_nodes(manager: ServiceManager | None = None, **variables: str) -> Iterator[FakeNodes]:
     """Yield two nodes, and record the signals and the log lines instead of sending them."""
     with ExitStack() as files, only_variables(**variables):
-        fake = FakeNodes(files)
+        fake = FakeNodes(files, manager)
 
         def report(_level: str, text: str, stack: tuple[str, ...] = ()) -> None:
             fake.log += [text, *stack]

@@ -16,6 +16,7 @@ from prometheus_client.parser import text_string_to_metric_families
 from meshrt.cluster.launcher.admin import CLIENT_SECONDS, MAX_CLIENTS, AdminPort
 from meshrt.cluster.launcher.health import NodeHealth, labelled_families, overall_status
 from meshrt.cluster.launcher.reporter import HEALTH, METRICS
+from meshrt.process.observe.health import NotReady
 from tests.unit.cluster.launcher.fake_nodes import FakeNodes, fake_nodes
 
 
@@ -114,6 +115,35 @@ def test_only_the_first_start_of_a_node_delays_readiness() -> None:
     for is_new, status in (True, "starting"), (False, "ready"):
         nodes = [NodeHealth("a", "ready"), NodeHealth("b", "starting", is_new=is_new)]
         assert overall_status(nodes, is_stopping=False) == status
+
+
+def probe(port: Port) -> socket.socket:
+    client = port.request("/readyz")
+    for index, node in enumerate(port.fake.nodes):
+        if node.run:
+            port.fake.send(index, HEALTH, reply=[])
+    return client
+
+
+def test_new_launcher_is_not_ready_until_every_node_has_taken_its_keys(port: Port) -> None:
+    port.fake.not_ready[1] = NotReady("it is not connected to c")
+    assert port.statuses(probe(port)) == [503, "starting", "ready", "starting"]
+    port.fake.not_ready[1] = NotReady("it cannot read a state", is_final=True)
+    health = json.loads(port.response(probe(port))[1])
+    assert (health["status"], health["failing"]) == ("failing", ["sharded_services"])
+    assert [node.get("reason") for node in health["nodes"]] == [None, "it cannot read a state"]
+    port.fake.exit(1, 1)
+    assert port.statuses(probe(port)) == [503, "failing", "ready", "restarting"]
+    port.fake.start(1)
+    port.fake.not_ready[1] = None
+    assert port.statuses(probe(port)) == [200, "ready", "ready", "ready"]
+
+
+def test_launcher_stays_ready_if_a_replaced_node_cannot_take_its_keys(port: Port) -> None:
+    port.fake.exit(1, 143)
+    port.fake.start(1)
+    port.fake.not_ready[1] = NotReady("it cannot read a state", is_final=True)
+    assert port.statuses(probe(port)) == [200, "ready", "ready", "failing"]
 
 
 def test_metrics_of_all_nodes_form_one_valid_response(port: Port) -> None:

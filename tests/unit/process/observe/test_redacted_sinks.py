@@ -20,7 +20,7 @@ from meshrt.durable.entities.rules.turn import Turn
 from meshrt.durable.store.interface import encode_key
 from meshrt.durable.store.queries.message_table import Pending
 from meshrt.process.core.run_state import clear_run_state
-from meshrt.process.observe.health import CHECKS, Check
+from meshrt.process.observe.health import CHECKS, JOIN_STATUS, Check, NotReady
 from meshrt.process.observe.metrics import Metric
 from meshrt.process.observe.tracing.spans import Span, clip, parse_context, take_finished
 from meshrt.program.startup import run
@@ -97,16 +97,18 @@ def test_labels_of_a_python_library_are_redacted_and_stay_distinct(
     assert series == {HIDDEN: 1, f"{HIDDEN} (2)": 2}
 
 
-def test_readyz_hides_the_password_in_the_name_of_a_check(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_readyz_hides_the_password_in_a_check_and_a_reason(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("meshrt.process.observe.health.phase", lambda: "")
     bodies = []
 
     def main(me: Any) -> Generator[Any, Any, None]:
         CHECKS[URL] = Check(lambda: False)
+        JOIN_STATUS.value = lambda: NotReady(URL)
         bodies.append((yield from admin._readyz(me, None)).body)
 
     assert run(main) == 0
-    assert json.loads(bodies[0])["failing"] == [HIDDEN]
+    body = json.loads(bodies[0])
+    assert (body["failing"], body["reason"]) == ([HIDDEN, "sharded_services"], HIDDEN)
 
 
 def test_admin_tools_receive_no_password_from_a_node(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -653,7 +653,8 @@ def test_readiness_metrics_agree_with_the_probe(monkeypatch: pytest.MonkeyPatch)
         found = yield from scrape(me)
         statuses = [each for each in health.STATUSES if found[f"mesh_readiness_status {each}"]]
         checks = [found.get(f"mesh_readiness_check {name}") for name in ("own", "store")]
-        return (yield from health.readiness(me)), found["mesh_ready"], statuses, checks
+        result = yield from health.readiness(me)
+        return (result.status, result.failing), found["mesh_ready"], statuses, checks
 
     def body(me: Process) -> Steps:
         health.CHECKS["own"] = health.Check(Suspending(slow_check))
