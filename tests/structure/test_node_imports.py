@@ -17,7 +17,13 @@ ROOT = Path(__file__).parents[2]
 # These functions run before a node starts, or only in the compiler. The exception is `lazy_open`:
 # the PostgreSQL driver is optional and slow to import, so a failed import becomes an `Err`.
 EXEMPT = {
-    "meshrt.program.startup": {"start", "run", "_install_observers", "_open_admin_port"},
+    "meshrt.program.startup": {
+        "start",
+        "run",
+        "_install_observers",
+        "_start_reporting",
+        "_take_service_manager",
+    },
     "meshrt.process.lifecycle": {"_preemption_without_timer"},
     "meshrt.sql.postgres.lazy_open": {"_load", "_open"},
     # A client is never a node.
