@@ -12,6 +12,11 @@ OFFSETS: list[Callable[[], int]] = []
 """Functions that return the nanoseconds by which the clock of the running process is ahead."""
 
 
+def node_uptime_ns() -> int:
+    """Return the nanoseconds since the program started."""
+    return monotonic_ns() - _STARTED_AT
+
+
 def uptime_ns() -> int:
     """Return the nanoseconds since the program started, by the clock of the running process."""
     now = monotonic_ns() - _STARTED_AT

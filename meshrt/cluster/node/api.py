@@ -38,6 +38,7 @@ from meshrt.process.behaviours.supervisor import supervisor_state
 from meshrt.process.core import spawning
 from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.core.function_references import UNIDENTIFIED, Identity, find_entry, reference_of
+from meshrt.process.core.key_pid import KEY_ROUTER, KeyPid, reject_key
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, current
 from meshrt.process.core.run_state import RunLocal
@@ -174,15 +175,18 @@ def node_of(pid: Pid) -> str:
     """Return the name of the node of a process, or "" for the null pid."""
     if isinstance(pid, RemotePid):
         return pid.triple.node
+    if isinstance(pid, KeyPid):
+        return "" if KEY_ROUTER.value is None else KEY_ROUTER.value.node_of(pid)
     if pid.is_routed:
         return getattr(pid.target, "node", "")  # type: ignore[attr-defined]
     return "" if pid == NULL_PID else self_name()
 
 
-def monitor(name: str, replacement: object = NO_REPLACEMENT) -> int:
+def monitor(name: str, replacement: object = NO_REPLACEMENT, *, was_connected: bool = True) -> int:
     """Monitor the node `name`. Return 0, or 1 if this node is not started or `name` is empty.
 
     The caller receives `replacement`, if it is given, instead of `nodedown`, and no `nodeup`.
+    `was_connected` is what a key that has moved knows of the node.
     """
     node = program_node()
     if not node.cluster.is_started or not name:
@@ -190,7 +194,7 @@ def monitor(name: str, replacement: object = NO_REPLACEMENT) -> int:
     number = current().number
     node.watch_exit(number)
     node.monitor_messages.setdefault(number, {})[name] = replacement
-    node.cluster.monitor_node(number, name)
+    node.cluster.monitor_node(number, name, was_connected)
     node.flush()
     return 0
 
@@ -202,11 +206,16 @@ def demonitor(name: str) -> int:
     return 0 if node.cluster.node_monitors.remove(number, name) else 1
 
 
-def subscribe(joined: Callable[[str], Any], left: Callable[[str], Any]) -> None:
+def subscribe(
+    joined: Callable[[str], Any],
+    left: Callable[[str], Any],
+    resumption: subscriptions.Resumption | None = None,
+) -> None:
     """Send the caller `joined(name)` and `left(name)` for each node in `nodes()`, now and later."""
     cluster = hosting_node("use `Node.subscribe`").cluster
+    subscriptions.check_functions("Node.subscribe", joined, left)
     subscriptions.FEEDS.setdefault(subscriptions.NODES, subscriptions.Feed(cluster.nodes()))
-    subscriptions.subscribe(subscriptions.NODES, joined, left)
+    subscriptions.subscribe(subscriptions.NODES, joined, left, resumption)
 
 
 def spawn(
@@ -336,6 +345,7 @@ def register(me: Process, name: str, pid: Pid) -> IntLater:
     the registration is undecided after the timeout.
     """
     node = hosting_node("register a global name")
+    reject_key(pid, f"cannot register `{name}`")
     triple = pid_to_triple(pid, node.cluster)
     if triple is None or not is_global_name(name):
         return 1

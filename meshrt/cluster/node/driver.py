@@ -64,7 +64,15 @@ from meshrt.cluster.terms.primitives import PidTriple, describe_unknown
 from meshrt.cluster.wire import names
 from meshrt.cluster.wire.connection import TRACING
 from meshrt.cluster.wire.cookies import CookieFiles
-from meshrt.cluster.wire.messages import Call, CallReply, CallStatus, Message, Request, Spawn
+from meshrt.cluster.wire.messages import (
+    Call,
+    CallReply,
+    CallStatus,
+    Message,
+    Request,
+    ShardOperation,
+    Spawn,
+)
 from meshrt.cluster.wire.peer_log import PREFIX, Reporter
 from meshrt.process.behaviours.ask import ASK
 from meshrt.process.behaviours.group_relay import report_gap
@@ -73,7 +81,14 @@ from meshrt.process.behaviours.subscriptions import FEEDS, NODES
 from meshrt.process.behaviours.supervisor import supervisor_state
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.entity_runtime import ENTITIES
-from meshrt.process.core.process import ADDRESSES, NULL_PID, ON_MAIN_EXIT, PROCESSES, Process, local
+from meshrt.process.core.process import (
+    NULL_PID,
+    ON_MAIN_EXIT,
+    PROCESSES,
+    Process,
+    find_address,
+    local,
+)
 from meshrt.process.core.reason import GLOBAL_CONFLICT
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.system_messages import NO_REPLACEMENT, system_message
@@ -206,10 +221,15 @@ class Node:
     @cached_property
     def terms(self) -> TermCodec:
         """The codec for the values of peers. It is also valid after the node has stopped."""
-        from meshrt.cluster.terms.codec import TermCodec
         from meshrt.cluster.terms.functions import with_functions
 
-        return with_functions(TermCodec(lambda v: pid_to_triple(v, self.cluster), self.pid))
+        return with_functions(self._new_codec())
+
+    def _new_codec(self) -> TermCodec:
+        from meshrt.cluster.terms.codec import TermCodec
+        from meshrt.cluster.terms.key_pids import with_key_pids
+
+        return with_key_pids(TermCodec(lambda v: pid_to_triple(v, self.cluster), self.pid))
 
     @property
     def client_terms(self) -> TermCodec:
@@ -243,7 +263,6 @@ class Node:
 
     async def _start(self, text: str, cookie: str, cookie_file: str) -> int:
         # These imports take 0.1 s, so only programs that start a node should pay for them.
-        from meshrt.cluster.terms.codec import TermCodec
         from meshrt.cluster.wire.codec import MessageCodec
         from meshrt.cluster.wire.cookie_watcher import CookieWatcher
         from meshrt.cluster.wire.dialling import HANDSHAKE_DEADLINE, TransportConfig, bind
@@ -294,7 +313,7 @@ class Node:
             client_context=context,
             certificates=certificates,
             cookie_watcher=CookieWatcher(files, Reporter()) if cookie_file else None,
-            tool_codec=MessageCodec(TermCodec(lambda v: pid_to_triple(v, self.cluster), self.pid)),
+            tool_codec=MessageCodec(self._new_codec()),
         )
         self._listener = listener
         self._warn_if_weak(cookie)
@@ -520,7 +539,7 @@ class Node:
         """Arrange to notify the cluster when a local process exits. Return False if it already
         has.
         """
-        process = PROCESSES.get(number) or ADDRESSES.get(number)
+        process = PROCESSES.get(number) or find_address(number)
         if process is None:
             return False
         if number not in self._attended:
@@ -607,7 +626,7 @@ class Node:
             reject_call(
                 self, connection, message, CallStatus.BAD_ARGUMENT, f"{unknown} in an argument"
             )
-        elif isinstance(message, Request):
+        elif isinstance(message, Request | ShardOperation):
             if message.request:
                 text = f"refused: {unknown} in an argument"
                 reply = CallReply(message.request, CallStatus.BAD_ARGUMENT, None, text)

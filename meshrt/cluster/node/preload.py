@@ -24,6 +24,7 @@ _ALWAYS: Final = (
     "encodings.idna",
     "meshrt.cluster.formation.handshake_errors",
     "meshrt.cluster.terms.functions",
+    "meshrt.cluster.terms.key_pids",
     "meshrt.cluster.wire.ca_certificates",
     "meshrt.cluster.wire.dialling",
     "meshrt.process.core.trio_call",

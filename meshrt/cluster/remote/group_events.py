@@ -2,8 +2,10 @@
 
 While a group has subscribers on this node, the node has one subscription to it on each peer. The
 peer reports its own members, and then every change, in the order of the connection. Each process is
-reported only by its own node, so reports never conflict. When a connection closes, all members that
-it has reported leave. OTP's `pg` works in the same way, but replicates all groups to all nodes.
+reported only by its own node, so reports never conflict. A key that moves is the exception: both
+nodes report it for a while, and the feed counts the reports. When a connection closes, all members
+that it has reported leave. OTP's `pg` works in the same way, but replicates all groups to all
+nodes.
 """
 
 from __future__ import annotations
@@ -21,11 +23,12 @@ from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire.messages import GroupChange, GroupMessage, GroupSubscribe, GroupUnsubscribe
 from meshrt.process import groups
 from meshrt.process.behaviours.subscriptions import FEEDS
+from meshrt.process.core.key_pid import KeyPid
+from meshrt.process.core.process import Process
 
 if TYPE_CHECKING:
     from meshrt.cluster.wire.connection import Connection
     from meshrt.process.core.pid import Pid
-    from meshrt.process.core.process import Process
 
 GroupKey = tuple[str, str]
 
@@ -35,10 +38,10 @@ _CHUNK: Final = 1024
 
 @dataclass(slots=True)
 class _Replica:
-    """The members of a group on one peer, by process number."""
+    """The members of a group on one peer, by process number or by the pid of a key."""
 
     key: GroupKey
-    members: dict[int, Pid] = field(default_factory=dict)
+    members: dict[int | KeyPid, Pid] = field(default_factory=dict)
 
 
 @dataclass(slots=True)
@@ -112,22 +115,30 @@ class GroupEvents:
 
     def _apply(self, connection: Connection, replica: _Replica, change: GroupChange) -> None:
         members, peer = replica.members, connection.peer
-        if 0 in change.numbers:
-            connection.abort("protocol error: the null pid is a member of a group")
-        elif change.has_joined:
-            triples = (PidTriple(peer.name, peer.creation, number) for number in change.numbers)
-            pids = [members.setdefault(triple.number, self._host.pid(triple)) for triple in triples]
-            FEEDS[replica.key].update(pids, True)
-        else:
-            pids = [members.pop(number) for number in change.numbers if number in members]
-            FEEDS[replica.key].update(pids, False)
+        if 0 in change.numbers or not all(isinstance(pid, KeyPid) for pid in change.keys):
+            connection.abort("protocol error: a member of a group is not a process")
+            return
+        pids = []
+        for member in (*change.numbers, *change.keys):
+            if not change.has_joined and member in members:
+                pids.append(members.pop(member))
+            elif change.has_joined and member not in members:
+                if isinstance(member, KeyPid):
+                    members[member] = member
+                else:
+                    members[member] = self._host.pid(PidTriple(peer.name, peer.creation, member))
+                pids.append(members[member])
+        FEEDS[replica.key].update(pids, change.has_joined)
 
     def _send_change(
-        self, connection: Connection, id_: int, members: Iterable[Process], has_joined: bool
+        self, connection: Connection, id_: int, members: Iterable[Pid], has_joined: bool
     ) -> None:
-        numbers = tuple(member.number for member in members)
-        for at in range(0, len(numbers), _CHUNK):
-            self._send(connection, GroupChange(id_, has_joined, numbers[at : at + _CHUNK]))
+        pids = [*members]
+        for at in range(0, len(pids), _CHUNK):
+            chunk = pids[at : at + _CHUNK]
+            numbers = tuple(pid.number for pid in chunk if isinstance(pid, Process))
+            keys = tuple(pid for pid in chunk if isinstance(pid, KeyPid))
+            self._send(connection, GroupChange(id_, has_joined, numbers, keys))
 
     def _send(self, connection: Connection, message: GroupMessage) -> None:
         try:

@@ -28,7 +28,7 @@ from meshrt.cluster.wire.messages import (
 )
 from meshrt.process.core.entity_runtime import ENTITIES, ENTITY_RECEIVER
 from meshrt.process.core.message_types import portable, with_type
-from meshrt.process.core.process import ADDRESSES, Process
+from meshrt.process.core.process import Process, find_address
 
 if TYPE_CHECKING:
     from meshrt.cluster.state.cluster import Cluster
@@ -92,16 +92,16 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
         # Fast path: sends, calls and replies cause no effects and set no deadlines.
         if message.__class__ is SendMany:
             if message.creation == creation:
-                _deliver_many(message, find)
+                _deliver_many(connection, message, find)
         elif message.__class__ is Send:
             if message.creation == creation:
                 process = find(message.number)
                 if process is not None:
                     process.send(message.message)
-                elif message.number in ADDRESSES:
-                    ADDRESSES[message.number].send(message.message)
+                elif (address := find_address(message.number)) is not None:
+                    address.send(message.message)
                 elif not message.number:
-                    receive_publication(message.message)
+                    receive_publication(connection, message.message)
                 elif message.number == ENTITY_RECEIVER and ENTITIES.runtime is not None:
                     ENTITIES.runtime.received(message.message)
         elif message.__class__ is Request:
@@ -116,7 +116,7 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
         elif message.__class__ is TracedRequest:
             host.serve(connection, message)
         elif message.__class__ is TypedSend:
-            process = find(message.number) or ADDRESSES.get(message.number)
+            process = find(message.number) or find_address(message.number)
             if isinstance(process, Process) and message.creation == creation:
                 process.send(with_type(process, message.message, portable(message.type)))
         elif message.__class__ is CancelCall:
@@ -154,7 +154,9 @@ def receive_instrumented(host: Host, connection: Connection, messages: list[Mess
         instrument.batch_delivered()
 
 
-def _deliver_many(message: SendMany, find: Callable[[int], Receiver | None]) -> None:
+def _deliver_many(
+    connection: Connection, message: SendMany, find: Callable[[int], Receiver | None]
+) -> None:
     """Deliver each run of messages in a batch to its receiver."""
     receivers, messages = message.receivers, message.messages
     at = 0
@@ -165,11 +167,11 @@ def _deliver_many(message: SendMany, find: Callable[[int], Receiver | None]) -> 
                 process.send(messages[at])
             else:
                 process.send_all(messages[at : at + many])
-        elif number in ADDRESSES:
-            ADDRESSES[number].send_all(messages[at : at + many])
+        elif (address := find_address(number)) is not None:
+            address.send_all(messages[at : at + many])
         elif not number:
             for term in messages[at : at + many]:
-                receive_publication(term)
+                receive_publication(connection, term)
         elif number == ENTITY_RECEIVER and ENTITIES.runtime is not None:
             for term in messages[at : at + many]:
                 ENTITIES.runtime.received(term)

@@ -33,7 +33,7 @@ from meshrt.cluster.wire.messages import (
 from meshrt.process.behaviours.call_failure import CallFailed, exit_failure, with_crash_site
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.job import owners
-from meshrt.process.behaviours.service import DeferredRequest, accept
+from meshrt.process.behaviours.service import accept
 from meshrt.process.core.function_references import find_entry
 from meshrt.process.core.process import Process, local
 from meshrt.process.core.reason import KILLED, NOPROC, PROGRAM_END, Reason
@@ -55,6 +55,13 @@ DRAIN_SHARE: Final = 0.8
 """The part of the shutdown timeout in which work can finish. The later steps need the rest."""
 
 
+class OpenCall(Protocol):
+    """A request that stays open for any time."""
+
+    def abandon(self) -> None:
+        """Note that the caller no longer waits, and remove the request from `OpenCalls`."""
+
+
 class OpenCalls:
     """The running functions and the calls that await a later reply, by connection and number.
 
@@ -62,11 +69,9 @@ class OpenCalls:
     """
 
     def __init__(self) -> None:
-        self._calls: dict[Connection | None, dict[int, DeferredRequest | _CallTask]] = {}
+        self._calls: dict[Connection | None, dict[int, OpenCall]] = {}
 
-    def add(
-        self, connection: Connection | None, number: int, call: DeferredRequest | _CallTask
-    ) -> None:
+    def add(self, connection: Connection | None, number: int, call: OpenCall) -> None:
         """Record a call. If the peer has used its number twice, abandon the earlier call."""
         if number in self._calls.get(connection, ()):
             self.cancel(connection, number)
@@ -79,10 +84,14 @@ class OpenCalls:
         if not calls:
             del self._calls[connection]
 
+    def find(self, connection: Connection | None, number: int) -> OpenCall | None:
+        """Return a call if it is open."""
+        return self._calls[connection].get(number) if connection in self._calls else None
+
     def cancel(self, connection: Connection | None, number: int) -> None:
         """Abandon a call, if it is open."""
-        if (calls := self._calls.get(connection)) and number in calls:
-            calls[number].abandon()
+        if (call := self.find(connection, number)) is not None:
+            call.abandon()
 
     def connection_closed(self, connection: Connection | None) -> None:
         """Abandon all calls of a caller's node. Local calls of keys do not need the node."""
@@ -223,7 +232,7 @@ class Caller:
         reply = failure_reply(self._request, text, status)
         self._host.handle_call(self._connection, reply, self.number)
 
-    def track(self, request: DeferredRequest | None) -> None:
+    def track(self, request: OpenCall | None) -> None:
         """Record `request` for the peer's `CancelCall`, or remove it again if it is None."""
         if request is None:
             self._host.open_calls.remove(self._connection, self._request)

@@ -27,6 +27,7 @@ from meshrt.process.behaviours.service import (
     timeout_reason,
 )
 from meshrt.process.core.current_node import CURRENT_NODE
+from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.message_types import portable, with_type
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process
@@ -103,7 +104,7 @@ def deliver(
     def attempt(pid: Pid) -> _Attempt:
         if isinstance(pid, Process):
             return None, _enqueue(pid, handler, arguments, _context_of(me))
-        omits_type = handler is None and not isinstance(pid, RemotePid)
+        omits_type = handler is None and not isinstance(pid, RemotePid | KeyPid)
         fields = handler, arguments[:1] if omits_type else arguments
         return (yield from pid.call(me, DELIVERY, fields, _ms_until(end)))
 
@@ -127,14 +128,19 @@ def wait_for_room(
 def serve_delivery(process: Process, connection: Connection, request: Request) -> None:
     """Perform a peer's request for `DELIVERY` or `ASK`, and reply."""
     context = request.context if request.__class__ is TracedRequest else ""
-    if request.handler == ASK[1] and len(request.args) in (1, 2):
-        reason = _enqueue(process, None, request.args, context, limits_backlog=False)
-    else:
-        reason = accept_delivery(process, request.args, context)
+    accept_fields = accept_ask if request.handler == ASK[1] else accept_delivery
+    reason = accept_fields(process, request.args, context)
     if reason is None:
         connection.send(CallReply(request.request, CallStatus.OK, None, ""), 0)
     else:
         connection.send(failure_reply(request.request, reason), 0)
+
+
+def accept_ask(process: Process, fields: tuple[Any, ...], context: str) -> str | None:
+    """Deliver the message of an `ASK`, which its type may follow. Return None or a refusal."""
+    if len(fields) not in (1, 2):
+        return Refusal("refused: malformed delivery")
+    return _enqueue(process, None, fields, context, limits_backlog=False)
 
 
 def accept_delivery(process: Process, fields: tuple[Any, ...], context: str) -> str | None:

@@ -38,7 +38,7 @@ class Sharding(Protocol):
         """Handle a dial that has not reached the node `name`."""
 
     def serve(self, connection: Connection, request: Request) -> None:
-        """Handle a peer's request for a key."""
+        """Handle a peer's call or cast for a key."""
 
     def receive(self, session: Session, message: ShardMessage) -> None:
         """Handle a message of the protocol. Raises `ProtocolError` if it is invalid."""
@@ -55,7 +55,7 @@ class Keys(Protocol):
 
     name: str
 
-    def key_pid(self, key: str | int, handler: tuple[str, str, str]) -> Pid:
+    def target(self, key: str | int, handler: tuple[str, str, str]) -> Pid:
         """Return the target of a request. Raises ValueError if the build lacks it."""
 
     def keys(self, me: Process, timeout: int) -> Generator[Any, Any, object]:

@@ -1,16 +1,29 @@
 """Sharded services: one in-memory process for each key in a cluster, without a store.
 
-    protocol      the owner of each shard, and the order of requests during a move, without I/O
-    services      the sharded services that the program defines
-    router        calls and casts from this node to the owners of their keys
-    key_monitors  monitors that follow a key when it moves
-    migration     the state and the resources of a process, as a value that can be sent
-    instances     the processes of the keys on this node
-    transfer      slots as messages, and the flow control of a move
-    metrics       the figures of a scrape
-    spans         the spans of calls, and the trace context of requests
-    driver        the events of the node, and the graceful stop
-    definition    the interface for generated code
+    protocol         the owner of each shard, and the order of entries during a move, without I/O
+    services         the sharded services that the program defines
+    operation_codec  the form of operations between nodes
+    router           operations from this node to the owners of their keys, and their replies
+    key_monitors     monitors that follow a key when it moves
+    callers          the way back from a key to the senders of its entries
+    memberships      the groups of keys, and the delivery of publications
+    images           the state and the resources of a key, as a value that can be sent
+    migration        the removal of resources from one process, and their creation in another
+    recovery         the linked processes of a key, and the backoff of `resume`
+    trial            the readiness of a new node, and the return of its keys
+    instance         dormant and blocked keys, which have no process
+    key_server       the process of a key
+    instances        the keys of one service on this node, and the effect of each entry
+    pids             the operations on the pids of keys
+    transfer         slots as messages, and the flow control of a move
+    estimate         the size of a step, and the time that a stop would take
+    admission        the wait of a new node until it is connected to all members
+    background_work  the processes that keys have left behind
+    departure        the graceful stop
+    metrics          the figures of a scrape
+    spans            the spans of calls, and the trace context of requests
+    driver           the events of the node, and the progress of the rounds
+    definition       the interface for generated code
 
 docs/internals/sharding.md describes the design.
 """

@@ -19,16 +19,17 @@ from meshrt.cluster.remote.service_requests import DELIVERY
 from meshrt.cluster.remote.sharding_interface import KEYS_OF, ON_NODE_START, SHARDING
 from meshrt.cluster.sharding.driver import Driver
 from meshrt.cluster.sharding.key_monitors import KeyMonitor
+from meshrt.cluster.sharding.key_server import KeyServer
 from meshrt.cluster.sharding.metrics import samples
+from meshrt.cluster.sharding.protocol.entries import ClientCast, HandlerName, Invoke
 from meshrt.cluster.sharding.protocol.ownership import Key
-from meshrt.cluster.sharding.protocol.slots import DELIVER, HandlerName
 from meshrt.cluster.sharding.router import checked_shard
-from meshrt.cluster.sharding.services import SERVICES, Sharded
+from meshrt.cluster.sharding.services import SERVICES, Sharded, StateFunction
 from meshrt.process.behaviours.call_failure import CallFailed
-from meshrt.process.behaviours.service import CALL_TIMEOUT, Service
+from meshrt.process.behaviours.service import CALL_TIMEOUT, Handler, Request, Service
 from meshrt.process.behaviours.service_receive import ReceivingService
 from meshrt.process.core.pid import Pid
-from meshrt.process.core.process import Process, current
+from meshrt.process.core.process import FAST_SEND, Process, current
 from meshrt.process.observe.runtime_metrics import collector
 from meshrt.values import Panic
 from meshrt.values.collections.list import List
@@ -52,7 +53,7 @@ collector(samples)
 
 
 @dataclass(frozen=True, slots=True)
-class KeyPid(Pid):
+class KeyTarget(Pid):
     """A key on a gateway, which routes a client's requests like those of a local process."""
 
     service: str
@@ -61,9 +62,10 @@ class KeyPid(Pid):
     def call(
         self, me: Any, handler: HandlerName, arguments: tuple[Any, ...], ms: int | None
     ) -> Generator[Any, Any, tuple[Any, str | None]]:
-        name = (self.service, DELIVER, "") if handler == DELIVERY else handler
+        operation = ClientCast(arguments) if handler == DELIVERY else Invoke(handler, arguments)
+        router = program_driver().router
         try:
-            reply = yield from program_driver().router.call(me, self.key, name, arguments, ms)
+            reply = yield from router.call(me, self.service, self.key, operation, handler, ms)
         except CallFailed as failure:
             return None, failure.reason
         return reply, None
@@ -87,13 +89,23 @@ class ShardedService(ReceivingService):
         idle: int = 0,
         role: str = "",
         unreadable: str = "keep",
-        upgrades: Mapping[str, Callable[..., Any]] | None = None,
-        resume: Callable[..., Any] | None = None,
+        upgrades: Mapping[str, StateFunction] | None = None,
+        resume: StateFunction | None = None,
     ) -> None:
-        """Register the service. The arguments are as in `Sharded`."""
+        """Register the service. `unreadable` is `keep` or `discard`. See `Sharded`."""
         self.key_type = key_type
-        types = f"{state_type};{message_type}"
-        SERVICES[self.stored_name] = Sharded(self, init, key_type, types, idle, role)
+        SERVICES[self.stored_name] = Sharded(
+            self,
+            init,
+            key_type,
+            state_type,
+            message_type,
+            idle,
+            role,
+            discards=unreadable == "discard",
+            upgrades=upgrades or {},
+            resume=resume,
+        )
         KEYS_OF[self.stored_name] = self
         if SHARDING.value is not None:
             SHARDING.value.configure()
@@ -101,15 +113,7 @@ class ShardedService(ReceivingService):
     def call(self, name: str, *arguments: Any, **options: Any) -> Callable[..., Any]:
         """Register a call handler as `Service.call` does, and return its client function."""
         super().call(name, *arguments, **options)
-        handler = self.handlers[name]
-
-        def client(me: Process, key: Key, *values: Any) -> Generator[Any, Any, Any]:
-            if is_client():
-                return call_within(me, CALL_TIMEOUT, client, key, *values)
-            return program_driver().router.call(me, key, handler.full_name, values, CALL_TIMEOUT)
-
-        client.handler = handler  # type: ignore[attr-defined]
-        return client
+        return _requester(self.handlers[name])
 
     def cast(self, name: str, *arguments: Any, **options: Any) -> Callable[..., None]:
         """Register a cast handler as `Service.cast` does, and return its client function."""
@@ -120,7 +124,8 @@ class ShardedService(ReceivingService):
             if is_client():
                 _routed(self, key).cast(handler.full_name, values)
             else:
-                program_driver().router.cast(key, handler.full_name, values)
+                invoke = Invoke(handler.full_name, values)
+                program_driver().router.cast(self.stored_name, key, checked_shard(key), invoke)
 
         client.handler = handler  # type: ignore[attr-defined]
         return client
@@ -133,15 +138,15 @@ class ShardedService(ReceivingService):
         keys: List = decode_reply((yield from ask(me, client, "service.keys", (name,), ms / 1000)))
         return keys
 
-    def key_pid(self, key: Key, handler: HandlerName) -> KeyPid:
+    def target(self, key: Key, handler: HandlerName) -> KeyTarget:
         """Return the target of a client's request. Raises ValueError if this build rejects it."""
         sharded, found = SERVICES[self.stored_name], self.handlers.get(handler[1])
-        # This also excludes the stop handler and the queries of the protocol.
+        # This also excludes the stop handler.
         if found is None or found.full_name != handler:
             raise ValueError(f"{sharded.name} has no handler {handler[1]}{handler[2]} on the node")
         if not sharded.is_key(key):
             raise ValueError(f"the keys of {sharded.name} have the type {sharded.key_type}")
-        return KeyPid(self.stored_name, key)
+        return KeyTarget(self.stored_name, key)
 
     def monitor(self, key: Key, message: object) -> int:
         """Start `key`, and send the caller `message` once it stops or loses its state.
@@ -151,7 +156,51 @@ class ShardedService(ReceivingService):
         if is_client():
             raise Panic("a client cannot monitor a key. Do that in a service on a node")
         router = program_driver().router
-        return current().watch(KeyMonitor(router, self.stored_name, key, 0, starts=True), message)
+        return current().watch(KeyMonitor(router, self.stored_name, key, None), message)
+
+
+def _requester(handler: Handler) -> Callable[..., Generator[Any, Any, Any]]:
+    """Create the client function of a call.
+
+    A key that waits for a message on this node is called like a plain service. It takes the request
+    at once, so the request never has to move.
+    """
+    service, function, is_inline = handler.service, handler.function, handler.inline
+    stored_name, is_immediate = service.stored_name, not (handler.defers or handler.keys)
+
+    def client(me: Process, key: Key, *arguments: Any) -> Generator[Any, Any, Any]:
+        driver: Any = SHARDING.value
+        server = None
+        if driver is not None and is_immediate and FAST_SEND and driver.router.has_shortcuts:
+            server = driver.router.regions[stored_name].receptive(key)
+        if server.__class__ is not KeyServer or not server.process.waiting:
+            return (yield from call_within(me, CALL_TIMEOUT, client, key, *arguments))
+        if server.service is not service:
+            # The REPL has redefined the service.
+            return (yield from call_within(me, CALL_TIMEOUT, client, key, *arguments))
+        server.is_used = True
+        if is_inline:
+            try:
+                server.state, reply = function(server.process, server.state, *arguments)
+            except Exception:
+                # The handler has no effects, so it can run again and panic in the key's process.
+                pass
+            else:
+                if me.budget:
+                    me.budget -= 1
+                else:
+                    yield me.yield_turn()
+                return reply
+        request = me.awaiting = Request(handler, arguments, me)
+        server.expect(request)
+        server.process.send(request)
+        reply = yield
+        if request.failure is not None:
+            raise CallFailed(request.failure)
+        return reply
+
+    client.handler = handler  # type: ignore[attr-defined]
+    return client
 
 
 def call_within(
@@ -161,7 +210,8 @@ def call_within(
     handler = client.handler
     if is_client():
         return _routed(handler.service, key).request(me, handler.full_name, arguments, ms)
-    return program_driver().router.call(me, key, handler.full_name, arguments, ms)
+    name = handler.full_name
+    return program_driver().router.call(me, name[0], key, Invoke(name, arguments), name, ms)
 
 
 def request_key(

@@ -10,26 +10,36 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
-import trio
-
-from meshrt.cluster.remote.rpc_server import DRAIN_SHARE, Caller
+from meshrt.cluster.remote.rpc_server import Caller
+from meshrt.cluster.sharding.admission import Admission
+from meshrt.cluster.sharding.departure import Departure
+from meshrt.cluster.sharding.estimate import estimate
 from meshrt.cluster.sharding.instances import Instances
-from meshrt.cluster.sharding.protocol.agreement import KEYS_PER_STEP, Agreement
+from meshrt.cluster.sharding.operation_codec import decode_operation
+from meshrt.cluster.sharding.pids import KeyPids
+from meshrt.cluster.sharding.protocol import publications
+from meshrt.cluster.sharding.protocol.agreement import Agreement
+from meshrt.cluster.sharding.protocol.entries import Entry, Invoke, Operation
 from meshrt.cluster.sharding.protocol.ownership import Key, shard_of
-from meshrt.cluster.sharding.protocol.slots import KEYS, MESSAGE, Entry
+from meshrt.cluster.sharding.protocol.publications import Group, Handover, Published
 from meshrt.cluster.sharding.router import Router
 from meshrt.cluster.sharding.services import SERVICES
-from meshrt.cluster.sharding.transfer import Transfer
+from meshrt.cluster.sharding.transfer import SlotReceiver, SlotSender
+from meshrt.cluster.sharding.trial import Trial
 from meshrt.cluster.state.joins import abbreviate_nodes
 from meshrt.cluster.terms.codec import MAX_ARRAY
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire import messages as wire
+from meshrt.cluster.wire.peer_log import Reporter
 from meshrt.process.behaviours.call_failure import Refusal
+from meshrt.process.core.key_pid import KEY_ROUTER
+from meshrt.process.core.process import OPEN_CALL_ADDRESS
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.observe.health import Readiness
-from meshrt.process.observe.runtime_metrics import SHARDED_MOVES, SHARDED_ROUNDS
+from meshrt.process.groups import KEY_RECEIVER
+from meshrt.process.observe.health import JOIN_STATUS, NotReady
+from meshrt.process.observe.runtime_metrics import SHARDED_ROUNDS
 from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.collections.list import List
@@ -44,10 +54,12 @@ if TYPE_CHECKING:
 _SEND_INTERVAL: Final = 0.002
 # The seconds between two checks whether a new node has met all others.
 _JOIN_INTERVAL: Final = 0.02
-# The first and the longest pause between two checks of the program's readiness, in seconds.
+# The first and the longest pause between two checks of a new node's readiness, in seconds.
 _FIRST_CHECK, _LAST_CHECK = 0.01, 0.5
-# The seconds in which the requests of keys that the shutdown has stopped can still move.
-_LAST_MOVE: Final = 1.0
+# The seconds without a moved slot after which the remaining ones no longer delay the next step.
+_STUCK_AFTER: Final = 0.25
+# The seconds between two estimates, and the largest part of the time that they may take.
+_ESTIMATE_INTERVAL, _ESTIMATE_SHARE = 10.0, 0.002
 
 
 @dataclass(slots=True)
@@ -65,29 +77,53 @@ if is_tracing():
     PARTS.router = TracedRouter
 
 
+@dataclass(slots=True)
+class _Peer:
+    """A connected node. `serial` is the number of its last publication that has arrived."""
+
+    session: Session
+    incarnation: wire.Incarnation
+    sender: SlotSender
+    receiver: SlotReceiver
+    serial: int = 0
+
+
 class Driver:
-    """The sharded services of the running program. `hosts` has their keys, by stored name."""
+    """The sharded services of the running program.
+
+    Attributes:
+        hosts: The keys of each service, by stored name.
+        move_seconds: The estimated time in which all keys of this node would move.
+    """
 
     def __init__(self, node: Node) -> None:
-        self.agreement = Agreement(self, node.cluster.name)
-        self.router = PARTS.router(node, self.agreement)
+        agreement = self.agreement = Agreement(self, node.cluster.name)
+        self.router = PARTS.router(node, agreement)
         self.on_reply = self.router.on_reply
         self.hosts: dict[str, Instances] = {}
+        self.move_seconds = 0.0
         self._node = node
-        self._sessions: dict[Connection, Session] = {}
-        self._transfers: dict[str, Transfer] = {}
+        self._peers: dict[Connection, _Peer] = {}
+        self._admission = Admission(node)
+        self._trial = Trial(node, agreement, self._schedule)
+        self._departure = Departure(node, agreement, self.hosts, self._schedule)
+        self._log = publications.PublicationLog()
         self._timer: Timer | None = None
-        self._is_posted = False
-        self._changed = trio.Event()
-        # The last round in which this node has sent a slot.
-        self._sent_round = 0
-        self._warn_at = self._leave_by = inf
+        self._is_posted = self._is_polling = self._is_too_slow = False
+        self._warn_at = inf
+        self._estimated_at = -inf
+        # The slots in transit at the last step, the time since when, and those that seem stuck.
+        self._in_transit, self._in_transit_since, self._stuck = 0, 0.0, 0
+        KEY_ROUTER.value = KeyPids(node, self.router, self.hosts)
+        KEY_RECEIVER.value = self._publish
+        OPEN_CALL_ADDRESS.value = self.router.open_address
+        JOIN_STATUS.value = self._join_status
         scheduler.before_shutdown(self.leave)
 
     @property
     def key_count(self) -> int:
-        """The number of keys that run on this node."""
-        return sum(host.region.count for host in self.hosts.values())
+        """The number of keys on this node, with or without a process."""
+        return sum(len(host.region.running) for host in self.hosts.values())
 
     # ------------------------------------------------------------------------ events of the node
 
@@ -98,7 +134,7 @@ class Driver:
         for name, sharded in SERVICES.items():
             host = self.hosts.get(name)
             if host is None or host.sharded.identity != sharded.identity:
-                host = PARTS.host(node, agreement, self.router, sharded, self._on_exit)
+                host = PARTS.host(node, agreement, self.router, self._trial, sharded, self._on_exit)
             self.hosts.get(name, host).redefine(sharded)
             self.hosts[name], self.router.regions[name] = host, host.region
             if not cluster.is_started or sharded.role in ("", *cluster.settings.roles):
@@ -108,93 +144,125 @@ class Driver:
         if before.name == cluster.name:
             member = replace(before, services=member.services)
         agreement.update(member)
-        agreement.is_joining = node.is_joining
-        if cluster.is_started:
-            self._check_readiness(_FIRST_CHECK)
+        if cluster.is_started and not self._is_polling:
+            self._is_polling = True
+            scheduler.timers.start(monotonic() + _FIRST_CHECK, lambda _: self._poll(_FIRST_CHECK))
         self._advance()
 
-    def _check_readiness(self, pause: float) -> None:
-        # A health check runs only on request, so there is no event to wait for.
-        if self.agreement.is_ready or scheduler.draining:
-            return
-        if Readiness().result()[0] == "ready":
-            self.agreement.is_ready = True
-            self._schedule()
-        else:
-            next_pause = min(2 * pause, _LAST_CHECK)
-            scheduler.timers.start(monotonic() + pause, lambda _: self._check_readiness(next_pause))
-
     def connection_opened(self, session: Session) -> None:
-        """Send the current marker to a new node. A node without sharded services ignores it."""
-        connection, keys = session.connection, self.key_count
+        """Send the current marker to a new node, unless this node is new itself and must wait."""
+        node, agreement, connection = self._node, self.agreement, session.connection
+        self._peers[connection] = _Peer(
+            session,
+            wire.Incarnation(session.name, session.creation),
+            SlotSender(node, connection),
+            SlotReceiver(node, session.name, self._log),
+        )
+        self._estimate()
+        if self.router.connections or (self._trial.has_passed and not agreement.is_new):
+            self._send_first_marker(session)
+        else:
+            self._admission.hold(session)
+            agreement.is_joining = True
+            if agreement.is_new:
+                # The cluster may run any key already.
+                agreement.close_all()
+        self._schedule()
+
+    def _send_first_marker(self, session: Session) -> None:
+        """Let a peer take part in the rounds. A node without sharded services ignores them."""
+        keys = self.key_count
         self.agreement.on_connected(monotonic(), keys)
-        self._sessions[connection] = session
-        self._transfers[session.name] = Transfer(self._node, connection)
-        self.router.connections[session.name] = connection
-        connection.send(self.agreement.marker(keys))
+        self.router.connections[session.name] = session.connection
+        session.connection.send(self.agreement.marker(keys))
         if session.shard_view is not None:
-            # The program has loaded its first sharded service after the nodes had connected.
             with suppress(ProtocolError):
                 self.agreement.on_view(session.name, session.shard_view)
-        self._schedule()
 
     def connection_closed(self, connection: Connection) -> None:
         """Remove a node from the view, and fail the calls that it may have held."""
-        if (session := self._sessions.pop(connection, None)) is None:
+        if (peer := self._peers.pop(connection, None)) is None:
             return
-        name = session.name
-        del self._transfers[name], self.router.connections[name]
+        name, has_stopped = peer.session.name, peer.session.has_stopped
+        self._admission.on_closed(connection)
+        self.router.connections.pop(name, None)
+        self._schedule()
         if name not in self.agreement.peers:
             return
-        lost_calls = self.router.lost_calls(name, session.has_stopped)
-        self.agreement.on_lost(name, session.has_stopped, monotonic(), self.key_count)
+        lost_calls = self.router.lost_calls(name, has_stopped)
+        self.agreement.on_lost(name, has_stopped, monotonic(), self.key_count)
         for host in self.hosts.values():
-            host.region.on_lost(name, session.has_stopped)
-        for number in lost_calls:
-            self.on_reply(
-                wire.CallReply(number, wire.CallStatus.NO_CONNECTION, None, "noconnection")
-            )
-        self._schedule()
+            host.region.on_lost(name, has_stopped)
+        for call in lost_calls:
+            self.router.fail_lost(call)
 
     def unreachable(self, name: str) -> None:
         """Note that a dial has not reached the node `name`."""
         self.agreement.on_unreachable(name)
+        self._admission.on_unreachable(name)
         self._schedule()
+
+    async def leave(self) -> None:
+        """Move all keys to the other hosts, within 80 % of the shutdown timeout."""
+        if self._node.cluster.is_started:
+            self._estimate()
+            await self._departure.leave()
+
+    def node_stopping(self) -> None:
+        """Fail the unanswered calls, while their callers are still connected."""
+        for host in self.hosts.values():
+            host.fail_remote_calls()
 
     # ---------------------------------------------------------------------------- peers' messages
 
     def serve(self, connection: Connection, request: wire.Request) -> None:
-        """Handle a peer's request for a key, or its query for all keys."""
-        sender, arguments = connection.peer, request.args
-        host, peer = self.hosts.get(request.service), self.agreement.peers.get(sender.name)
+        """Handle a peer's call or cast for a key."""
+        arguments = request.args
+        invoke = Invoke((request.service, request.handler, request.types), arguments[1:])
+        context = request.context if request.__class__ is wire.TracedRequest else ""
+        key = arguments[0] if arguments else None
+        self._deliver(connection, request.service, key, invoke, request.request or None, context)
+
+    def _deliver(
+        self,
+        connection: Connection,
+        service: str,
+        key: Any,
+        operation: Operation,
+        request: int | None,
+        context: str,
+    ) -> None:
+        peer, host = self._peers[connection], self.hosts.get(service)
+        member = self.agreement.peers.get(peer.incarnation.name)
         try:
-            if host is None or peer is None or not arguments or request.handler == MESSAGE:
-                raise ProtocolError(f"this node has no sharded service {request.service}")
-            if request.handler == KEYS:
-                keys = List.adopt([*host.region.keys()])
-                Caller(self._node, connection, request.request, 0).reply(keys)
-                return
-            shard = _shard_of(host, arguments[0])
+            if host is None or member is None:
+                raise ProtocolError(f"this node has no sharded service {service}")
+            shard = _shard_of(host, key)
         except ProtocolError as error:
-            self._node.report(f"request from {sender.name} refused: {error}")
-            Caller(self._node, connection, request.request, 0).fail(Refusal(f"refused: {error}"))
+            self._node.report(f"request from {peer.incarnation.name} refused: {error}")
+            if request is not None:
+                Caller(self._node, connection, request, 0).fail(Refusal(f"refused: {error}"))
             return
-        entry = Entry(
-            peer.marker.round,
-            sender.name,
-            sender.creation,
-            request.request,
-            (request.service, request.handler, request.types),
-            arguments[1:],
-            request.context if request.__class__ is wire.TracedRequest else "",
-        )
-        host.region.deliver(arguments[0], shard, entry)
+        number = member.marker.round
+        entry = Entry(operation, peer.incarnation, request, number, peer.serial, context)
+        host.region.deliver(key, shard, entry)
 
     def receive(self, session: Session, message: wire.ShardMessage) -> None:
         """Handle a message of the protocol. Raises `ProtocolError` if it is invalid."""
-        agreement, name = self.agreement, session.name
+        agreement, name, connection = self.agreement, session.name, session.connection
+        if isinstance(message, wire.ShardOperation):
+            operation = decode_operation(message.kind, message.fields)
+            request, context = message.request, message.context
+            self._deliver(connection, message.service, message.key, operation, request, context)
+            return
+        if isinstance(message, wire.ShardCallMoved):
+            self.router.on_call_moved(message.request, name)
+            return
         if isinstance(message, wire.ShardView):
-            agreement.on_view(name, message)
+            if connection in self._admission:
+                session.shard_view = message
+            else:
+                agreement.on_view(name, message)
         elif name not in agreement.peers:
             raise ProtocolError(f"{message.__class__.__name__} before the first ShardView")
         elif isinstance(message, wire.ShardDone):
@@ -203,23 +271,46 @@ class Driver:
             agreement.on_done(name, message.round, monotonic())
         elif message.service not in self.hosts:
             raise ProtocolError("keys of an unknown sharded service")
+        elif isinstance(message, wire.ShardQuery):
+            keys = List.adopt([*self.hosts[message.service].region.keys()])
+            Caller(self._node, connection, message.request, 0).reply(keys)
         elif isinstance(message, wire.ShardKeys):
             host = self.hosts[message.service]
-            for key in message.keys:
-                _shard_of(host, key)
+            if not all(host.region.expects(name, key) for key in _checked(host, message.keys)):
+                self._trial.on_arrival()
             host.region.on_announced(name, message.keys)
         else:
-            host, key = self.hosts[message.service], message.key
-            if not host.sharded.is_key(key) or not host.region.expects(name, key):
-                raise ProtocolError("slot of a key that was not announced")
-            match message:
-                case wire.ShardRequests():
-                    self._transfers[name].on_requests(host, key, message)
-                case wire.ShardSlot():
-                    host.region.on_slot(name, key, self._transfers[name].on_slot(key, message))
-                    if message.data:
-                        SHARDED_MOVES.add((host.sharded.service.name, "in"))
+            host, marker = self.hosts[message.service], agreement.peers[name].marker
+            self._trial.on_arrival()
+            self._peers[connection].receiver.receive(host, message, marker)
         self._schedule()
+
+    def _publish(self, group: Group, message: object, serial: int, origin: Any) -> None:
+        """Pass a publication to the keys of this node, and log it for those on their way here."""
+        agreement = self.agreement
+        if origin is None:
+            self.router.serial = serial
+            published = Published(group, message, None, agreement.round, serial)
+        else:
+            peer = self._peers[origin]
+            peer.serial = max(peer.serial, serial)
+            member = agreement.peers.get(peer.incarnation.name)
+            # A node has sent nothing but publications before its first round.
+            number = 1 if member is None else member.marker.round
+            published = Published(group, message, peer.incarnation, number, serial)
+        if agreement.peers and self._may_get_keys():
+            self._log.add(published, agreement.round)
+            if len(self._log) >= publications.TRIM_LENGTH and agreement.is_settled:
+                agreement.request_round()
+                self._schedule()
+        for host in self.hosts.values():
+            if host.memberships:
+                host.memberships.deliver(published)
+
+    def _may_get_keys(self) -> bool:
+        return not self.agreement.is_settled or any(
+            keys for host in self.hosts.values() for keys in host.region.expected.values()
+        )
 
     # -------------------------------------------------------------------- events of the agreement
 
@@ -228,7 +319,7 @@ class Driver:
         SHARDED_ROUNDS.add()
         self.router.on_new_view()
         # A node that has stopped loses its peers one by one, and they need not follow its views.
-        for connection in self._sessions if self._node.cluster.is_started else ():
+        for connection in self.router.connections.values() if self._node.cluster.is_started else ():
             connection.send(marker)
         for host in self.hosts.values():
             host.region.outgoing = {}
@@ -243,10 +334,12 @@ class Driver:
         for name in self.agreement.peers:
             connections[name].send(wire.ShardDone(self.agreement.round))
 
-    def opened(self) -> None:
+    def opened(self, number: int) -> None:
         """Resume the keys whose shards have opened."""
         self._warn_at = inf
+        self._log.trim(number)
         for host in self.hosts.values():
+            host.memberships.on_opened(number)
             host.region.on_opened()
         # The next round may be due before `_advance` runs.
         self._send_slots()
@@ -264,38 +357,76 @@ class Driver:
             scheduler.post(self._advance)
 
     def _advance(self) -> None:
-        agreement, now, keys = self.agreement, monotonic(), self.key_count
-        regions = [host.region for host in self.hosts.values()]
+        node, agreement, now = self._node, self.agreement, monotonic()
         self._is_posted = False
-        if not all(session.ready for session in self._sessions.values()):
+        for session in self._admission.take_sessions():
+            self._send_first_marker(session)
+        agreement.is_joining = node.is_joining or self._admission.is_waiting
+        if node.cluster.is_started and not (self._trial.has_passed or scheduler.draining):
+            self._trial.update_level()
+        sessions = (peer.session for peer in self._peers.values())
+        if not all(session.ready for session in sessions if session.name in agreement.peers):
             # A round cannot succeed before the new node has connected to all others.
             agreement.postpone(now + _JOIN_INTERVAL)
-        agreement.advance(now, keys)
+        agreement.advance(now, self.key_count)
         has_backlog = self._send_slots()
+        due = now + _SEND_INTERVAL if has_backlog else inf
         if agreement.is_settled:
-            # A leaving node needs one more round to know that its slots have arrived.
-            is_unconfirmed = self._sent_round == agreement.round and not has_backlog
-            if any(region.needs_round for region in regions) or (
-                is_unconfirmed and agreement.member.is_leaving
-            ):
-                agreement.request_round()
-            if sum(region.in_transit for region in regions) < 1.5 * KEYS_PER_STEP:
-                agreement.step_level(keys)
+            due = min(due, self._continue_moves(now, has_backlog))
         else:
             self._warn_if_stalled(now)
-        due = min(agreement.next_deadline(), self._warn_at)
-        self._set_timer(min(due, now + _SEND_INTERVAL) if has_backlog else due)
-        self._changed.set()
+        if self._admission.is_waiting:
+            due = min(due, now + _JOIN_INTERVAL)
+        if self._log and not self._may_get_keys():
+            self._log.clear()
+        self._evaluate_trial()
+        self._set_timer(min(due, agreement.next_deadline(), self._warn_at))
+        self._departure.on_progress()
+
+    def _continue_moves(self, now: float, has_backlog: bool) -> float:
+        """Start the next round or step if one is needed. Return when to check again."""
+        agreement, hosts = self.agreement, self.hosts.values()
+        # A leaving node needs one more round to know that its slots have arrived.
+        is_unconfirmed = self._departure.sent_round == agreement.round and not has_backlog
+        # A round restarts the sending, so the groups of the keys that have left can wait for it.
+        has_departed = not has_backlog and any(host.memberships.needs_round for host in hosts)
+        needs_round = has_departed or any(host.region.needs_round for host in hosts)
+        if needs_round or (is_unconfirmed and agreement.member.is_leaving):
+            agreement.request_round()
+        in_transit = sum(host.region.in_transit for host in hosts)
+        if in_transit != self._in_transit:
+            self._in_transit, self._in_transit_since = in_transit, now
+        elif not has_backlog and now >= self._in_transit_since + _STUCK_AFTER:
+            # These keys wait for their handlers, which may never return.
+            self._stuck = in_transit
+        self._stuck = min(self._stuck, in_transit)
+        if in_transit - self._stuck >= 1.5 * agreement.step_size:
+            return self._in_transit_since + _STUCK_AFTER if not has_backlog else inf
+        agreement.step_level(self.key_count)
+        return inf
 
     def _send_slots(self) -> bool:
         """Send the slots for which there is room. Return whether any others could be sent."""
-        has_backlog = False
-        for host in self.hosts.values():
-            for owner, queue in host.region.outgoing.items():
-                if queue and self._transfers[owner].send(host):
-                    self._sent_round = self.agreement.round
-                has_backlog |= bool(queue)
-        return has_backlog and self.agreement.is_finished
+        agreement, has_backlog = self.agreement, False
+        queues = [
+            (host, owner, queue)
+            for host in self.hosts.values()
+            for owner, queue in host.region.outgoing.items()
+            if queue
+        ]
+        if not queues or not agreement.is_finished:
+            return False
+        handover = Handover.at(agreement.marker(0))
+        floors: publications.Floors = {
+            peer.incarnation: peer.serial
+            for peer in self._peers.values()
+            if peer.serial and not handover.has_markers(peer.incarnation)
+        }
+        for host, owner, queue in queues:
+            if self._peers[self.router.connections[owner]].sender.send(host, handover, floors):
+                self._departure.sent_round = agreement.round
+            has_backlog |= bool(queue)
+        return has_backlog
 
     def _warn_if_stalled(self, now: float) -> None:
         patience = 2 * self._node.cluster.settings.ticktime
@@ -315,52 +446,61 @@ class Driver:
         self._timer = scheduler.timers.start(due, self._schedule) if due < inf else None
         scheduler.wake()
 
-    # ------------------------------------------------------------------------------- graceful stop
+    # ------------------------------------------------------------------- readiness and estimates
 
-    async def leave(self) -> None:
-        """Move all keys to the other hosts, within 80 % of the shutdown timeout."""
-        agreement = self.agreement
-        if not self._node.cluster.is_started:
-            return
-        is_first = not agreement.member.is_leaving
-        if is_first:
-            agreement.update(replace(agreement.member, is_leaving=True))
-            self._leave_by = trio.current_time() + DRAIN_SHARE * SHUTDOWN_TIMEOUT_MS.seconds()
+    def _evaluate_trial(self) -> NotReady | None:
+        if self._trial.has_passed or not self._node.cluster.is_started or scheduler.draining:
+            return None
+        regions = (host.region for host in self.hosts.values())
+        admission = self._admission
+        obstacle = admission.obstacle() or ("it is joining" if admission.is_waiting else "")
+        return self._trial.evaluate(regions, obstacle)
+
+    def _join_status(self) -> NotReady | None:
+        if not self._trial.has_passed and self._node.cluster.is_started and not scheduler.draining:
+            self._trial.update_level()
             self._schedule()
-        deadline = trio.current_time() + _LAST_MOVE if scheduler.exiting else self._leave_by
-        # The shield extends the time that a shutdown allows for requests.
-        with trio.move_on_at(deadline, shield=True):
-            while not self._has_left():
-                if self._changed.is_set():
-                    self._changed = trio.Event()
-                await self._changed.wait()
-        for host in self.hosts.values() if is_first else ():
-            if agreement.has_successor(host.sharded.identity):
-                host.report_remaining("timeout")
-            elif scheduler.draining:
-                host.report_remaining("no_host")
+        return self._evaluate_trial()
 
-    def _has_left(self) -> bool:
-        """Return whether no key can move any more, and no request waits on this node."""
-        agreement = self.agreement
-        if any(host.region.slots for host in self.hosts.values()):
-            return False
-        # A successor may be about to reconnect.
-        is_shared = agreement.awaits_host and self.key_count > 0
-        for host in self.hosts.values():
-            service = host.sharded.identity
-            if service in agreement.member.services:
-                has_shards = host.region.count or agreement.member.level
-                if has_shards and agreement.has_successor(service):
-                    return False
-                # If all hosts stop, a key that is on its way must still arrive and terminate.
-                is_shared |= len(host.region.table.owners.hosts) > 1
-        return not is_shared or (agreement.is_settled and self._sent_round < agreement.round)
+    def _poll(self, pause: float) -> None:
+        """Check the readiness until the node has been ready, and then renew the estimate."""
+        if not self._node.cluster.is_started or scheduler.draining:
+            self._is_polling = False
+            return
+        started = monotonic()
+        if self._trial.has_passed:
+            self._estimate()
+            pause = max(_ESTIMATE_INTERVAL, (monotonic() - started) / _ESTIMATE_SHARE)
+        else:
+            # A health check runs only on request, so there is no event to wait for.
+            self._schedule()
+            pause = min(2 * pause, _LAST_CHECK)
+        scheduler.timers.start(started + pause, lambda _: self._poll(pause))
 
-    def node_stopping(self) -> None:
-        """Fail the unanswered calls, while their callers are still connected."""
-        for host in self.hosts.values():
-            host.fail_remote_calls()
+    def _estimate(self) -> None:
+        """Adapt the steps to the size of the states, and warn if a stop would take too long."""
+        if monotonic() < self._estimated_at + _STUCK_AFTER:
+            return
+        result = estimate(self.hosts.values())
+        self.move_seconds = 0.0 if result is None else result.seconds
+        if result is not None:
+            self.agreement.keys_per_step, self._estimated_at = result.keys_per_step, monotonic()
+        limit = SHUTDOWN_TIMEOUT_MS.seconds() / 2
+        if self.move_seconds > limit and not self._is_too_slow:
+            Reporter()(
+                f"a graceful stop would need about {self.move_seconds:.0f} s to move this node's "
+                f"{self.key_count} keys, which is over half of {SHUTDOWN_TIMEOUT_MS}. Raise that "
+                "timeout or add nodes, or the stop may lose states"
+            )
+        # An estimate near the limit must not repeat the warning all the time.
+        self._is_too_slow = self.move_seconds > (limit / 2 if self._is_too_slow else limit)
+
+
+def _checked(host: Instances, keys: tuple[Any, ...]) -> tuple[Key, ...]:
+    """Return a peer's keys. Raises `ProtocolError` if one is invalid."""
+    for key in keys:
+        _shard_of(host, key)
+    return keys
 
 
 def _shard_of(host: Instances, key: Key) -> int:

@@ -1,91 +1,95 @@
 """Monitors of keys, which fire when a key stops or loses its state, but not when it moves.
 
-A key gets an ID in `init`, and keeps it when it moves. The monitor asks for the key's pid and ID,
-and monitors that pid. When the process exits or its node is lost, the monitor asks again. It fires
-unless the key runs with the same ID. The host of the key thus needs no record of the monitor.
+A monitor is a `Watch` request for the key's ID. It stays open, moves with the key like an open
+call, and gets the exit reason as its reply. If a node that may have had the request is lost, the
+monitor sends it again. The reply is then `noproc`, unless the key still runs with that ID.
 """
 
 from __future__ import annotations
 
-from functools import partial
+from typing import Final
 
+from meshrt.cluster.sharding.protocol.entries import Start, Watch
 from meshrt.cluster.sharding.protocol.ownership import Key
-from meshrt.cluster.sharding.protocol.slots import FIND, START
-from meshrt.cluster.sharding.router import PendingCall, Router, checked_shard
+from meshrt.cluster.sharding.router import KeyCall, Router, checked_shard
 from meshrt.cluster.sharding.services import SERVICES
 from meshrt.cluster.wire.messages import CallReply
+from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process
-from meshrt.process.core.reason import NOCONNECTION, NOPROC, Reason
-from meshrt.process.core.reply_address import ReplyAddress
+from meshrt.process.core.reason import KINDS, NOCONNECTION, NOPROC, Reason
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
+
+HELD: Final[dict[tuple[Pid, int], KeyMonitor]] = per_run({})
+"""The active monitors of this node's processes, by watcher and reference."""
 
 
 class KeyMonitor(Pid):
     """The target of one monitor on the key `key` of the service with the stored name `service`.
 
-    `id` is the ID of the key, or 0 until it is known. With `starts`, the monitor starts the key.
+    Without a `pid`, the monitor starts the key, and learns the pid from the reply.
     """
 
     __slots__ = (
-        *("_address", "_call", "_fire", "_router", "_shard", "_starts", "_watcher"),
-        *("id", "key", "service"),
+        *("_call", "_missing", "_ref", "_router", "_shard", "_watcher"),
+        *("key", "pid", "service"),
     )
-    caller: Process | None = None
 
-    def __init__(self, router: Router, service: str, key: Key, id_: int, *, starts: bool) -> None:
+    def __init__(self, router: Router, service: str, key: Key, pid: KeyPid | None) -> None:
         self.service = service
         self.key = key
-        self.id = id_
+        self.pid = pid
         self._router = router
         self._shard = checked_shard(key)
-        self._starts = starts
-        self._call: PendingCall | None = None
-        self._address: ReplyAddress | None = None
+        self._call: KeyCall | None = None
+        self._watcher: Pid | None = None
+        # The reason if the key turns out not to run.
+        self._missing = NOPROC
 
     def __str__(self) -> str:
         return SERVICES[self.service].title(self.key)
 
     def monitor(self, ref: int, watcher: Pid) -> None:
-        assert isinstance(watcher, Process)
-        self._watcher: int | None = watcher.number
-        self._fire = partial(watcher.down, ref, NULL_PID, NOPROC)
-        self._find(START if self._starts else FIND)
+        self._ref, self._watcher = ref, watcher
+        HELD[watcher, ref] = self
+        self._request()
 
     def demonitor(self, ref: int, watcher: Pid) -> None:
         self._watcher = None
+        HELD.pop((watcher, ref), None)
         if self._call is not None:
             self._router.cancel(self._call)
-        if self._address is not None:
-            self._address.expire()
+            self._call = None
 
-    def _find(self, query: str = FIND) -> None:
+    def _request(self) -> None:
         if self._watcher is None:
             return
-        router, region = self._router, self._router.regions[self.service]
-        owner = router.owner(region, self._shard)
-        self._call = PendingCall(region, self._shard, owner, self._on_reply)
-        router.begin(self._call, self.key, (self.service, query, ""), (), self._watcher)
+        router, watcher = self._router, self._watcher
+        owner = router.owner(self.service, self._shard)
+        call = self._call = KeyCall(
+            router, self.service, self.key, self._shard, owner, self._on_reply, None
+        )
+        operation = Start() if self.pid is None else Watch(self.pid.id)
+        router.begin(call, operation, watcher.number if isinstance(watcher, Process) else 0)
 
-    def _on_reply(self, _call: PendingCall, reply: CallReply) -> None:
+    def _on_reply(self, _call: KeyCall, reply: CallReply) -> None:
         self._call = None
         match reply.value:
-            case (Pid() as pid, int(id_)) if reply.ok and self.id in (0, id_):
-                self.id = id_
-                self._address = ReplyAddress(self)
-                self._address.watch(pid)
-            case _ if reply.text == NOCONNECTION.text and self.id:
+            case int(id_) if reply.ok and self.pid is None:
+                self.pid = KeyPid(self.service, self.key, id_)
+                self._request()
+            case (str(kind), str(text)) if reply.ok and kind in KINDS:
+                self._fire(Reason(kind, text))  # type: ignore[arg-type]
+            case _ if reply.status.is_loss and self.pid is not None:
                 # The host may reconnect, or may have sent the key to another node.
-                scheduler.post(self._find)
+                self._missing = NOCONNECTION
+                scheduler.post(self._request)
             case _:
-                self._fire()
+                self._fire(self._missing)
 
-    def on_exit(self, reason: Reason) -> None:
-        """Look for the key again, after the exit or the loss of its process."""
-        self._address = None
-        # A lost node is still in the view at this point.
-        scheduler.post(self._find)
-
-    def answer(self, value: object) -> None:
-        """Treat a stray message, which has ended the reply address, like the exit of the key."""
-        self.on_exit(NOPROC)
+    def _fire(self, reason: Reason) -> None:
+        watcher, self._watcher = self._watcher, None
+        if watcher is not None:
+            HELD.pop((watcher, self._ref), None)
+            watcher.down(self._ref, self.pid or NULL_PID, reason)

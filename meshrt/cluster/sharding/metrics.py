@@ -22,6 +22,7 @@ def samples() -> Iterator[metrics.Sample | None]:
     level = member.level / SHARDS if agreement.peers else 1
     state = "leaving" if member.is_leaving else "joining" if level < 1 else "host"
     yield metrics.SHARDED_LEVEL, (), level
+    yield metrics.SHARDED_MOVE_TIME, (), driver.move_seconds
     yield metrics.SHARDED_SETTLED, (), int(agreement.is_settled)
     for peer in () if agreement.is_settled else agreement.awaited_nodes():
         yield metrics.SHARDED_AWAITED, (peer,), 1
@@ -29,7 +30,8 @@ def samples() -> Iterator[metrics.Sample | None]:
         name = host.sharded.service.name
         is_hosted = host.sharded.identity in member.services
         yield metrics.SHARDED_STATE, (name, state if is_hosted else "caller"), 1
-        yield metrics.SHARDED_KEYS, (name,), host.region.count
+        yield metrics.SHARDED_KEYS, (name,), len(host.region.running)
+        yield metrics.SHARDED_BLOCKED, (name,), host.blocked
         for peer in agreement.peers:
             yield metrics.SHARDED_IN_TRANSIT, (name, peer), len(host.region.expected.get(peer, ()))
         for loss in get_args(Loss):

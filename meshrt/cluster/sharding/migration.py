@@ -1,103 +1,183 @@
-"""Migration of a process: its state and its resources as a value that another node can restore.
-
-The value has the state, `trap_exit`, the limit of the mailbox, the timers that send to the process,
-the monitors that it holds, and its groups. Timers and monitors keep their references, because the
-state may contain them.
-"""
+"""Migration of a key's resources: their removal from one process, and their creation in another."""
 
 from __future__ import annotations
 
+from collections.abc import Generator, Iterable, Mapping
+from functools import partial
 from math import inf
 from time import monotonic
-from typing import Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final
 
+from meshrt.cluster.node import api
+from meshrt.cluster.sharding import images
 from meshrt.cluster.sharding.key_monitors import KeyMonitor
-from meshrt.cluster.sharding.protocol.slots import MESSAGE, Entry
+from meshrt.cluster.sharding.protocol.publications import Group
 from meshrt.cluster.sharding.router import Router
-from meshrt.cluster.terms.primitives import ProtocolError
+from meshrt.cluster.terms.codec import UnknownType, Unsendable
+from meshrt.cluster.terms.primitives import ProtocolError, describe_unknown
 from meshrt.process import groups
 from meshrt.process.behaviours.bounded_mailbox import set_limit
-from meshrt.process.behaviours.delayed_messages import Delivery
+from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.process.behaviours.delayed_messages import Delivery, cancel_delivery, schedule
+from meshrt.process.behaviours.job import detach_jobs
+from meshrt.process.behaviours.subscriptions import Resumption, Subscription, subscribe
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process
+from meshrt.process.core.reason import Reason
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.core.system_messages import NO_REPLACEMENT, SystemMessage
-from meshrt.values.collections.list import List
+from meshrt.process.core.timers import Timer
 
-_TRAP_EXIT, _LIMIT, _TIMER, _MONITOR, _GROUP = range(5)
-_MESSAGE: Final = ("", MESSAGE, "")
+if TYPE_CHECKING:
+    from meshrt.cluster.node.driver import Node
 
-
-class Moved(NamedTuple):
-    """A process that has moved, with the readings of its two clocks at its exit, in nanoseconds."""
-
-    state: object
-    resources: List | None
-    uptime: int
-    wall_time: int
+# The milliseconds between two queries for the members of a group, after one has failed.
+_QUERY_PAUSE: Final = 1000
 
 
-def capture(me: Process) -> List | None:
-    """Return the resources of `me` as a list of tagged tuples, or None if it has none."""
-    resources: list[tuple[Any, ...]] = [(_TRAP_EXIT,)] if me.trap_exit else []
+def capture(
+    node: Node, me: Process, timers: Iterable[Timer], subscriptions: Iterable[Subscription]
+) -> list[images.Resource]:
+    """Return the resources of the key `me`, and cancel the `timers` that it has for others.
+
+    The process must exit afterwards, which releases the rest.
+    """
+    resources: list[images.Resource] = [images.TrapExit()] if me.trap_exit else []
     if (limit := getattr(me.mailbox, "limit", inf)) < inf:
-        resources.append((_LIMIT, limit))
-    for timer in scheduler.timers.by_receiver.get(me, ()):
+        resources.append(images.MailboxLimit(int(limit)))
+    for timer in scheduler.timers.by_receiver.get(me, ()) if scheduler.timers.by_receiver else ():
         if isinstance(action := timer.action, Delivery):
-            left = max(timer.due - monotonic(), 0.0)
-            resources.append((_TIMER, left, float(action.interval), timer.number, action.message))
-    for ref, pid, message in me.held_monitors():
-        target = (pid.service, pid.key, pid.id) if isinstance(pid, KeyMonitor) else pid
-        resources.append((_MONITOR, ref, target, *(() if message is NO_REPLACEMENT else [message])))
-    resources += [(_GROUP, group) for group in groups.groups_of(me)]
-    return List.adopt(resources) if resources else None
+            resources.append(
+                images.OwnTimer(timer.due, action.interval, timer.number, action.message)
+            )
+    for timer in timers:
+        if (moved := _take_timer(node, timer)) is not None:
+            resources.append(moved)
+    for ref, target, replacement in me.held_monitors():
+        resources.append(_monitor_of(ref, target, replacement))
+    for subscription in subscriptions:
+        known = subscription.flush()
+        if not isinstance(subscription.topic, tuple):
+            # A feed omits its own node, which must not seem to join when the key leaves it.
+            known = [*known, node.cluster.name]
+        resources.append(
+            images.Subscribed(subscription.topic, subscription.joined, subscription.left, known)
+        )
+    if me.number in node.monitor_messages:
+        for name, replacement in node.monitor_messages[me.number].items():
+            is_connected = node.cluster.node_monitors.is_connected(me.number, name)
+            resources.append(images.NodeMonitor(name, is_connected, replacement))
+    return resources
 
 
-def restore(me: Process, resources: List, router: Router) -> None:
-    """Recreate in `me` the resources that `capture` has returned. Raises `ProtocolError`."""
-    timers = scheduler.timers
-    for kind, *parts in resources:
-        match parts:
-            case [] if kind == _TRAP_EXIT:
+def _take_timer(node: Node, timer: Timer) -> images.OutgoingTimer | None:
+    if not isinstance(action := timer.action, Delivery) or timer.pid is None:
+        return None
+    try:
+        data = node.terms.pack(action.message)
+    except Unsendable:
+        # Such a message is for a process of this node, so its timer stays here.
+        return None
+    cancel_delivery(timer)
+    return images.OutgoingTimer(timer.due, action.interval, timer.number, timer.pid, data)
+
+
+def _monitor_of(ref: int, target: Pid, replacement: object) -> images.Resource:
+    if not isinstance(target, KeyMonitor):
+        return images.HeldMonitor(ref, target, replacement)
+    if target.pid is None:
+        return images.StartingMonitor(ref, target.service, target.key, replacement)
+    return images.HeldMonitor(ref, target.pid, replacement)
+
+
+def leave_behind(me: Process) -> None:
+    """Let the work of the key `me` continue on this node, and report its exits to the key."""
+    detach_jobs(me)
+    for ref, target, _ in me.held_monitors():
+        if isinstance(target, Process):
+            # The key monitors the target again, but would get `noproc` for an exit until then.
+            target.monitor(ref, me.key_pid)
+
+
+def restore(
+    node: Node,
+    router: Router,
+    me: Process,
+    resources: Iterable[images.Resource],
+    exits: Mapping[int, Reason],
+) -> None:
+    """Create `resources` in the running process `me`.
+
+    `exits` has the reasons of the monitors whose targets have exited during the move.
+    """
+    for resource in resources:
+        match resource:
+            case images.TrapExit():
                 me.trap_exit = True
-            case [int(limit)] if kind == _LIMIT:
-                set_limit(me, limit)
-            case [float(left), float(interval), int(number), message] if (
-                kind == _TIMER and left >= 0 and interval >= 0 and number not in timers.numbered
-            ):
-                action = Delivery(message, interval, "")
-                timers.start(monotonic() + left, action, pid=me, number=number)
-            case [int(ref), target, *message] if kind == _MONITOR and ref > 0:
-                me.watch(_target(target, router), message[0] if message else NO_REPLACEMENT, ref)
-            case [str() | (str(), str()) as group] if kind == _GROUP:
-                groups.join(group, me)
-            case _:
-                raise ProtocolError("malformed resource of a key")
+            case images.MailboxLimit(messages):
+                set_limit(me, messages)
+            case images.OwnTimer():
+                _start_timer(resource, me, resource.message)
+            case images.OutgoingTimer():
+                _restore_timer(node, me, resource)
+            case images.HeldMonitor(ref, target, replacement) if ref in exits:
+                me.watch(_Exited(target, exits[ref]), replacement, ref)
+            case images.HeldMonitor(ref, target, replacement):
+                me.watch(target, replacement, ref)
+            case images.StartingMonitor(ref, service, key, replacement):
+                # If this build lacks the service, the monitor fires at once.
+                is_known = service in router.regions
+                monitor = KeyMonitor(router, service, key, None) if is_known else NULL_PID
+                me.watch(monitor, replacement, ref)
+            case images.Subscribed((str(), str()) as group, joined, left, known):
+                groups.open_feed(group)
+                subscribe(
+                    group, joined, left, Resumption(known, partial(_await_group, node, group))
+                )
+            case images.Subscribed(_, joined, left, known):
+                api.subscribe(joined, left, Resumption(known, partial(_own_node, node)))
+            case images.NodeMonitor(name, is_connected, replacement):
+                api.monitor(name, replacement, was_connected=is_connected)
 
 
-def _target(target: object, router: Router) -> Pid:
-    match target:
-        case Pid():
-            return target
-        case (str(service), str() | int() as key, int(id_)) if service in router.regions:
-            return KeyMonitor(router, service, key, id_, starts=False)
-    # This build lacks the service, so the monitor fires at once.
-    return NULL_PID
+class _Exited(Pid):
+    """The target of a monitor that fires at once, because `pid` has exited with `reason`."""
+
+    __slots__ = ("_pid", "_reason")
+
+    def __init__(self, pid: Pid, reason: Reason) -> None:
+        self._pid = pid
+        self._reason = reason
+
+    def monitor(self, ref: int, watcher: Pid) -> None:
+        assert isinstance(watcher, Process)
+        watcher.fire_monitor(ref, self._pid, self._reason)
 
 
-def message_entry(message: object) -> Entry:
-    """Return the entry for a message in a mailbox that is not a request."""
-    if isinstance(message, SystemMessage):
-        return Entry(0, "", 0, 0, _MESSAGE, (message.content, message.kind, tuple(message)))
-    return Entry(0, "", 0, 0, _MESSAGE, (message,))
+def _restore_timer(node: Node, me: Process, timer: images.OutgoingTimer) -> None:
+    try:
+        _start_timer(timer, timer.receiver, node.terms.decode(timer.data))
+    except (UnknownType, ProtocolError) as error:
+        problem = describe_unknown(error.name) if isinstance(error, UnknownType) else error
+        node.report(f"the timer of {me.key_pid} for {timer.receiver} is dropped: {problem}")
 
 
-def redeliver(process: Process, entry: Entry) -> None:
-    """Send `process` the message of a `message_entry`. A malformed one is ignored."""
-    match entry.arguments:
-        case (message,):
-            process.send(message)
-        case (content, str(kind), (_, _, *_) as parts):
-            system_message = SystemMessage(parts)
-            system_message.content, system_message.kind = content, kind
-            process.send(system_message)
+def _start_timer(timer: images.OwnTimer | images.OutgoingTimer, pid: Pid, message: object) -> None:
+    # An ID must not be in use twice, whatever a peer has sent.
+    number = 0 if timer.number in scheduler.timers.numbered else timer.number
+    schedule(pid, max(timer.due - monotonic(), 0.0), timer.interval, message, number)
+
+
+def _await_group(node: Node, group: Group, me: Process) -> Generator[Any, Any, Iterable[Any]]:
+    """Wait until the feed of `group` is complete. A peer reports its members before it answers."""
+    while True:
+        try:
+            yield from node.groups.members(me, group)
+        except CallFailed:
+            yield from me.sleep(_QUERY_PAUSE)
+        else:
+            return ()
+
+
+def _own_node(node: Node, _me: Process) -> Generator[Any, Any, Iterable[Any]]:
+    yield from ()
+    return [node.cluster.name]

@@ -1,7 +1,11 @@
-"""The router, which sends the requests of local processes to the owners of their keys.
+"""The router, which sends the operations of local processes to the owners of their keys.
 
-A request is an ordinary `Request` for the process number 0, with the key as its first argument. It
-may move with its key, so the reply can come from any node.
+A call or a cast is an ordinary `Request` for the process number 0, with the key as its first
+argument. Any other operation is a `ShardOperation`. Both may move with their key, so the reply can
+come from any node.
+
+The reply address of a call is on the caller's node, so it does not depend on the key's node. Its
+number follows from that of the request, and the router creates it only when it is first used.
 """
 
 from __future__ import annotations
@@ -12,15 +16,27 @@ from math import inf
 from time import monotonic
 from typing import TYPE_CHECKING, Any
 
-from meshrt.cluster.remote.failures import failure_reason
+from meshrt.cluster.remote.failures import failure_reason, failure_reply
 from meshrt.cluster.remote.sending import unsendable_message
+from meshrt.cluster.sharding.operation_codec import encode_operation
+from meshrt.cluster.sharding.protocol.entries import Cancel, Entry, HandlerName, Invoke, Operation
 from meshrt.cluster.sharding.protocol.ownership import Key, shard_of
 from meshrt.cluster.sharding.protocol.region import Region
-from meshrt.cluster.sharding.protocol.slots import KEYS, Entry, HandlerName
-from meshrt.cluster.wire.messages import CallReply, CallStatus, CancelCall, Request, TracedRequest
-from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.cluster.wire.messages import (
+    CALL_OK,
+    CallReply,
+    CallStatus,
+    Message,
+    Request,
+    ShardOperation,
+    ShardQuery,
+    TracedRequest,
+)
+from meshrt.process.behaviours.call_failure import CallFailed, exit_failure
 from meshrt.process.behaviours.service import record_timeout
-from meshrt.process.core.process import Process
+from meshrt.process.core.process import CALL_ADDRESS, Process
+from meshrt.process.core.reason import NOCONNECTION, Reason
+from meshrt.process.core.reply_address import ReplyAddress
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
 
@@ -32,122 +48,166 @@ if TYPE_CHECKING:
 
 
 class PendingCall:
-    """A request for a key in `shard`, which was sent to the node `owner`, or "" for this node.
+    """A request that awaits its reply. `on_reply` takes the call and the reply.
 
-    `shard` is None for a query that has no key. `on_reply` takes the call and its reply.
+    Attributes:
+        caller: The process that waits, or None for a request of the runtime.
+        nodes: The nodes that may have the request, in the order in which it may have reached them.
+            This node is "".
     """
 
-    __slots__ = ("nodes", "number", "on_reply", "owner", "region", "shard", "timer")
+    __slots__ = ("caller", "nodes", "number", "on_reply", "timer")
 
     def __init__(
-        self,
-        region: Region,
-        shard: int | None,
-        owner: str,
-        on_reply: Callable[[Any, CallReply], None],
+        self, node: str, on_reply: Callable[[Any, CallReply], None], caller: Process | None
     ) -> None:
-        self.region = region
-        self.shard = shard
-        self.owner = owner
-        # All nodes to which the request may have moved.
-        self.nodes: tuple[str, ...] = (owner,)
+        self.nodes: tuple[str, ...] = (node,)
         self.on_reply = on_reply
+        self.caller = caller
         self.number = 0
         self.timer: Timer | None = None
 
     @property
     def current_owner(self) -> str:
         """The node that should have the request by now."""
-        return self.owner if self.shard is None else self.region.table.owners[self.shard]
+        return self.nodes[0]
+
+    def close(self, *, is_answered: bool = False) -> None:
+        """Tell the receiver that the call is over, although it has not sent a `CallReply`."""
+
+
+class KeyCall(PendingCall):
+    """A request for the key `key` in `shard`. It is also the `Waiter` of its reply address."""
+
+    __slots__ = ("address", "key", "router", "service", "shard")
+
+    def __init__(
+        self,
+        router: Router,
+        service: str,
+        key: Key,
+        shard: int,
+        node: str,
+        on_reply: Callable[[Any, CallReply], None],
+        caller: Process | None,
+    ) -> None:
+        # `PendingCall.__init__` is inlined here for speed.
+        self.nodes = (node,)
+        self.on_reply = on_reply
+        self.caller = caller
+        self.number = 0
+        self.timer = None
+        self.router = router
+        self.service = service
+        self.key = key
+        self.shard = shard
+        self.address: ReplyAddress | None = None
+
+    @property
+    def current_owner(self) -> str:
+        owner = self.router.regions[self.service].table.owners[self.shard]
+        return owner if owner in self.router.connections else ""
+
+    def close(self, *, is_answered: bool = False) -> None:
+        sender = self.caller.number if self.caller else 0
+        cancel = Cancel(self.number, is_answered)
+        self.router.post(self.service, self.key, self.shard, cancel, sender)
+
+    def answer(self, value: object) -> None:
+        """Finish the call with a later reply."""
+        self.router.finish(self, CallReply(self.number, CALL_OK, value, ""))
+
+    def on_exit(self, reason: Reason) -> None:
+        """Fail the call, because its reply address has got an exit signal."""
+        self.router.finish(self, failure_reply(self.number, exit_failure(reason)))
 
 
 class Router:
-    """The outgoing requests of this node.
+    """The outgoing operations of this node.
 
     Attributes:
         regions: The region of each service, by stored name.
         connections: The connection to each node that has got this node's marker.
+        serial: The serial number of this node's last publication.
+        has_shortcuts: Whether an idle key on this node may get a call without an entry.
     """
 
     is_traced = False
+    has_shortcuts = True
 
     def __init__(self, node: Node, agreement: Agreement) -> None:
         self.regions: dict[str, Region] = {}
         self.connections: dict[str, Connection] = {}
+        self.serial = 0
         self._node = node
         self._agreement = agreement
         self._calls: dict[int, PendingCall] = {}
 
+    # ---------------------------------------------------------------------------------- sending
+
     def call(
         self,
         me: Process,
+        service: str,
         key: Key,
+        operation: Operation,
         name: HandlerName,
-        arguments: tuple[Any, ...],
         ms: int | None,
-        node: str = "",
     ) -> Generator[Any, Any, Any]:
-        """Call a handler of `key` with a timeout of `ms` milliseconds, and return the reply.
+        """Perform an operation with a timeout of `ms` milliseconds, and return the reply.
 
-        `node` is the receiver of a query that has no key. Raises `CallFailed`, or `Panic` if an
-        argument cannot be sent.
+        `name` is the handler that the error of a timeout names. Raises `CallFailed`, or `Panic` if
+        an argument cannot be sent.
         """
-        region, shard = self.regions[name[0]], checked_shard(key)
+        region, shard = self.regions[service], checked_shard(key)
         role: object = me.role
-        if role is not None and region.running[shard].get(key) is role and not node:
+        if role is not None and region.running.get(key) is role:
             raise CallFailed("calling itself")
         due = inf if ms is None else monotonic() + ms / 1000
-        owner = node or self._route(region, shard, due)
-        if owner is None:
+        if (owner := self._route(region, shard, due)) is None:
             raise CallFailed(record_timeout(name, ms or 0))
-        call = me.awaiting = PendingCall(region, None if node else shard, owner, me.resume)
+        call = me.awaiting = KeyCall(self, service, key, shard, owner, me.resume, me)
         try:
-            self.begin(call, key, name, arguments, me.number)
+            self.begin(call, operation, me.number)
             if ms is not None:
-                time_out = partial(_time_out, call, name, ms)
+                time_out = partial(self._time_out, call, name, ms)
                 call.timer = scheduler.timers.start(due, time_out, awaited=True)
             reply: CallReply = yield
         finally:
-            me.awaiting = None
-            if call.timer is not None:
-                scheduler.timers.cancel(call.timer)
-            if call.number in self._calls:
-                self.cancel(call)
-        if reply.status is not CallStatus.OK:
+            self._stop_waiting(me, call)
+            if call.address is not None:
+                call.address.expire()
+        if reply.status is not CALL_OK:
             raise CallFailed(failure_reason(reply))
         return reply.value
 
-    def cast(self, key: Key, name: HandlerName, arguments: tuple[Any, ...]) -> None:
-        """Send a cast to `key`. The running process waits while the connection is full."""
-        region, shard = self.regions[name[0]], checked_shard(key)
-        owner = self._route(region, shard, inf) or ""
+    def _stop_waiting(self, me: Process, call: PendingCall) -> None:
+        me.awaiting = None
+        if call.timer is not None:
+            scheduler.timers.cancel(call.timer)
+        if call.number in self._calls:
+            self.cancel(call)
+
+    def cast(self, service: str, key: Key, shard: int, operation: Operation) -> None:
+        """Send an operation without a reply. The running process waits for a full connection."""
+        owner = self._route(self.regions[service], shard, inf) or ""
         running = scheduler.running
         sender = running.number if running.__class__ is Process else 0
-        self._send(region, shard, owner, key, name, arguments, 0, sender)
+        self._send(service, key, shard, owner, operation, None, sender)
 
-    def keys(self, me: Process, service: str, ms: int) -> Generator[Any, Any, set[Key]]:
-        """Return the keys of a service on this node and on its hosts. Each has `ms` to answer."""
-        region, agreement = self.regions[service], self._agreement
-        keys: set[Key] = set()
-        # A moving key can be missing in the answers of both nodes, so ask again after a move.
-        for _ in range(2):
-            settled_round = agreement.round if agreement.is_settled else 0
-            keys.update(region.keys())
-            for host in region.table.owners.hosts:
-                if host.name in agreement.peers:
-                    query = self.call(me, 0, (service, KEYS, ""), (), ms, host.name)
-                    try:
-                        keys.update((yield from query))
-                    except CallFailed as failure:
-                        if failure.kind != "noconnection":
-                            raise
-            if agreement.round == settled_round:
-                break
-        return keys
+    def post(self, service: str, key: Key, shard: int, operation: Operation, sender: int) -> None:
+        """Send an operation without a reply for the process number `sender`, and never wait."""
+        self._send(service, key, shard, self.owner(service, shard), operation, None, sender)
 
-    def owner(self, region: Region, shard: int) -> str:
-        """Return the peer to which a request must be sent now, or "" if it stays on this node."""
-        owner = region.table.owners[shard]
+    def begin(self, call: KeyCall, operation: Operation, sender: int) -> None:
+        """Send the request of `call` for the process number `sender`, without waiting."""
+        number = call.number = self._node.new_request_number()
+        self._calls[number] = call
+        self._send(call.service, call.key, call.shard, call.nodes[0], operation, number, sender)
+
+    def owner(self, service: str, shard: int) -> str:
+        """Return the peer to which an entry must be sent now, or "" if it stays on this node."""
+        owner = self.regions[service].table.owners[shard]
         return owner if owner in self.connections else ""
 
     def _route(self, region: Region, shard: int, due: float) -> str | None:
@@ -165,84 +225,147 @@ class Router:
             if not self._node.wait_for_room(connection, due - monotonic()):
                 return None
 
-    def begin(
-        self, call: PendingCall, key: Key, name: HandlerName, args: tuple[Any, ...], sender: int
-    ) -> None:
-        """Send the request of `call` for the process number `sender`, without waiting."""
-        number = call.number = self._node.new_request_number()
-        self._calls[number] = call
-        self._send(call.region, call.shard or 0, call.owner, key, name, args, number, sender)
-
     def _send(
         self,
-        region: Region,
+        service: str,
+        key: Key,
         shard: int,
         owner: str,
-        key: Key,
-        name: HandlerName,
-        arguments: tuple[Any, ...],
-        number: int,
+        operation: Operation,
+        number: int | None,
         sender: int,
     ) -> None:
         agreement = self._agreement
         agreement.is_new = False
         context = self._context(owner) if self.is_traced else ""
         if not owner:
-            entry = Entry(agreement.round, "", 0, number, name, arguments, context)
-            region.deliver(key, shard, entry)
+            entry = Entry(operation, None, number, agreement.round, self.serial, context)
+            self.regions[service].deliver(key, shard, entry)
             return
-        service, handler, types = name
+        message: Message
+        if not isinstance(operation, Invoke):
+            kind, fields = encode_operation(operation)
+            message = ShardOperation(number, sender, service, key, kind, fields, context)
+        elif context:
+            arguments = (key, *operation.arguments)
+            message = TracedRequest(
+                number or 0, sender, 0, 0, *operation.handler, arguments, context
+            )
+        else:
+            arguments = (key, *operation.arguments)
+            message = Request(number or 0, sender, 0, 0, *operation.handler, arguments)
         try:
-            request = Request(number, sender, 0, 0, service, handler, types, (key, *arguments))
-            if context:
-                request = TracedRequest(number, sender, 0, 0, *name, request.args, context)
-            self.connections[owner].send(request)
+            self.connections[owner].send(message)
         except Exception as error:
-            self._calls.pop(number, None)
-            raise Panic(unsendable_message(error)) from None
+            if number is not None:
+                del self._calls[number]
+            if scheduler.running.__class__ is Process:
+                raise Panic(unsendable_message(error)) from None
+            # The sender is a timer, so there is no process to crash.
+            self._node.report(unsendable_message(error))
 
     def _context(self, owner: str) -> str:
         """Return the trace context of the running process for a request to `owner`, or ""."""
         return ""
 
-    def cancel(self, call: PendingCall) -> None:
-        """Stop waiting for the reply to `call`, and end its reply address if it has one."""
-        del self._calls[call.number]
-        for node in call.nodes:
-            if node in self.connections:
-                self.connections[node].send(CancelCall(call.number))
-            else:
-                self._node.cancel_call(None, call.number)
+    # ---------------------------------------------------------------------------------- queries
+
+    def keys(self, me: Process, service: str, ms: int) -> Generator[Any, Any, set[Key]]:
+        """Return the keys of a service on this node and on its hosts. Each has `ms` to answer."""
+        region, agreement = self.regions[service], self._agreement
+        keys: set[Key] = set()
+        # A moving key can be missing in the answers of both nodes, so ask again after a move.
+        for _ in range(2):
+            settled_round = agreement.round if agreement.is_settled else None
+            keys.update(region.keys())
+            for host in region.table.owners.hosts:
+                if host.name in agreement.peers:
+                    reply = yield from self._query(me, host.name, service, ms)
+                    if reply.ok:
+                        keys.update(reply.value)
+                    elif reply.status is not CallStatus.NO_CONNECTION:
+                        raise CallFailed(failure_reason(reply))
+            if agreement.round == settled_round:
+                break
+        return keys
+
+    def _query(
+        self, me: Process, node: str, service: str, ms: int
+    ) -> Generator[Any, Any, CallReply]:
+        call = me.awaiting = PendingCall(node, me.resume, me)
+        call.number = self._node.new_request_number()
+        self._calls[call.number] = call
+        time_out = partial(self._time_out, call, (service, "keys", ""), ms)
+        call.timer = scheduler.timers.start(monotonic() + ms / 1000, time_out, awaited=True)
+        try:
+            self.connections[node].send(ShardQuery(call.number, service))
+            reply: CallReply = yield
+        finally:
+            self._stop_waiting(me, call)
+        return reply
+
+    # ---------------------------------------------------------------------------------- replies
 
     def on_reply(self, reply: CallReply) -> None:
-        """Finish the call that `reply` answers, if it is pending."""
+        """Finish the call that its receiver has answered with `reply`, if it is pending."""
         if (call := self._calls.pop(reply.request, None)) is not None:
             call.on_reply(call, reply)
+
+    def finish(self, call: PendingCall, reply: CallReply) -> None:
+        """Finish a call with a `reply` of which its receiver does not know, if it is pending."""
+        if call.number in self._calls:
+            self.on_reply(reply)
+            call.close(is_answered=reply.status is CALL_OK)
+
+    def cancel(self, call: PendingCall) -> None:
+        """Stop waiting for the reply to a pending call."""
+        del self._calls[call.number]
+        call.close()
+
+    def _time_out(self, call: PendingCall, name: HandlerName, ms: int, _timer: Timer) -> None:
+        if scheduler.at_breakpoint:
+            time_out = partial(self._time_out, call, name, ms)
+            call.timer = scheduler.timers.start(monotonic() + 1, time_out, awaited=True)
+        elif call.number in self._calls:
+            text = record_timeout(name, ms)
+            self.finish(call, CallReply(call.number, CallStatus.TIMEOUT, None, text))
+
+    def open_address(self, number: int) -> Process | None:
+        """Return the reply address of the call `number`, or None if that is not pending."""
+        call = self._calls.get(number)
+        if not isinstance(call, KeyCall) or call.caller is None or call.address is not None:
+            return None
+        call.address = ReplyAddress(call, CALL_ADDRESS + number)
+        return call.address
+
+    # ------------------------------------------------------------------------------------ moves
 
     def on_new_view(self) -> None:
         """Record the nodes to which the pending calls may move."""
         for call in self._calls.values():
-            if (owner := call.current_owner) not in call.nodes:
+            if (owner := call.current_owner) != call.nodes[-1]:
                 call.nodes += (owner,)
 
-    def lost_calls(self, node: str, has_stopped: bool) -> list[int]:
-        """Return the numbers of the calls that a lost node may have held, by the current view.
+    def on_call_moved(self, number: int, node: str) -> None:
+        """Note that the open call `number` has reached `node`, so the earlier nodes lack it."""
+        call = self._calls.get(number)
+        if call is not None and node in call.nodes:
+            call.nodes = call.nodes[call.nodes.index(node) :]
+
+    def lost_calls(self, node: str, has_stopped: bool) -> list[PendingCall]:
+        """Return the calls that a lost node may have held, by the current view.
 
         A node that has stopped gracefully has answered or forwarded the calls for its old shards.
         """
         return [
-            number
-            for number, call in self._calls.items()
-            if node == call.current_owner or (node in call.nodes and not has_stopped)
+            call
+            for call in self._calls.values()
+            if node == call.nodes[-1] or (node in call.nodes and not has_stopped)
         ]
 
-
-def _time_out(call: PendingCall, name: HandlerName, ms: int, _timer: Timer) -> None:
-    if scheduler.at_breakpoint:
-        time_out = partial(_time_out, call, name, ms)
-        call.timer = scheduler.timers.start(monotonic() + 1, time_out, awaited=True)
-    else:
-        call.on_reply(call, CallReply(0, CallStatus.TIMEOUT, None, record_timeout(name, ms)))
+    def fail_lost(self, call: PendingCall) -> None:
+        """Fail one of the `lost_calls`."""
+        self.finish(call, CallReply(call.number, CallStatus.NO_CONNECTION, None, NOCONNECTION.text))
 
 
 def checked_shard(key: Key) -> int:

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 
 from meshrt.process.behaviours.service import Service
 from meshrt.process.core.process import Process
 from meshrt.process.observe.value_preview import preview
+
+StateFunction = Callable[[Process, Any], Any]
+"""A function from a process and a state to a new state. It returns a generator if it suspends."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -18,17 +21,25 @@ class Sharded:
     Attributes:
         init: The generator function that takes the process and the key, and returns the state.
         key_type: `String` or `Int`.
-        types: The printed types of the state and of the messages.
+        state_type: The printed type of the state.
+        message_type: The printed type of the messages, or "" without a `receive` block.
         idle: The milliseconds without a request after which a key may stop, or 0 for no limit.
         role: The role of the nodes that host keys, or "" for all nodes.
+        discards: Whether a key starts again from `init` if this build cannot read its state.
+        upgrades: The function that converts each older state, by its printed type.
+        resume: The function that starts the linked processes of a key again.
     """
 
     service: Service
     init: Callable[[Process, Any], Generator[Any, Any, Any]]
     key_type: str
-    types: str
+    state_type: str
+    message_type: str
     idle: int
     role: str
+    discards: bool
+    upgrades: Mapping[str, StateFunction]
+    resume: StateFunction | None
 
     @property
     def name(self) -> str:

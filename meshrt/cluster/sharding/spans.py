@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Generator
 from typing import Any
 
+from meshrt.cluster.sharding.protocol.entries import HandlerName, Invoke, Operation
 from meshrt.cluster.sharding.protocol.ownership import Key
-from meshrt.cluster.sharding.protocol.slots import HandlerName
 from meshrt.cluster.sharding.router import Router
 from meshrt.cluster.wire.connection import TRACING
 from meshrt.process.behaviours.service import HANDLER_NAMES
@@ -22,12 +22,19 @@ class TracedRouter(Router):
     """A router that records the calls in a trace, and adds the context to calls and casts."""
 
     is_traced = True
+    has_shortcuts = False
 
     def call(
-        self, me: Process, key: Key, name: HandlerName, *rest: Any, **options: Any
+        self,
+        me: Process,
+        service: str,
+        key: Key,
+        operation: Operation,
+        name: HandlerName,
+        ms: int | None,
     ) -> Generator[Any, Any, Any]:
-        steps = super().call(me, key, name, *rest, **options)
-        if me not in CURRENT or name not in HANDLER_NAMES:
+        steps = super().call(me, service, key, operation, name, ms)
+        if me not in CURRENT or not isinstance(operation, Invoke) or name not in HANDLER_NAMES:
             return steps
         span = Span(CURRENT[me], ".".join(HANDLER_NAMES[name]).removeprefix("Main."), CLIENT)
         span.set("mesh.key", str(key))

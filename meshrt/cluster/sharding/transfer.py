@@ -1,7 +1,8 @@
 """The transfer of slots between nodes: their messages, and the flow control of a move.
 
-A slot is one `ShardSlot`, after as many `ShardRequests` as its entries need. The state and the
-arguments of each request are serialized separately, so that a bad value affects only itself.
+A slot is one `ShardSlot`, after as many `ShardEntries` and `ShardGroups` as it needs. The state and
+each entry are serialized separately, so that a bad value affects only itself. Slots that have only
+a small state share a `ShardStates`.
 
 A node queues only a little of a move on a connection at a time. Otherwise the requests for other
 keys, and the markers of the next round, would wait behind all of it.
@@ -10,76 +11,140 @@ keys, and the markers of the next round, would wait behind all of it.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
 from meshrt.cluster.sharding.instances import Instances
+from meshrt.cluster.sharding.operation_codec import decode_operation, encode_operation
+from meshrt.cluster.sharding.protocol.entries import Entry, Operation
 from meshrt.cluster.sharding.protocol.ownership import Key
-from meshrt.cluster.sharding.protocol.slots import Entry, Slot, Snapshot
+from meshrt.cluster.sharding.protocol.publications import Floors, Group, Handover, PublicationLog
+from meshrt.cluster.sharding.protocol.slots import Lost, Saved, Slot, Snapshot, Stopped
 from meshrt.cluster.terms.codec import MAX_ARRAY, UnknownType, Unsendable
 from meshrt.cluster.terms.primitives import ProtocolError, describe_unknown
-from meshrt.cluster.wire.messages import MAX_MESSAGE, ShardRequests, ShardSlot, WaitingRequest
+from meshrt.cluster.wire import messages as wire
 from meshrt.process.behaviours.call_failure import Refusal
+from meshrt.process.core.dead_letters import DEAD_LETTERS
 from meshrt.process.observe.runtime_metrics import SHARDED_MOVES
 
 if TYPE_CHECKING:
     from meshrt.cluster.node.driver import Node
     from meshrt.cluster.wire.connection import Connection
 
-# The bytes of slots that may be queued on a connection, and the limit of one `ShardRequests`. Only
-# a single state or request exceeds them.
+# The bytes of slots that may be queued on a connection, and the limit of one `ShardEntries`. Only a
+# single state or entry exceeds them.
 _WINDOW: Final = 262_144
-# An upper bound for the bytes that a message adds to the arguments of a request.
+# An upper bound for the bytes that a message adds to the fields of an entry.
 _ENVELOPE: Final = 65_536
+# The largest state that shares a message with others.
+_SMALL_STATE: Final = 16_384
+# The approximate bytes that a slot takes besides its state and its entries.
+_SLOT_BYTES: Final = 64
+
+_KINDS: Final[dict[type[Snapshot], str]] = {Saved: "saved", Lost: "lost", Stopped: "stopped"}
 
 
-class Transfer:
-    """The slots on their way to and from the peer at the other end of `connection`."""
+@dataclass(slots=True)
+class _Parts:
+    """The parts of a slot that have arrived before its last message."""
+
+    mailbox: list[Entry] = field(default_factory=list)
+    waiting: list[Entry] = field(default_factory=list)
+    groups: list[Group] = field(default_factory=list)
+
+
+class SlotSender:
+    """The slots on their way to the peer at the other end of `connection`."""
 
     def __init__(self, node: Node, connection: Connection) -> None:
         self._node = node
         self._connection = connection
         # The bytes that may still be queued, until `sent_bytes` reaches `_refill_at`.
         self._credit = self._refill_at = 0
-        # The entries of the slots whose last message is yet to come, by service and key.
-        self._partial: dict[tuple[str, Key], list[Entry]] = {}
 
-    def send(self, host: Instances) -> bool:
-        """Send as many slots of a region as the window allows. Return whether it sent any."""
-        connection = self._connection
+    def send(self, host: Instances, handover: Handover, floors: Floors) -> bool:
+        """Send as many slots of a region as the window allows. Return whether it sent any.
+
+        `floors` has the last publication that this node has of each node outside the view.
+        """
+        connection, states = self._connection, dict[Key, Saved]()
         if connection.sent_bytes >= self._refill_at:
             self._credit = _WINDOW
         credit = self._credit
         while self._credit > 0 and (taken := host.region.take_slot(connection.peer.name)):
-            self._send_slot(host, *taken)
+            key, slot = taken
+            saved = slot.snapshot
+            if isinstance(saved, Saved) and _is_plain(host, key, slot, saved):
+                states[key] = saved
+                self._credit -= _SLOT_BYTES + len(saved.data)
+                if len(states) == MAX_ARRAY:
+                    self._send_states(host, states)
+            else:
+                self._send_slot(host, key, slot, handover, floors)
+        if states:
+            self._send_states(host, states)
         if self._credit == credit:
             return False
         self._refill_at = connection.sent_bytes + connection.queued_bytes
         return True
 
-    def _send_slot(self, host: Instances, key: Key, slot: Slot) -> None:
-        service, snapshot = host.sharded.service.stored_name, slot.snapshot
-        if slot.requests or (snapshot is not None and snapshot.mailbox):
-            for requests in self._batches(host, slot):
-                self._connection.send(ShardRequests(service, key, tuple(requests)))
-        if snapshot is None:
-            message = ShardSlot(service, key, 0, 0, 0, None)
-        else:
-            message = ShardSlot(
-                service, key, snapshot.id, snapshot.born, snapshot.side, snapshot.data
-            )
-        self._connection.send(message)
-        if message.data:
-            SHARDED_MOVES.add((host.sharded.service.name, "out"))
-        self._credit -= 64 + len(message.data or b"")
+    def _send_states(self, host: Instances, states: dict[Key, Saved]) -> None:
+        service = host.sharded.service
+        rows = [(key, item.id, item.born, item.side, item.data) for key, item in states.items()]
+        self._connection.send(wire.ShardStates(service.stored_name, *zip(*rows, strict=True)))
+        SHARDED_MOVES.add((service.name, "out"), len(states))
+        states.clear()
 
-    def _batches(self, host: Instances, slot: Slot) -> Iterator[list[WaitingRequest]]:
-        own_node = self._node.cluster.name, self._node.cluster.creation
-        batch: list[WaitingRequest] = []
+    def _send_slot(
+        self, host: Instances, key: Key, slot: Slot, handover: Handover, floors: Floors
+    ) -> None:
+        service, snapshot = host.sharded.service.stored_name, slot.snapshot
+        waiting = [entry for entry in slot.waiting if not handover.is_left_out(entry)]
+        for is_mailbox, entries in ((True, snapshot.mailbox if snapshot else []), (False, waiting)):
+            for batch in self._batches(host, entries):
+                self._connection.send(wire.ShardEntries(service, key, is_mailbox, tuple(batch)))
+        record = None
+        if isinstance(snapshot, Saved):
+            record = self._hand_over(host, key, snapshot, handover, floors)
+            self._credit -= len(snapshot.data)
+            SHARDED_MOVES.add((host.sharded.service.name, "out"))
+        elif snapshot is not None:
+            kind = _KINDS[snapshot.__class__]
+            record = wire.WireSnapshot(kind, snapshot.id, snapshot.born, snapshot.side)
+        self._connection.send(wire.ShardSlot(service, key, record))
+        self._credit -= _SLOT_BYTES
+
+    def _hand_over(
+        self, host: Instances, key: Key, saved: Saved, handover: Handover, floors: Floors
+    ) -> wire.WireSnapshot:
+        """Send the groups of a key, and return its snapshot with the floors that it needs."""
+        highest: dict[wire.Incarnation | None, int] = {}
+        if member := host.memberships.depart(host.pid_of(key, saved.id), handover.round):
+            service = host.sharded.service.stored_name
+            names = [wire.GroupName(*group) for group in member.groups]
+            for at in range(0, len(names), MAX_ARRAY):
+                self._connection.send(
+                    wire.ShardGroups(service, key, (*names[at : at + MAX_ARRAY],))
+                )
+            highest = {
+                sender: max(serial, member.floors.get(sender, 0))
+                for sender, serial in floors.items()
+            }
+        return wire.WireSnapshot(
+            *(_KINDS[Saved], saved.id, saved.born, saved.side),
+            *(saved.data, saved.is_blocked, saved.is_failing),
+            tuple(wire.PublicationFloor(node, serial) for node, serial in highest.items() if node),
+        )
+
+    def _batches(self, host: Instances, entries: list[Entry]) -> Iterator[list[wire.WaitingEntry]]:
+        own_node = wire.Incarnation(self._node.cluster.name, self._node.cluster.creation)
+        batch: list[wire.WaitingEntry] = []
         size = 0
-        for entry in slot.entries():
+        for entry in entries:
+            kind, fields = encode_operation(entry.operation)
             try:
-                data = self._node.terms.pack(entry.arguments)
-                if len(data) > MAX_MESSAGE - _ENVELOPE:
+                data = self._node.terms.pack(fields)
+                if len(data) > wire.MAX_MESSAGE - _ENVELOPE:
                     raise Unsendable(f"{len(data)} bytes")
             except Unsendable as error:
                 host.refuse(entry, f"refused: {error}")
@@ -87,41 +152,105 @@ class Transfer:
             if batch and (size + len(data) > _WINDOW or len(batch) == MAX_ARRAY):
                 yield batch
                 batch, size = [], 0
-            sender = (entry.node, entry.creation) if entry.node else own_node
-            _, handler, types = entry.handler
+            sender = entry.sender or own_node
             batch.append(
-                WaitingRequest(
-                    entry.round, *sender, entry.request, handler, types, data, entry.context
+                wire.WaitingEntry(
+                    sender, entry.request, entry.round, entry.serial, entry.context, kind, data
                 )
             )
             size += len(data)
             self._credit -= len(data)
-        yield batch
+        if batch:
+            yield batch
 
-    def on_requests(self, host: Instances, key: Key, message: ShardRequests) -> None:
-        """Keep the entries of a slot until its last message. Raises `ProtocolError`."""
+
+def _is_plain(host: Instances, key: Key, slot: Slot, saved: Saved) -> bool:
+    """Return whether a slot has nothing but a small, ordinary state."""
+    if slot.waiting or saved.mailbox or saved.is_blocked or saved.is_failing:
+        return False
+    has_groups = host.memberships and host.pid_of(key, saved.id) in host.memberships
+    return len(saved.data) <= _SMALL_STATE and not has_groups
+
+
+class SlotReceiver:
+    """The slots on their way from the peer `name`. `log` has this node's recent publications."""
+
+    def __init__(self, node: Node, name: str, log: PublicationLog) -> None:
+        self._node = node
+        self._name = name
+        self._log = log
+        self._parts: dict[tuple[str, Key], _Parts] = {}
+
+    def receive(self, host: Instances, message: wire.ShardTransfer, marker: wire.ShardView) -> None:
+        """Handle a message that follows the peer's `marker`. Raises `ProtocolError`."""
+        if isinstance(message, wire.ShardStates):
+            self._on_states(host, message)
+            return
+        self._check(host, message.key)
+        parts = self._parts.setdefault((message.service, message.key), _Parts())
+        match message:
+            case wire.ShardEntries():
+                entries = parts.mailbox if message.is_mailbox else parts.waiting
+                entries += filter(None, (self._entry_of(host, item) for item in message.entries))
+            case wire.ShardGroups():
+                parts.groups += [(group.text, group.type) for group in message.groups]
+            case wire.ShardSlot():
+                del self._parts[message.service, message.key]
+                self._on_slot(host, message, parts, marker)
+
+    def _check(self, host: Instances, key: Key) -> None:
+        if not host.sharded.is_key(key) or not host.region.expects(self._name, key):
+            raise ProtocolError("slot of a key that was not announced")
+
+    def _on_states(self, host: Instances, message: wire.ShardStates) -> None:
+        columns = message.keys, message.ids, message.births, message.sides, message.states
+        if len({*map(len, columns)}) != 1 or not all(message.ids):
+            raise ProtocolError("malformed ShardStates")
+        for key, id_, born, side, data in zip(*columns, strict=True):
+            self._check(host, key)
+            host.region.on_slot(self._name, key, [], Saved(id_, born, side, [], data))
+        SHARDED_MOVES.add((host.sharded.service.name, "in"), len(message.keys))
+
+    def _entry_of(self, host: Instances, item: wire.WaitingEntry) -> Entry | None:
         cluster = self._node.cluster
-        entries = self._partial.setdefault((message.service, key), [])
-        for item in message.requests:
-            is_local = (item.node, item.creation) == (cluster.name, cluster.creation)
-            node, name = "" if is_local else item.node, (message.service, item.handler, item.types)
-            entry = Entry(item.round, node, item.creation, item.request, name, (), item.context)
-            try:
-                entry.arguments = self._node.terms.decode(item.arguments)
-            except UnknownType as error:
-                host.refuse(
-                    entry, Refusal(f"refused: {describe_unknown(error.name)} in an argument")
-                )
-                continue
-            if entry.arguments.__class__ is not tuple or not item.node:
-                raise ProtocolError("malformed WaitingRequest")
-            entries.append(entry)
+        is_local = (item.sender.name, item.sender.creation) == (cluster.name, cluster.creation)
+        sender = None if is_local else item.sender
+        entry = Entry(Operation(), sender, item.request, item.round, item.serial, item.context)
+        try:
+            entry.operation = decode_operation(item.kind, self._node.terms.decode(item.fields))
+        except UnknownType as error:
+            host.refuse(entry, Refusal(f"refused: {describe_unknown(error.name)} in an argument"))
+            return None
+        return entry
 
-    def on_slot(self, key: Key, message: ShardSlot) -> Slot:
-        """Return the slot that `message` completes."""
-        entries = self._partial.pop((message.service, key), [])
-        if not message.id:
-            return Slot(entries)
-        mailbox = [entry for entry in entries if not entry.round]
-        snapshot = Snapshot(message.id, message.born, message.side, message.data, mailbox)
-        return Slot([entry for entry in entries if entry.round], snapshot)
+    def _on_slot(
+        self, host: Instances, message: wire.ShardSlot, parts: _Parts, marker: wire.ShardView
+    ) -> None:
+        record = message.snapshot
+        snapshot = None if record is None else _snapshot_of(record, parts.mailbox)
+        if record is not None and isinstance(snapshot, Saved):
+            SHARDED_MOVES.add((host.sharded.service.name, "in"))
+            if parts.groups:
+                floors: Floors = {floor.publisher: floor.serial for floor in record.floors}
+                host.memberships.arrive(host.pid_of(message.key, record.id), parts.groups, floors)
+                self._add_publications(host, record.id, parts, Handover.at(marker), floors)
+        host.region.on_slot(self._name, message.key, parts.waiting, snapshot)
+
+    def _add_publications(
+        self, host: Instances, id_: int, parts: _Parts, handover: Handover, floors: Floors
+    ) -> None:
+        for group in dict.fromkeys(parts.groups):
+            parts.waiting += [item.entry(id_) for item in self._log.missed(group, handover, floors)]
+        if not self._log.is_complete(handover):
+            DEAD_LETTERS["key_refused"] += 1
+            host.report(f"{host.sharded.name}: keys may miss publications, because a move stalled")
+
+
+def _snapshot_of(record: wire.WireSnapshot, mailbox: list[Entry]) -> Snapshot:
+    fields = record.id, record.born, record.side, mailbox
+    if record.id and record.kind == _KINDS[Saved]:
+        return Saved(*fields, record.data, record.is_blocked, record.is_failing)
+    for cls in (Lost, Stopped):
+        if record.kind == _KINDS[cls]:
+            return cls(*fields)
+    raise ProtocolError("malformed snapshot")

@@ -391,12 +391,15 @@ class Cluster:
 
     # ------------------------------------------------------- node monitors, global names
 
-    def monitor_node(self, number: int, name: str) -> None:
-        """Subscribe the local process `number` to `nodeup` and `nodedown` events for `name`."""
+    def monitor_node(self, number: int, name: str, was_connected: bool = True) -> None:
+        """Subscribe the local process `number` to `nodeup` and `nodedown` events for `name`.
+
+        It gets an event at once if the node's state differs from `was_connected`.
+        """
         session = self.sessions.find(name)
         # The peer may be ready first, and its processes may have sent messages already.
         connected = name == self.name or (session is not None and session.is_synced)
-        self.node_monitors.add(number, name, connected=connected)
+        self.node_monitors.add(number, name, connected=connected, was_connected=was_connected)
 
     def whereis(self, name: str) -> PidTriple | None:
         """Return the process with this global name, or None."""

@@ -16,11 +16,15 @@ class NodeMonitors:
         # For each subscriber, whether it takes the node to be connected.
         self._by_name: dict[str, dict[int, bool]] = {}
 
-    def add(self, number: int, name: str, *, connected: bool) -> None:
-        """Subscribe the process `number` to `name`. Send `nodedown` now if it is not connected."""
+    def add(self, number: int, name: str, *, connected: bool, was_connected: bool = True) -> None:
+        """Subscribe the process `number` to `name`. Notify it now unless the two flags agree."""
         self._by_name.setdefault(name, {})[number] = connected
-        if not connected:
-            self._emit(Notify(number, "nodedown", name))
+        if connected != was_connected:
+            self._emit(Notify(number, "nodeup" if connected else "nodedown", name))
+
+    def is_connected(self, number: int, name: str) -> bool:
+        """Return whether the subscriber `number` takes the node `name` to be connected."""
+        return self._by_name.get(name, {}).get(number, True)
 
     def remove(self, number: int, name: str) -> bool:
         """Cancel a subscription. Return False if it does not exist."""

@@ -18,6 +18,7 @@ DECIMAL   ``{-10: "1.50"}``
 SQL       ``{-11: nil}``, ``{-11: ""}``, ``{-11: [data or type, text]}``: see `sql_strings`
 INSTANT   ``{-12: microseconds}``: a DateTime with sub-millisecond precision
 FUNCTION  ``{-13: [name, arity, types, result, bound]}``: only between nodes
+KEY_PID   ``{-14: [service, key, ID]}``: the pid of a key of a sharded service
 ========  ===========================================================================
 
 The name of a user-defined struct or variant has a suffix with a digest of its field types. Two
@@ -93,6 +94,7 @@ from meshrt.values.unknown_fields import EXTENDED_CLASSES, ExtendedConstructor
 
 STRUCT, VARIANT, LIST, MAP, SET, QUEUE, RANGE, ATOM, PID, DECIMAL, SQL, INSTANT = range(-1, -13, -1)
 FUNCTION: Final = -13
+KEY_PID: Final = -14
 
 MAX_ARRAY: Final = 2048
 """The maximum number of items in a msgpack array or map."""

@@ -29,9 +29,11 @@ from meshrt.cluster.wire.messages import (
     CallReply,
     CallStatus,
     Entry,
+    GroupName,
     Incarnation,
     Message,
     NameStatus,
+    PublicationFloor,
     Request,
     Send,
     SendMany,
@@ -39,15 +41,16 @@ from meshrt.cluster.wire.messages import (
     ShardMember,
     Term,
     TooLarge,
-    WaitingRequest,
+    WaitingEntry,
     WireReason,
+    WireSnapshot,
 )
 
 Check = Callable[[Any], Any]
 
 RECORDS = (
     *(PidTriple, WireReason, Entry, SessionStatus, NameStatus, Incarnation),
-    *(ShardMember, WaitingRequest),
+    *(ShardMember, WaitingEntry, GroupName, PublicationFloor, WireSnapshot),
 )
 _SEND_TAG = Send.tag
 _SEND_MANY_TAG = SendMany.tag

@@ -184,17 +184,52 @@ class ShardMember:
 
 
 @record
-class WaitingRequest:
-    """A request or a message that moves with its key. See `sharding.protocol.slots.Entry`."""
+class WaitingEntry:
+    """An entry that moves with its key. See `sharding.protocol.entries.Entry`.
 
+    `kind` names the operation, and `fields` is the serialized tuple of its fields.
+    """
+
+    sender: Incarnation
+    request: U64 | None
     round: U64
-    node: str
-    creation: U32
-    request: U64
-    handler: str
-    types: str
-    arguments: bytes
+    serial: U64
     context: str
+    kind: str
+    fields: bytes
+
+
+@record
+class GroupName:
+    """The text and the message type of a group."""
+
+    text: str
+    type: str
+
+
+@record
+class PublicationFloor:
+    """The serial number of the last publication of `publisher` that a key has got."""
+
+    publisher: Incarnation
+    serial: U64
+
+
+@record
+class WireSnapshot:
+    """A `sharding.protocol.slots.Snapshot`. `kind` names its class.
+
+    The fields from `data` on are those of a `Saved`, and are empty for the other classes.
+    """
+
+    kind: str
+    id: U64
+    born: U64
+    side: U32
+    data: bytes = b""
+    is_blocked: bool = False
+    is_failing: bool = False
+    floors: tuple[PublicationFloor, ...] = ()
 
 
 # ------------------------------------------------------------------- session lifecycle
@@ -639,11 +674,15 @@ class GroupUnsubscribe(Message):
 
 @message(0x6C)
 class GroupChange(Message):
-    """Up to 1024 of the sender's processes have joined or left the group of a subscription."""
+    """Up to 1024 of the sender's processes have joined or left the group of a subscription.
+
+    `keys` has the pids of the keys among them, and `numbers` has the other processes.
+    """
 
     id: U64
     has_joined: bool
     numbers: tuple[U64, ...]
+    keys: tuple[Term, ...]
 
 
 GroupMessage = GroupSubscribe | GroupUnsubscribe | GroupChange
@@ -658,12 +697,14 @@ class ShardView(Message):
 
     Attributes:
         keys: The number of keys that run on the sender.
+        keys_per_step: The number of those keys that should move in one round, given their size.
         is_new: Whether the sender has never sent a request or held a key.
     """
 
     round: U64
     members: tuple[ShardMember, ...]
     keys: U64
+    keys_per_step: U64
     is_new: bool
 
 
@@ -683,27 +724,80 @@ class ShardDone(Message):
 
 
 @message(0x73)
-class ShardRequests(Message):
+class ShardEntries(Message):
     """Some entries of the slot of `key`, in order. They take effect with its `ShardSlot`."""
 
     service: str
     key: Term
-    requests: tuple[WaitingRequest, ...]
+    is_mailbox: bool
+    entries: tuple[WaitingEntry, ...]
+
+
+@message(0x75)
+class ShardGroups(Message):
+    """Some of the groups of `key`. They take effect with its `ShardSlot`."""
+
+    service: str
+    key: Term
+    groups: tuple[GroupName, ...]
 
 
 @message(0x74)
 class ShardSlot(Message):
-    """The last message of a slot, with its `sharding.protocol.slots.Snapshot` unless `id` is 0."""
+    """The last message of the slot of `key`."""
 
     service: str
     key: Term
-    id: U64
-    born: U64
-    side: U32
-    data: bytes | None
+    snapshot: WireSnapshot | None
 
 
-ShardMessage = ShardView | ShardKeys | ShardDone | ShardRequests | ShardSlot
+@message(0x76)
+class ShardStates(Message):
+    """The slots of up to 2048 keys that have only a readable state. Each field has one column."""
+
+    service: str
+    keys: tuple[Term, ...]
+    ids: tuple[U64, ...]
+    births: tuple[U64, ...]
+    sides: tuple[U32, ...]
+    states: tuple[bytes, ...]
+
+
+@message(0x77)
+class ShardOperation(Message):
+    """An operation of the process `requester` on a key, other than a call or a cast.
+
+    `kind` names one of `sharding.protocol.entries`. `request` is None if no reply is expected.
+    """
+
+    request: U64 | None
+    requester: U64
+    service: str
+    key: Term
+    kind: str
+    fields: tuple[Term, ...]
+    context: str
+
+
+@message(0x78)
+class ShardQuery(Message):
+    """A query for the receiver's keys of a service. The reply is a `CallReply` with their list."""
+
+    request: U64
+    service: str
+
+
+@message(0x79)
+class ShardCallMoved(Message):
+    """The receiver's open call `request` has arrived on the sender with its key."""
+
+    request: U64
+
+
+ShardTransfer = ShardEntries | ShardGroups | ShardSlot | ShardStates
+ShardMessage = (
+    ShardView | ShardKeys | ShardDone | ShardTransfer | ShardOperation | ShardQuery | ShardCallMoved
+)
 
 
 # --------------------------------------------------------------------- admin tools

@@ -7,31 +7,36 @@ from time import monotonic
 from typing import Any, Final
 
 from meshrt.process.core.dead_letters import send_from, sender_site
+from meshrt.process.core.key_role import KeyRole, key_role
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import NOCONNECTION, SHUTDOWN
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.core.spawning import spawn
+from meshrt.process.core.spawning import spawn_unowned
 from meshrt.process.core.timers import Timer
 
 # For each remote receiver of timers, the process that monitors it.
 _watchers: Final[dict[Pid, Process]] = per_run({})
 
-# A remote receiver is not monitored for a one-shot timer of up to this many milliseconds. The
+# A remote receiver is not monitored for a one-shot timer of up to this many seconds. The
 # monitor would cost more than the memory that it could free.
-_SHORT: Final = 1000
+_SHORT: Final = 1.0
 
 
 class Delivery:
     """The action of a timer that sends `message`. `interval` is in seconds, or 0 to send once.
 
-    `site` is the source line that started the timer, if the receiver is remote.
+    `site` is the source line that started the timer, if the receiver is remote. `starter` is the
+    key that started it for another receiver, if any.
     """
 
-    __slots__ = ("interval", "message", "site")
+    __slots__ = ("interval", "message", "site", "starter")
 
-    def __init__(self, message: object, interval: float, site: str) -> None:
+    def __init__(
+        self, message: object, interval: float, site: str, starter: KeyRole | None
+    ) -> None:
+        self.starter = starter
         self.message = message
         self.interval = interval
         self.site = site
@@ -46,27 +51,40 @@ class Delivery:
         if interval and pid.maybe_alive:
             # After a stall, skip the missed ticks instead of sending them in a burst.
             due = max(timer.due, monotonic() - interval) + interval
-            scheduler.timers.start(due, self, pid=pid, number=timer.number)
+            self.start(pid, due, timer.number)
         else:
             _unwatch_if_unused(pid)
+
+    def start(self, pid: Pid, due: float, number: int) -> None:
+        """Send the message to `pid` at the monotonic time `due`. `number` is the timer's ID."""
+        timer = scheduler.timers.start(due, self, pid=pid, number=number)
+        if self.starter is not None:
+            self.starter.add_timer(timer)
 
 
 def start_timer(pid: Pid, ms: int, message: object, number: int, *, repeats: bool = False) -> int:
     """Start a timer with the ID `number` unless the receiver has exited, and return the ID."""
     pid.check(message)
-    site = ""
+    seconds = max(ms, 0) / 1000
+    schedule(pid, seconds, seconds if repeats else 0, message, number)
+    return number
+
+
+def schedule(pid: Pid, delay: float, interval: float, message: object, number: int) -> None:
+    """Start a timer of the running process. `delay` and `interval` are in seconds."""
+    site, running = "", scheduler.running
+    starter = key_role(running)
+    if starter is not None and pid == running.key_pid:
+        pid, starter = running, None
     if not isinstance(pid, Process):
         site = sender_site()
-        if (repeats or ms > _SHORT) and pid not in _watchers:
-            _watchers[pid] = spawn(_watch, pid)
+        if (interval or delay > _SHORT) and pid not in _watchers:
+            _watchers[pid] = spawn_unowned(_watch, pid)
     elif not pid.maybe_alive:
         pid.record_drop()
-        return number
-    seconds = max(ms, 0) / 1000
-    action = Delivery(message, seconds if repeats else 0, site)
-    scheduler.timers.start(monotonic() + seconds, action, pid=pid, number=number)
+        return
+    Delivery(message, interval, site, starter).start(pid, monotonic() + delay, number)
     scheduler.wake()
-    return number
 
 
 def _watch(me: Process, pid: Pid) -> Generator[Any, Any, None]:
@@ -91,9 +109,12 @@ def _unwatch_if_unused(pid: Pid | None) -> None:
 
 def cancel_timer(number: int) -> bool:
     """Cancel the timer with the ID `number`. Return False if there is none."""
-    timer = scheduler.timers.numbered.get(number)
-    if timer is None:
-        return False
+    if (timer := scheduler.timers.numbered.get(number)) is not None:
+        cancel_delivery(timer)
+    return timer is not None
+
+
+def cancel_delivery(timer: Timer) -> None:
+    """Cancel a timer whose action is a `Delivery`."""
     scheduler.timers.cancel(timer)
     _unwatch_if_unused(timer.pid)
-    return True

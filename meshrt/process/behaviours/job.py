@@ -22,7 +22,7 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
-from meshrt.process.core.system_messages import EXIT, system_message
+from meshrt.process.core.system_messages import exit_message
 from meshrt.values import Err, Ok
 from meshrt.values.collections.list import List
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -66,7 +66,7 @@ class Job(Pid):
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
         """Convert a trapped exit signal to a message."""
-        return system_message(EXIT, sender, reason.text)
+        return exit_message(sender, reason)
 
     def down(self, ref: int, target: Pid, reason: Reason) -> None:
         if self.process is not None:
@@ -107,6 +107,13 @@ def start(owner: Process, function: Callable[..., Any], *arguments: Any) -> Proc
     begin_work(owner)
     owner.monitor(_OWNER, job)
     return process
+
+
+def detach_jobs(owner: Process) -> None:
+    """Let the running jobs of `owner` continue after it has exited."""
+    for watcher in owner.watchers:
+        if isinstance(watcher, Job):
+            owner.demonitor(_OWNER, watcher)
 
 
 def owners(process: Process | None) -> Iterator[Process]:

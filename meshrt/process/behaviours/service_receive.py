@@ -5,7 +5,7 @@ from __future__ import annotations
 from meshrt.process.behaviours.service import Service
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.reason import Reason
-from meshrt.process.core.system_messages import EXIT, system_message
+from meshrt.process.core.system_messages import exit_message
 
 
 class ReceivingService(Service):
@@ -19,4 +19,4 @@ class ReceivingService(Service):
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
         """Convert a trapped exit signal to the same message that an actor would receive."""
-        return system_message(EXIT, sender, reason.text)
+        return exit_message(sender, reason)

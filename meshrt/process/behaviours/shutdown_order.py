@@ -17,6 +17,7 @@ from typing import Final
 from meshrt.process.behaviours.service import Server
 from meshrt.process.behaviours.stopping import terminating_service
 from meshrt.process.behaviours.supervisor import stop_timeout, supervisor_state
+from meshrt.process.core.key_pid import KEY_ROUTER
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.spawning import STOP_DEADLINES
 
@@ -43,7 +44,9 @@ def shutdown_order() -> Iterator[tuple[list[Process], int]]:
 
 def _keys() -> list[Process]:
     """Return the processes of sharded services that have a `terminate` block."""
-    keys = (process for process in PROCESSES.values() if hasattr(process.role, "is_movable"))
+    if KEY_ROUTER.value is not None:
+        KEY_ROUTER.value.prepare_to_terminate()
+    keys = (process for process in PROCESSES.values() if process.key_pid is not None)
     return [process for process in keys if terminating_service(process)]
 
 
@@ -62,7 +65,7 @@ def _current_roots() -> Iterator[tuple[list[Process], int]]:
         for p, server in servers.items()
         if (supervisor_state(p) or terminating_service(p))
         and p not in supervisors
-        and not hasattr(server, "is_movable")
+        and p.key_pid is None
     }
     held: dict[object, list[tuple[bool, int, Process]]] = {}
     for entry in roots.values():

@@ -2,6 +2,8 @@
 
 pid             the interface of local and remote processes
 process         local processes
+key_pid         the pid of a key of a sharded service
+key_role        the interface of a key's process for lower layers
 mailbox         empty and closed mailboxes
 dead_letters    the count and the log of undeliverable messages
 system_messages the notifications that the runtime sends to a process

@@ -17,7 +17,13 @@ if TYPE_CHECKING:
     from meshrt.process.core.pid import Pid
 
 Cause = Literal[
-    "null_pid", "not_connected", "old_incarnation", "wrong_service", "unhandled", "not_a_frame"
+    "null_pid",
+    "not_connected",
+    "old_incarnation",
+    "wrong_service",
+    "unknown_service",
+    "unhandled",
+    "not_a_frame",
 ]
 
 DEAD_LETTERS: Final[Counter[str]] = per_run(Counter())
@@ -28,6 +34,7 @@ _EXPLANATIONS: Final[dict[Cause, str]] = {
     "not_connected": "its node is not connected",
     "old_incarnation": "its node has restarted. Look up the process again",
     "wrong_service": "the process is not an instance of the service",
+    "unknown_service": "this build lacks its sharded service",
     "unhandled": "the service has no `receive` arm for it",
     "not_a_frame": "the process is a socket, which accepts only a `Frame`",
 }

@@ -48,8 +48,9 @@ class ReplyAddress(Process):
 
     __slots__ = ("waiter",)
 
-    def __init__(self, waiter: Waiter) -> None:
-        number = reserve_number()
+    def __init__(self, waiter: Waiter, number: int | None = None) -> None:
+        if number is None:
+            number = reserve_number()
         _initialize(self, number, None)
         self.waiter: Waiter | None = waiter
         ADDRESSES[number] = self

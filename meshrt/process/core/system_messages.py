@@ -11,6 +11,7 @@ from collections import deque
 from typing import Any, Final
 
 from meshrt.process.core.pid import Pid
+from meshrt.process.core.reason import Reason
 from meshrt.values import Atom, display
 
 DOWN: Final = Atom("down")
@@ -55,6 +56,11 @@ def system_message(tag: Atom, *parts: object, replacement: Any = NO_REPLACEMENT)
     else:
         message.content, message.kind = replacement, ""
     return message
+
+
+def exit_message(sender: Pid, reason: Reason) -> SystemMessage:
+    """Return the message for an exit signal that a process has trapped."""
+    return system_message(EXIT, sender.key_pid or sender, reason.text)
 
 
 def content_of(message: Any) -> Any:

@@ -157,14 +157,12 @@ CHECKS: Final[dict[str, Check]] = per_run({})
 class Readiness:
     """One evaluation of the program's readiness. Creating it starts the checks.
 
-    Attributes:
-        not_ready: The result of `JOIN_STATUS`. It is ignored without `includes_join`, because a
-            node takes keys only when the other checks pass.
+    Without `includes_join`, it ignores `JOIN_STATUS`. A node takes keys once the rest passes.
     """
 
     def __init__(self, *, includes_join: bool = True) -> None:
         self._phase = phase()
-        self.not_ready = join_status() if includes_join else None
+        self._includes_join = includes_join
         self.checks = {} if self._phase else dict(CHECKS)
         for check in self.checks.values():
             check.refresh()
@@ -185,8 +183,9 @@ class Readiness:
     def health(self) -> Health:
         """Return the outcome of the evaluation."""
         failed = sorted(name for name, passed in self._results().items() if not passed)
+        not_ready = join_status() if self._includes_join else None
         # A shutdown may have begun while the checks ran.
-        return Health(self._phase or phase(), tuple(failed), self.not_ready)
+        return Health(self._phase or phase(), tuple(failed), not_ready)
 
     def _results(self) -> dict[str, bool]:
         if self._phase:

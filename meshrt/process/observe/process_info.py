@@ -11,6 +11,7 @@ from typing import Any
 from meshrt.process.behaviours.definitions import key_title
 from meshrt.process.behaviours.service import Server, StopHandler
 from meshrt.process.core.entry_points import code_of
+from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NAMES, Process
 from meshrt.process.core.scheduler import scheduler
@@ -23,13 +24,13 @@ def information(pid: Pid) -> list[tuple[str, str]]:
     A remote or exited process has only `pid` and `status`.
     """
     if not isinstance(pid, Process):
-        return [("pid", str(pid)), ("status", "remote")]
+        return [("pid", str(pid)), ("status", pid.status if isinstance(pid, KeyPid) else "remote")]
     if not pid.alive:
         return [("pid", str(pid)), ("status", "ended")]
     function, file, line = position(pid)
     limit = getattr(pid.mailbox, "limit", inf)
     return [
-        ("pid", str(pid)),
+        ("pid", str(pid.key_pid or pid)),
         ("status", status(pid)),
         ("mailbox", str(pid.unread)),
         ("limit", "none" if limit == inf else str(limit)),
@@ -46,7 +47,7 @@ def information(pid: Pid) -> list[tuple[str, str]]:
 
 
 def _listing(pids: list[Pid]) -> str:
-    return ", ".join(sorted(map(str, pids)))
+    return ", ".join(sorted(str(pid.key_pid or pid) for pid in pids))
 
 
 def status(process: Process) -> str:

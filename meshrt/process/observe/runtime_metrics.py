@@ -154,6 +154,12 @@ CLIENTS_DROPPED = _counter(
 )
 
 SHARDED_KEYS = _gauge("mesh_sharded_keys", "Keys that run on this node.", "definition")
+SHARDED_BLOCKED = _gauge(
+    "mesh_sharded_blocked_keys", "Keys whose state this build cannot read.", "definition"
+)
+SHARDED_MOVE_TIME = _optional_gauge(
+    "mesh_sharded_move_estimate_seconds", "Estimated time to move all keys of this node."
+)
 SHARDED_WAITING = _gauge(
     "mesh_sharded_waiting_requests", "Requests that wait for a move or a restart.", "definition"
 )

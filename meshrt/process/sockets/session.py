@@ -29,6 +29,8 @@ from typing import Any, Final, Protocol
 from meshrt.process.behaviours.bounded_mailbox import BoundedMailbox, send_counted
 from meshrt.process.behaviours.flow_control import Window
 from meshrt.process.core.dead_letters import record_dead_letter
+from meshrt.process.core.key_pid import KeyPid
+from meshrt.process.core.key_role import ORIGINS, key_role
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import NORMAL, SHUTDOWN, error, linked_reason
@@ -38,6 +40,7 @@ from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.process.core.timers import Timer
 from meshrt.process.sockets.connection import UNSENT
+from meshrt.system import log
 from meshrt.system.crash.report import report
 from meshrt.values import Panic
 from meshrt.values.frame import Binary, Close, Text
@@ -202,7 +205,12 @@ class Session:
             raise
 
     def own(self, owner: Pid) -> None:
-        """Deliver the frames to `owner`. Panics if it is on another node."""
+        """Deliver the frames to `owner`. Panics if it is on another node or is the pid of a key."""
+        if isinstance(owner, KeyPid):
+            raise Panic(
+                f"{owner} is a key, which cannot own the socket of a server. "
+                "Spawn a process that forwards the frames"
+            )
         if not isinstance(owner, Process):
             raise Panic(
                 f"the owner of a socket must run on the socket's node, but {owner} does not. "
@@ -210,6 +218,10 @@ class Session:
             )
         self._owner = owner
         owner.at_exit(self._on_owner_exit)
+        if (key := key_role(owner)) is not None:
+            key.attach(self)
+            if self.socket.alive:
+                ORIGINS[self.socket.number] = owner.key_pid
         if self.socket.alive:
             self._wake()
         else:
@@ -303,6 +315,12 @@ class Session:
         assert self._reason is not None
         yield from self._deliver(me, Close(self._reason))
         self._restart_grace_period()
+        self._detach()
+
+    def _detach(self) -> None:
+        """Tell an owner that is a key that no further frame will arrive."""
+        if (key := key_role(self._owner)) is not None:
+            key.detach(self)
 
     def _on_read(self) -> None:
         if self._on_frame is not None and self._owner is not None:
@@ -342,7 +360,11 @@ class Session:
         def on_exit(process: Process) -> None:
             assert self._owner is not None
             assert process.exit_reason is not None
-            if self._deadline is None:
+            if self._deadline is None and self._owner.key_pid is not None:
+                text = f"{self._owner.key_pid} gets no `Close` from its socket {self.socket.label}"
+                log.report("warning", "mesh.runtime", f"{text}: {process.exit_reason.text}")
+                self._detach()
+            elif self._deadline is None:
                 # The owner would wait for `Close` forever, even if it traps exits.
                 self._owner.interrupt(linked_reason(process, process.exit_reason))
             self._release_client()

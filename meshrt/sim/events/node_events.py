@@ -82,7 +82,7 @@ def _address(message: object) -> tuple[str, int] | None:
     if isinstance(message, Request):
         return "request", message.number
     if isinstance(message, ShardSlot):
-        return ("move", 0) if message.data else None
+        return ("move", 0) if message.snapshot and message.snapshot.data else None
     return ("call", message.request) if isinstance(message, Call) else None
 
 

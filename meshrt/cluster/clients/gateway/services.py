@@ -127,7 +127,7 @@ def _service_request(
     else:
         assert handler is not None
         try:
-            receiver = _sharded(handler[0]).key_pid(target, handler)
+            receiver = _sharded(handler[0]).target(target, handler)
         except ValueError as error:
             raise _incompatible(str(error)) from None
     if claims and (size := decoded_size(data, count_elements(data))) > _SMALL_VALUE:

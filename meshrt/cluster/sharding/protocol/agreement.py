@@ -24,8 +24,8 @@ from meshrt.cluster.sharding.protocol.ownership import SHARDS, Owners, View, int
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire.messages import ShardMember, ShardView
 
-KEYS_PER_STEP: Final = 400
-"""The approximate number of keys that one change of a level moves. Their calls wait for it."""
+KEYS_PER_STEP: Final = 1500
+"""The largest number of keys that one change of a level should move. Their calls wait for it."""
 
 TAKEOVER_DELAY: Final = 2.0
 """The seconds in which a lost host can reconnect before its keys start elsewhere."""
@@ -46,8 +46,8 @@ class Observer(Protocol):
     def agreed(self) -> None:
         """Announce the keys that must move, and then send `ShardDone` to each peer."""
 
-    def opened(self) -> None:
-        """Handle the shards that have opened."""
+    def opened(self, number: int) -> None:
+        """Handle the shards that have opened, because all nodes have finished round `number`."""
 
 
 @dataclass(slots=True)
@@ -97,6 +97,8 @@ class Agreement:
         is_joining: Whether the node expects further peers, so that it must not open any shard.
         is_new: Whether the node has never sent a request or held a key.
         is_agreed: Whether the latest markers of all peers are equal to this node's.
+        keys_per_step: The number of this node's keys that should move at a time, given their size.
+        opened_level: This node's level in the last round that has opened its shards, if any has.
     """
 
     def __init__(self, observer: Observer, name: str) -> None:
@@ -108,6 +110,9 @@ class Agreement:
         self.view: View = ()
         self.is_ready = self.is_joining = self.is_agreed = False
         self.is_new = True
+        self.keys_per_step = KEYS_PER_STEP
+        self.opened_level: int | None = None
+        self._agreed_level = 0
         # The rounds that were last agreed and last opened, and the lowest number of the next one.
         self._agreed = self._opened = self._wanted = 0
         self._is_round_due = False
@@ -137,6 +142,12 @@ class Agreement:
         """Start no round before the time `until`, unless a peer is lost."""
         self._next_round_at = max(self._next_round_at, until)
 
+    def close_all(self) -> None:
+        """Close all shards until another round has finished."""
+        for table in self.tables.values():
+            table.open, table.opening = set(), set()
+        self.request_round()
+
     @property
     def is_finished(self) -> bool:
         """Whether each peer has received all that this node has sent before the current round."""
@@ -154,7 +165,7 @@ class Agreement:
 
     def marker(self, keys: int) -> ShardView:
         """Return the marker of the current round, for a node that runs `keys` keys."""
-        return ShardView(self.round, self.view, keys, self.is_new)
+        return ShardView(self.round, self.view, keys, self.keys_per_step, self.is_new)
 
     def awaited_nodes(self) -> list[str]:
         """Return the peers that lack this node's marker, or else those that have not finished.
@@ -229,20 +240,28 @@ class Agreement:
         is_current = self._wanted <= self.round
         if is_current and not self.is_agreed and all(map(self._matches, self.peers.values())):
             self.is_agreed, self._agreed = True, self.round
+            self._agreed_level = self.member.level
             for table in self.tables.values():
                 table.opening = set(table.owners.shards_of(self.member.name))
             self._observer.agreed()
         self._open(now)
 
+    @property
+    def step_size(self) -> int:
+        """The number of keys that this node should send or receive in one step."""
+        sizes = [peer.marker.keys_per_step for peer in self.peers.values() if peer.marker.keys]
+        size = self.keys_per_step if self.member.is_leaving else min(sizes, default=KEYS_PER_STEP)
+        return max(1, min(size, KEYS_PER_STEP))
+
     def step_level(self, keys: int) -> None:
-        """Change the level towards its goal, by about `KEYS_PER_STEP` keys."""
+        """Change the level towards its goal, by about `step_size` keys."""
         level = self.member.level
         if self.member.is_leaving:
             if any(map(self.has_successor, self.member.services)):
-                level = max(0, level - max(1, level * KEYS_PER_STEP // max(1, keys)))
+                level = max(0, level - max(1, level * self.step_size // max(1, keys)))
         elif self.is_ready and self.peers and self.member.services:
             most = max(1, keys, *(peer.marker.keys for peer in self.peers.values()))
-            level = min(SHARDS, level + max(1, SHARDS * KEYS_PER_STEP // most))
+            level = min(SHARDS, level + max(1, SHARDS * self.step_size // most))
         self.update(replace(self.member, level=level))
 
     def has_successor(self, service: str) -> bool:
@@ -282,11 +301,11 @@ class Agreement:
         if self._agreed <= self._opened or self._missing or self.is_joining:
             return
         if all(peer.done == self._agreed for peer in self.peers.values()):
-            self._opened = self._agreed
+            self._opened, self.opened_level = self._agreed, self._agreed_level
             for table in self.tables.values():
                 table.open, table.opening = table.opening, set()
                 table.companions = {host.name for host in table.owners.hosts} - {self.member.name}
-            self._observer.opened()
+            self._observer.opened(self._opened)
 
 
 def _lists(marker: ShardView, name: str) -> bool:

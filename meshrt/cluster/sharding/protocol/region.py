@@ -1,10 +1,10 @@
 """Regions: the keys of one sharded service on one node.
 
-A request normally goes directly to the process of its key, and starts that process if necessary. It
-waits in the key's slot while the shard is closed, the process is exiting, or a peer has announced
-that it will send the key.
+An entry normally goes directly to the instance of its key, and a request starts the key if
+necessary. An entry waits in the key's slot while the shard is closed, the instance is exiting, or a
+peer has announced that it will send the key.
 
-When a round is agreed, the region asks each process in another node's shard to exit after its
+When a round is agreed, the region asks each instance in another node's shard to exit after its
 current handler. The slot with its snapshot leaves once all peers have finished a later round. The
 markers of that round follow everything that the old process has sent, so no message of the new
 process can overtake it.
@@ -17,76 +17,85 @@ from collections.abc import Iterable, Iterator
 from typing import Final, Literal, Protocol
 
 from meshrt.cluster.sharding.protocol.agreement import Agreement, ShardTable
+from meshrt.cluster.sharding.protocol.entries import Entry, Publication
 from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key, shard_of
-from meshrt.cluster.sharding.protocol.slots import FIND, MESSAGE, Entry, Rank, Slot, Snapshot
+from meshrt.cluster.sharding.protocol.slots import Rank, Saved, Slot, Snapshot, Stopped
 
 MAX_WAITING: Final = 100_000
-"""The number of waiting requests, for one key or for all closed shards, at which calls fail."""
+"""The number of waiting entries, for one key or for all closed shards, at which calls fail.
 
-Loss = Literal["conflict", "incompatible", "link", "no_host", "timeout", "unsendable"]
-"""The reason why a key has lost its state, other than its own exit or the loss of its host."""
+A key with so many entries also misses further publications.
+"""
+
+Loss = Literal["conflict", "incompatible", "no_host", "timeout", "unsendable"]
+"""The reason why a key has lost its state, other than its own stop or the loss of its host."""
 
 # Smaller states leave first, so that they do not wait for the larger ones.
 _LARGE_STATE: Final = 65_536
-# The number of requests that a key gets at first after a crash or a stop. If each request makes it
-# exit, passing the whole backlog to every process would take quadratic time.
+# The number of requests that a key gets at first after a stop. If each request makes it stop,
+# passing the whole backlog to every process would take quadratic time.
 _RESTART_BATCH: Final = 32
 
 
 class Instance(Protocol):
-    """The process of a key.
+    """A key on this node, with or without a process.
 
     Attributes:
         id, born: As in its `Snapshot`.
-        side: The region's side when a peer's process or a move was first expected, or 0.
-        is_closing: Whether the process is going to exit, and must get no further request.
+        side: The region's side when a peer's process or a move was first expected, or None.
+        is_closing: Whether the instance is going to exit, and must get no further entry.
     """
 
+    key: Key
+    shard: int
     id: int
     born: int
-    side: int
+    side: int | None
     is_closing: bool
 
     def move(self) -> None:
-        """Exit with a snapshot of the state, after the current handler."""
+        """Exit with a snapshot of the state, now or after the current handler."""
 
     def discard(self) -> None:
-        """Exit now, without running `terminate`."""
+        """Exit without running `terminate`."""
 
 
 class Host(Protocol):
-    """The processes of a region. The host calls `Region.on_exit` after each one has exited."""
+    """The instances of a region. The host calls `Region.on_exit` after each one has exited."""
 
-    def start(self, key: Key, snapshot: Snapshot | None) -> Instance:
-        """Start a process from `snapshot`. Without a usable one, it runs `init` with a new ID."""
+    def start(self, key: Key, shard: int) -> Instance:
+        """Start a key from `init`, with a new ID."""
+
+    def restore(self, key: Key, shard: int, saved: Saved) -> Instance | None:
+        """Continue a key. Return None if it must wait until another node can take it."""
 
     def accept(self, instance: Instance | None, entry: Entry) -> None:
-        """Deliver a request or a message. `instance` is None only for `FIND`."""
+        """Perform an entry. `instance` is None if the key is not running."""
 
     def resume_later(self, key: Key) -> None:
-        """Call `Region.resume` soon, unless the process of `key` has exited by then."""
+        """Call `Region.resume` soon, unless the instance of `key` has exited by then."""
 
     def refuse(self, entry: Entry, reason: str) -> None:
         """Fail a call with `reason`, or report that a cast or a message is dropped."""
 
-    def state_lost(self, key: Key, loss: Loss) -> None:
-        """Report that the state of a key is discarded."""
+    def on_conflict(self, key: Key, id_: int) -> None:
+        """Handle the loss of the state with the ID `id_`, because the key has a better one."""
 
 
 class Region:
-    """The processes and slots of one service.
+    """The instances and slots of one service.
 
     Attributes:
-        running: The processes of each shard, by key.
-        count: The number of processes.
+        running: The instances by key.
+        by_shard: The same instances for each shard.
         outgoing: For each node, the keys whose slots can be sent to it in the current round.
         expected: For each node, the keys that it has announced and has not sent yet.
     """
 
     def __init__(self, agreement: Agreement, table: ShardTable, host: Host) -> None:
         self.table = table
-        self.running: list[dict[Key, Instance]] = [{} for _ in range(SHARDS)]
-        self.count = 0
+        self.running: dict[Key, Instance] = {}
+        self.by_shard: list[dict[Key, Instance]] = [{} for _ in range(SHARDS)]
         self.slots: dict[Key, Slot] = {}
         self.outgoing: dict[str, deque[Key]] = {}
         self.expected: dict[str, set[Key]] = {}
@@ -94,16 +103,15 @@ class Region:
         self._host = host
         # The announcements of each node since its last `ShardDone`.
         self._announced: dict[str, set[Key]] = {}
-        # The requests that have met a closed shard since shards last opened.
-        self._closed_requests = 0
-        # The latest round in which a process has exited in order to leave.
+        # The entries that have met a closed shard since shards last opened.
+        self._closed_entries = 0
+        # The latest round in which an instance has exited in order to leave.
         self._exit_round = 0
 
     def keys(self) -> Iterator[Key]:
         """Yield the keys that run here or are moving with their state. A key may occur twice."""
-        for instances in self.running:
-            yield from instances
-        yield from (key for key, slot in self.slots.items() if slot.snapshot and slot.snapshot.data)
+        yield from self.running
+        yield from (key for key, slot in self.slots.items() if isinstance(slot.snapshot, Saved))
 
     @property
     def in_transit(self) -> int:
@@ -115,12 +123,28 @@ class Region:
         """Whether a slot can leave only in the next round."""
         return self._exit_round == self._agreement.round
 
-    # -------------------------------------------------------------------------------- requests
+    @property
+    def has_unread_state(self) -> bool:
+        """Whether a state in one of this node's shards still waits in its slot."""
+        owners, name = self.table.owners, self._agreement.member.name
+        return any(
+            isinstance(slot.snapshot, Saved) and owners[shard_of(key)] == name
+            for key, slot in self.slots.items()
+        )
+
+    # --------------------------------------------------------------------------------- entries
+
+    def receptive(self, key: Key) -> Instance | None:
+        """Return the instance of `key` if it would get an entry at once, and otherwise None."""
+        instance = self.running.get(key)
+        if instance is None or instance.is_closing or key in self.slots:
+            return None
+        return instance if instance.shard in self.table.open else None
 
     def deliver(self, key: Key, shard: int, entry: Entry) -> None:
-        """Pass a request to the process of `key`, or let it wait."""
+        """Pass an entry to the instance of `key`, or let it wait."""
         is_open = shard in self.table.open
-        instance = self.running[shard].get(key)
+        instance = self.running.get(key)
         if is_open and key not in self.slots and (instance is None or not instance.is_closing):
             self._accept(key, shard, instance, entry)
             return
@@ -128,87 +152,104 @@ class Region:
             self._host.refuse(entry, self.no_host)
             return
         self._agreement.is_new = False
-        waiting = len(self.slots[key].requests) if key in self.slots else 0
-        if not is_open:
-            waiting = max(waiting, self._closed_requests)
-            self._closed_requests += 1
-        if entry.request and waiting >= MAX_WAITING and entry.handler[1] != FIND:
+        waiting = len(self.slots[key].waiting) if key in self.slots else 0
+        if entry.request is not None and not entry.operation.is_control:
+            is_refused = max(waiting, 0 if is_open else self._closed_entries) >= MAX_WAITING
+        else:
+            is_refused = waiting >= MAX_WAITING and isinstance(entry.operation, Publication)
+        if not is_open and not isinstance(entry.operation, Publication):
+            self._closed_entries += 1
+        if is_refused:
             self._host.refuse(entry, "overloaded")
         else:
-            self._slot(key).requests.append(entry)
+            self._slot(key).waiting.append(entry)
 
     def _accept(self, key: Key, shard: int, instance: Instance | None, entry: Entry) -> None:
-        if instance is None and entry.handler[1] != FIND:
-            instance = self._start(key, shard, None)
+        if instance is None and entry.operation.starts_key:
+            instance = self.add(self._host.start(key, shard))
         self._host.accept(instance, entry)
 
-    def _start(self, key: Key, shard: int, snapshot: Snapshot | None) -> Instance:
+    def add(self, instance: Instance) -> Instance:
+        """Make `instance` that of its key, in place of any other one, and return it."""
         self._agreement.is_new = False
-        self.count += 1
-        instance = self.running[shard][key] = self._host.start(key, snapshot)
+        self.running[instance.key] = self.by_shard[instance.shard][instance.key] = instance
         return instance
 
     def _slot(self, key: Key) -> Slot:
         return self.slots.get(key) or self.slots.setdefault(key, Slot())
 
     def _is_expected(self, key: Key) -> bool:
-        return any(key in keys for keys in self.expected.values())
+        for keys in self.expected.values():  # noqa: SIM110 - a generator takes three times as long
+            if key in keys:
+                return True
+        return False
 
-    def on_exit(self, key: Key, data: bytes | None, mailbox: list[Entry]) -> None:
-        """Handle the exit of the process of `key`. The other arguments are as in `Snapshot`."""
-        shard = shard_of(key)
-        instance = self.running[shard].pop(key)
-        self.count -= 1
-        if data is None and not mailbox and key not in self.slots:
+    def on_exit(self, key: Key, snapshot: Snapshot) -> None:
+        """Handle the exit of the instance of `key`. The region sets the side of `snapshot`."""
+        instance = self.running.pop(key)
+        del self.by_shard[instance.shard][key]
+        if isinstance(snapshot, Stopped) and not snapshot.mailbox and key not in self.slots:
             return
         slot = self._slot(key)
-        self._merge(key, Snapshot(instance.id, instance.born, self._side(instance), data, mailbox))
+        snapshot.side = self._side(instance)
+        self._merge(key, slot, snapshot)
         slot.exit_round = self._agreement.round
-        if self.table.owners[shard] != self._agreement.member.name:
+        if self.table.owners[instance.shard] == self._agreement.member.name:
+            self.resume(key)
+        else:
             self._exit_round = slot.exit_round
-        self.resume(key)
 
     def resume(self, key: Key) -> None:
-        """Empty the slot of `key` into its process, unless the key must wait."""
+        """Empty the slot of `key` into its instance, unless the key must wait."""
         shard, slot = shard_of(key), self.slots[key]
-        instance, snapshot = self.running[shard].get(key), slot.snapshot
+        instance, snapshot = self.running.get(key), slot.snapshot
         if shard not in self.table.open or (instance is not None and instance.is_closing):
             return
         if self._is_expected(key):
             return
         if instance is not None and snapshot is not None:
             if snapshot.rank > Rank(True, self._side(instance), -instance.born, instance.id):
-                self._host.state_lost(key, "conflict")
+                self._host.on_conflict(key, instance.id)
                 instance.is_closing = True
                 instance.discard()
                 return
             self._discard(key, snapshot)
             snapshot = slot.snapshot = None
-        del self.slots[key]
         if instance is not None:
-            instance.side = 0
-        elif snapshot is not None and snapshot.data is not None:
-            instance = self._start(key, shard, snapshot)
-        is_same_key = instance is not None and snapshot is not None and instance.id == snapshot.id
-        if snapshot is not None and not is_same_key:
-            # A message was sent to a pid, so a process with a new state does not get it.
-            snapshot.mailbox = [entry for entry in snapshot.mailbox if entry.handler[1] != MESSAGE]
+            instance.side = None
+        elif isinstance(snapshot, Saved):
+            if (instance := self._host.restore(key, shard, snapshot)) is None:
+                return
+            self.add(instance)
+        elif snapshot is not None and not isinstance(snapshot, Stopped):
+            self.add(self._host.start(key, shard))
+        del self.slots[key]
+        if slot.waiting or (snapshot is not None and snapshot.mailbox):
+            self._replay(key, shard, slot)
+
+    def _replay(self, key: Key, shard: int, slot: Slot) -> None:
         entries = slot.entries()
-        is_restart = snapshot is not None and snapshot.data is None
-        for entry in entries[:_RESTART_BATCH] if is_restart else entries:
-            self._accept(key, shard, self.running[shard].get(key), entry)
-        if is_restart and len(entries) > _RESTART_BATCH:
-            self.slots[key] = Slot(entries[_RESTART_BATCH:])
-            self._host.resume_later(key)
+        limit = _RESTART_BATCH if isinstance(slot.snapshot, Stopped) else len(entries)
+        for at, entry in enumerate(entries):
+            instance = self.running.get(key)
+            if instance is not None and (at >= limit or instance.is_closing):
+                rest = entries[at:]
+                for serial, waiting in enumerate(rest):
+                    # These entries are in order, and precede those of every round.
+                    waiting.round, waiting.serial = 0, serial
+                self._slot(key).waiting[:0] = rest
+                self._host.resume_later(key)
+                return
+            self._accept(key, shard, instance, entry)
 
     # ------------------------------------------------------------------------------- conflicts
 
     def _side(self, instance: Instance) -> int:
-        return min(instance.side or self.table.side, self.table.side)
+        side = self.table.side
+        return side if instance.side is None else min(instance.side, side)
 
-    def _merge(self, key: Key, snapshot: Snapshot) -> None:
+    def _merge(self, key: Key, slot: Slot, snapshot: Snapshot) -> None:
         """Put `snapshot` into the slot of `key`, unless that has one with a higher rank."""
-        slot = self.slots[key]
         other = slot.snapshot
         if other is None or snapshot.rank > other.rank:
             slot.snapshot = snapshot
@@ -216,8 +257,8 @@ class Region:
             self._discard(key, other if slot.snapshot is snapshot else snapshot)
 
     def _discard(self, key: Key, loser: Snapshot) -> None:
-        if loser.data:
-            self._host.state_lost(key, "conflict")
+        if isinstance(loser, Saved):
+            self._host.on_conflict(key, loser.id)
         # The winner may already have handled later requests of the same senders.
         for entry in loser.mailbox:
             self._host.refuse(entry, "noconnection")
@@ -227,27 +268,31 @@ class Region:
     def on_agreed(self) -> dict[str, list[Key]]:
         """Begin to move the keys that other nodes own, and return them by owner."""
         owners, name = self.table.owners, self._agreement.member.name
-        for shard, instances in enumerate(self.running):
+        for shard, instances in enumerate(self.by_shard):
             if instances and owners[shard] not in (name, ""):
-                for key, instance in instances.items():
-                    self._slot(key)
+                for instance in [*instances.values()]:
+                    self._slot(instance.key)
                     instance.side = self._side(instance)
                     if not instance.is_closing:
                         instance.is_closing = True
                         instance.move()
         announced: dict[str, list[Key]] = {}
+        large: list[tuple[str, Key]] = []
         self.outgoing = {}
         for key, slot in self.slots.items():
-            shard = shard_of(key)
-            if (owner := owners[shard]) in (name, ""):
+            if (owner := owners[shard_of(key)]) in (name, ""):
                 continue
             announced.setdefault(owner, []).append(key)
             if slot.exit_round == self._agreement.round:
-                self._exit_round = slot.exit_round
-            elif key not in self.running[shard]:
-                queue = self.outgoing.setdefault(owner, deque())
-                size = len(slot.snapshot.data or b"") if slot.snapshot else 0
-                (queue.append if size > _LARGE_STATE else queue.appendleft)(key)
+                self._exit_round = self._agreement.round
+            elif key in self.running:
+                continue
+            elif isinstance(slot.snapshot, Saved) and len(slot.snapshot.data) > _LARGE_STATE:
+                large.append((owner, key))
+            else:
+                self.outgoing.setdefault(owner, deque()).append(key)
+        for owner, key in large:
+            self.outgoing.setdefault(owner, deque()).append(key)
         return announced
 
     def take_slot(self, owner: str) -> tuple[Key, Slot] | None:
@@ -261,11 +306,13 @@ class Region:
     def on_announced(self, node: str, keys: Iterable[Key]) -> None:
         """Let `keys` wait until `node` has sent their slots."""
         self._agreement.is_new = False
+        announced = self._announced.setdefault(node, set())
+        expected = self.expected.setdefault(node, set())
         for key in keys:
             self._slot(key)
-            self._announced.setdefault(node, set()).add(key)
-            self.expected.setdefault(node, set()).add(key)
-            if (instance := self.running[shard_of(key)].get(key)) is not None:
+            announced.add(key)
+            expected.add(key)
+            if (instance := self.running.get(key)) is not None:
                 instance.side = self._side(instance)
 
     def on_done(self, node: str) -> None:
@@ -278,23 +325,25 @@ class Region:
         """Return whether `node` has announced `key`, and has not sent its slot yet."""
         return key in self.expected.get(node, ())
 
-    def on_slot(self, node: str, key: Key, slot: Slot) -> None:
-        """Merge the slot that `node` has announced and sent."""
+    def on_slot(self, node: str, key: Key, waiting: list[Entry], snapshot: Snapshot | None) -> None:
+        """Merge the parts of the slot that `node` has announced and sent."""
         self.expected[node].remove(key)
-        self._slot(key).requests += slot.requests
-        if slot.snapshot is not None:
-            self._merge(key, slot.snapshot)
+        slot = self._slot(key)
+        slot.waiting += waiting
+        if snapshot is not None:
+            self._merge(key, slot, snapshot)
         self.resume(key)
 
     def on_opened(self) -> None:
         """Resume the keys whose shards are open, and fail those that have no host."""
-        self._closed_requests = 0
+        self._closed_entries = 0
         peers = self._agreement.peers
         self.expected = {node: keys for node, keys in self.expected.items() if node in peers}
         if not self.table.owners.hosts:
             self.fail_waiting(self.no_host)
         for key in [*self.slots]:
-            self.resume(key)
+            if key in self.slots and not self._is_expected(key):
+                self.resume(key)
 
     @property
     def no_host(self) -> str:
@@ -302,9 +351,9 @@ class Region:
         return f"noproc: no connected node hosts {self.table.service.removeprefix('Main.')}"
 
     def fail_waiting(self, reason: str) -> None:
-        """Fail all waiting requests with `reason`."""
+        """Fail all waiting entries with `reason`."""
         for key, slot in [*self.slots.items()]:
-            entries, slot.requests = slot.entries(), []
+            entries, slot.waiting = slot.entries(), []
             if slot.snapshot is not None:
                 slot.snapshot.mailbox = []
             elif not self._is_expected(key):
@@ -325,4 +374,8 @@ class Region:
                 slot.snapshot.side = min(slot.snapshot.side, hosts)
             if not has_stopped:
                 # The peer's later requests may reach the key first, on the other side.
-                slot.requests = [entry for entry in slot.requests if entry.node != node]
+                slot.waiting = [
+                    entry
+                    for entry in slot.waiting
+                    if entry.sender is None or entry.sender.name != node
+                ]

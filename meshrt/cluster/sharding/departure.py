@@ -1,0 +1,125 @@
+"""The graceful stop of a node with keys.
+
+The node lowers its level in steps until it has no keys. At 60 % of the shutdown timeout, it gives
+up all remaining shards at once, and interrupts the handlers that delay a move. Until 80 %, it also
+waits for the processes that its keys have started, whose results follow the keys.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import replace
+from math import inf
+from typing import TYPE_CHECKING, Final
+
+import trio
+
+from meshrt.cluster.remote.rpc_server import DRAIN_SHARE
+from meshrt.cluster.sharding.background_work import describe_work, unfinished_work
+from meshrt.cluster.sharding.instances import Instances
+from meshrt.cluster.sharding.protocol.agreement import Agreement
+from meshrt.cluster.wire.peer_log import Reporter
+from meshrt.process.core.scheduler import scheduler
+from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS
+
+if TYPE_CHECKING:
+    from meshrt.cluster.node.driver import Node
+
+HURRY_SHARE: Final = 0.6
+"""The part of the shutdown timeout in which handlers can finish before their keys move."""
+
+# The seconds in which the requests of keys that the shutdown has stopped can still move.
+_LAST_MOVE: Final = 1.0
+# The seconds between two checks of the handlers and of the background work.
+_POLL_INTERVAL: Final = 0.05
+
+
+class Departure:
+    """The stop of this node. `advance` lets the protocol take its next steps.
+
+    Attributes:
+        sent_round: The last round in which this node has sent a slot.
+    """
+
+    def __init__(
+        self,
+        node: Node,
+        agreement: Agreement,
+        hosts: Mapping[str, Instances],
+        advance: Callable[[], None],
+    ) -> None:
+        self.sent_round = 0
+        self._node = node
+        self._agreement = agreement
+        self._hosts = hosts
+        self._advance = advance
+        self._changed = trio.Event()
+        self._hurry_at = self._leave_by = inf
+
+    def on_progress(self) -> None:
+        """Check again whether the node has left."""
+        self._changed.set()
+
+    async def leave(self) -> None:
+        """Move all keys to the other hosts, and wait for the work that they have started."""
+        agreement = self._agreement
+        is_first = not agreement.member.is_leaving
+        if is_first:
+            agreement.update(replace(agreement.member, is_leaving=True))
+            now, timeout = trio.current_time(), SHUTDOWN_TIMEOUT_MS.seconds()
+            self._hurry_at, self._leave_by = (
+                now + HURRY_SHARE * timeout,
+                now + DRAIN_SHARE * timeout,
+            )
+            self._advance()
+        deadline = trio.current_time() + _LAST_MOVE if scheduler.exiting else self._leave_by
+        # The shield extends the time that a shutdown allows for requests.
+        with trio.move_on_at(deadline, shield=True):
+            while not self._has_left() or (is_first and any(unfinished_work())):
+                if self._changed.is_set():
+                    self._changed = trio.Event()
+                with trio.move_on_after(_POLL_INTERVAL):
+                    await self._changed.wait()
+                if trio.current_time() >= self._hurry_at:
+                    self._hurry()
+        if is_first:
+            self._report()
+
+    def _hurry(self) -> None:
+        agreement = self._agreement
+        if agreement.member.level and any(map(agreement.has_successor, agreement.member.services)):
+            agreement.update(replace(agreement.member, level=0))
+            self._advance()
+        self._hurry_at = trio.current_time() + _POLL_INTERVAL
+        for host in self._hosts.values():
+            for server in host.servers():
+                server.interrupt_handler()
+
+    def _has_left(self) -> bool:
+        """Return whether no key can move any more, and no entry waits on this node."""
+        agreement, hosts = self._agreement, self._hosts.values()
+        if any(host.region.slots or host.memberships.needs_round for host in hosts):
+            return False
+        # A successor may be about to reconnect.
+        is_shared = agreement.awaits_host and any(host.region.running for host in hosts)
+        for host in hosts:
+            service = host.sharded.identity
+            if service in agreement.member.services:
+                has_shards = host.region.running or agreement.member.level
+                if has_shards and agreement.has_successor(service):
+                    return False
+                # If all hosts stop, a key that is on its way must still arrive and terminate.
+                is_shared |= len(host.region.table.owners.hosts) > 1
+        return not is_shared or (agreement.is_settled and self.sent_round < agreement.round)
+
+    def _report(self) -> None:
+        for host in self._hosts.values():
+            if self._agreement.has_successor(host.sharded.identity):
+                host.report_remaining("timeout")
+            elif scheduler.draining:
+                host.report_remaining("no_host")
+        if work := describe_work():
+            Reporter()(
+                f"processes that keys have started did not finish within the shutdown timeout: "
+                f"{work}. Link a process that runs for as long as its key"
+            )

@@ -1,0 +1,81 @@
+"""The cost of moving this node's keys, estimated from a sample of their states.
+
+The size of the states determines the number of keys in a step, whose calls wait for it. The time to
+serialize them determines whether a graceful stop would finish in time.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from contextlib import suppress
+from itertools import islice
+from time import monotonic
+from typing import Final, NamedTuple
+
+from meshrt.cluster.sharding.instance import Blocked, Dormant
+from meshrt.cluster.sharding.instances import Instances
+from meshrt.cluster.sharding.key_server import KeyServer
+from meshrt.cluster.sharding.protocol.region import Instance
+from meshrt.cluster.terms.codec import Unsendable
+
+STEP_BYTES: Final = 512 * 1024
+"""The weight of the keys in one step, which takes about 30 ms if their states are structs."""
+
+# The weight in bytes and the seconds of a key, besides its state. An idle key moves as data. Any
+# other one exits and starts a process.
+_IDLE_WEIGHT, _IDLE_SECONDS = 300, 40e-6
+_BUSY_WEIGHT, _BUSY_SECONDS = 2000, 200e-6
+# A move takes this many times as long as the serialization, because the receiver decodes the state.
+_DECODING_FACTOR: Final = 3
+# The assumed throughput of the network, in bytes per second.
+_BANDWIDTH: Final = 100e6
+# The largest number of keys in the sample of a service. It also ends at `STEP_BYTES`.
+_SAMPLE: Final = 250
+
+
+class Estimate(NamedTuple):
+    """The number of keys that fit into a step, and the seconds in which all keys would move."""
+
+    keys_per_step: int
+    seconds: float
+
+
+def estimate(hosts: Iterable[Instances]) -> Estimate | None:
+    """Return the estimate for the keys of `hosts`, or None if they have no keys."""
+    keys, weight, seconds = 0, 0.0, 0.0
+    for host in hosts:
+        if count := len(host.region.running):
+            mean_weight, mean_seconds = _sample(host)
+            keys += count
+            weight += count * mean_weight
+            seconds += count * mean_seconds
+    return Estimate(max(1, int(STEP_BYTES * keys / weight)), seconds) if keys else None
+
+
+def _sample(host: Instances) -> tuple[float, float]:
+    """Return the mean weight and the mean seconds of some keys of `host`."""
+    running = host.region.running
+    count, weight, seconds = 0, 0, 0.0
+    for instance in islice(running.values(), 0, None, 1 + len(running) // _SAMPLE):
+        started = monotonic()
+        size = _size(host, instance)
+        seconds += _DECODING_FACTOR * (monotonic() - started) + size / _BANDWIDTH
+        is_idle = not isinstance(instance, KeyServer) or (
+            instance.is_simple and host.sharded.resume is None
+        )
+        count += 1
+        weight += size + (_IDLE_WEIGHT if is_idle else _BUSY_WEIGHT)
+        seconds += _IDLE_SECONDS if is_idle else _BUSY_SECONDS
+        if weight > STEP_BYTES:
+            break
+    return weight / count, seconds / count
+
+
+def _size(host: Instances, instance: Instance) -> int:
+    if isinstance(instance, Blocked):
+        return len(instance.data)
+    assert isinstance(instance, Dormant | KeyServer)
+    state = instance.image.state if isinstance(instance, Dormant) else instance.state
+    with suppress(Unsendable):
+        return len(host.node.terms.pack_view(state))
+    return 0

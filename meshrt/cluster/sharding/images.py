@@ -1,0 +1,220 @@
+"""Images: the state and the resources of a key, as a value that another node can restore.
+
+The serialized form is `[state type, message type, state, resources, uptime, Unix time]`. Each
+resource is a tuple that starts with a tag. Timers and monitors keep their references, because the
+state may contain them.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from time import monotonic, time_ns
+from typing import Any, Final
+
+from meshrt.cluster.sharding.protocol.ownership import Key
+from meshrt.cluster.sharding.services import Sharded, StateFunction
+from meshrt.cluster.terms.codec import TermCodec, UnknownType, Unsendable
+from meshrt.cluster.terms.primitives import ProtocolError, describe_unknown
+from meshrt.process.behaviours.subscriptions import NODES, Topic
+from meshrt.process.core.pid import Pid
+from meshrt.process.core.system_messages import NO_REPLACEMENT
+from meshrt.system.uptime import node_uptime_ns
+from meshrt.values import Variant
+from meshrt.values.collections.list import List
+
+MAX_STATE: Final = 32_000_000
+"""The maximum size in bytes of a serialized image."""
+
+_TRAP_EXIT, _LIMIT, _OWN_TIMER, _TIMER, _MONITOR, _KEY_MONITOR, _FEED, _NODE_MONITOR = range(8)
+
+
+@dataclass(slots=True)
+class TrapExit:
+    """The key traps exits."""
+
+
+@dataclass(slots=True)
+class MailboxLimit:
+    """The argument of `Process.limit`."""
+
+    messages: int
+
+
+@dataclass(slots=True)
+class OwnTimer:
+    """A timer that sends `message` to the key.
+
+    `due` is a monotonic time. `interval` is in seconds, or 0 to send once. `number` is the ID that
+    the program has for the timer, or 0.
+    """
+
+    due: float
+    interval: float
+    number: int
+    message: object
+
+
+@dataclass(slots=True)
+class OutgoingTimer:
+    """A timer that the key has started for `receiver`. The other fields are as in `OwnTimer`.
+
+    The message is serialized by itself. Its type belongs to the receiver, so a change of that type
+    must not make the key's state unreadable.
+    """
+
+    due: float
+    interval: float
+    number: int
+    receiver: Pid
+    data: bytes
+
+
+@dataclass(slots=True)
+class HeldMonitor:
+    """A monitor that the key holds. `replacement` is its message, or `NO_REPLACEMENT`."""
+
+    ref: int
+    target: Pid
+    replacement: object
+
+
+@dataclass(slots=True)
+class StartingMonitor:
+    """A monitor on a key of `service`, whose pid is not known yet."""
+
+    ref: int
+    service: str
+    key: Key
+    replacement: object
+
+
+@dataclass(slots=True)
+class Subscribed:
+    """A subscription with its two variants, and the members that the key knows."""
+
+    topic: Topic
+    joined: Any
+    left: Any
+    known: list[Any]
+
+
+@dataclass(slots=True)
+class NodeMonitor:
+    """A monitor on the node `name`, with what the key knows of that node."""
+
+    name: str
+    is_connected: bool
+    replacement: object
+
+
+Resource = (
+    TrapExit
+    | MailboxLimit
+    | OwnTimer
+    | OutgoingTimer
+    | HeldMonitor
+    | StartingMonitor
+    | Subscribed
+    | NodeMonitor
+)
+
+
+@dataclass(slots=True)
+class Image:
+    """A key without its process.
+
+    Attributes:
+        clock_offset: The nanoseconds by which the key's `Timer.now_ms` is ahead of the node's.
+        upgrade: The function that must convert `state` first, if it has an older type.
+    """
+
+    state: object
+    resources: list[Resource]
+    clock_offset: int
+    upgrade: StateFunction | None = None
+
+
+class UnreadableState(Exception):
+    """This build cannot use an image. The argument says why."""
+
+
+def encode_image(terms: TermCodec, sharded: Sharded, image: Image) -> bytes:
+    """Serialize an image whose state has the current type. Raises `Unsendable`."""
+    resources = List.adopt([*map(_encode, image.resources)]) if image.resources else None
+    uptime = node_uptime_ns() + image.clock_offset
+    types = sharded.state_type, sharded.message_type
+    data = terms.pack([*types, image.state, resources, uptime, time_ns()])
+    if len(data) > MAX_STATE:
+        raise Unsendable(f"{len(data)} bytes, of which at most {MAX_STATE} can move")
+    return data
+
+
+def decode_image(terms: TermCodec, sharded: Sharded, data: bytes) -> Image:
+    """Deserialize an image for this build. Raises `UnreadableState`."""
+    try:
+        state_type, message_type, state, resources, uptime, wall_time = terms.decode(data)
+        # The state may contain readings of the clock, which must not go back.
+        offset = int(uptime + max(0, time_ns() - wall_time)) - node_uptime_ns()
+        image = Image(state, [] if resources is None else [*map(_decode, resources)], offset)
+    except UnknownType as error:
+        raise UnreadableState(describe_unknown(error.name)) from None
+    except (ProtocolError, TypeError, ValueError, OverflowError) as error:
+        raise UnreadableState(f"it is malformed ({error})") from None
+    # Other processes may hold the pid, so only a key without `receive` can get another type.
+    if message_type not in (sharded.message_type, ""):
+        raise UnreadableState(f"its messages have the type {message_type}")
+    if state_type != sharded.state_type:
+        image.upgrade = sharded.upgrades.get(str(state_type))
+        if image.upgrade is None:
+            raise UnreadableState(f"it has the type {state_type}, for which there is no `upgrade`")
+    return image
+
+
+def _optional(replacement: object) -> tuple[object, ...]:
+    return () if replacement is NO_REPLACEMENT else (replacement,)
+
+
+def _encode(resource: Resource) -> tuple[Any, ...]:
+    match resource:
+        case TrapExit():
+            return (_TRAP_EXIT,)
+        case MailboxLimit(messages):
+            return _LIMIT, messages
+        case OwnTimer(due, interval, number, message):
+            return _OWN_TIMER, max(due - monotonic(), 0.0), float(interval), number, message
+        case OutgoingTimer(due, interval, number, receiver, data):
+            return _TIMER, max(due - monotonic(), 0.0), float(interval), number, receiver, data
+        case HeldMonitor(ref, target, replacement):
+            return _MONITOR, ref, target, *_optional(replacement)
+        case StartingMonitor(ref, service, key, replacement):
+            return _KEY_MONITOR, ref, service, key, replacement
+        case Subscribed(topic, joined, left, known):
+            # A value of each variant identifies it in another build.
+            return _FEED, topic, joined(None), left(None), List.adopt(known)
+        case NodeMonitor(name, is_connected, replacement):
+            return _NODE_MONITOR, name, is_connected, *_optional(replacement)
+
+
+def _decode(resource: Any) -> Resource:
+    tag, *fields = resource
+    match fields:
+        case [] if tag == _TRAP_EXIT:
+            return TrapExit()
+        case [int(messages)] if tag == _LIMIT and messages > 0:
+            return MailboxLimit(messages)
+        case [float(left), float(interval), int(number), *rest] if left >= 0 and interval >= 0:
+            match rest:
+                case [message] if tag == _OWN_TIMER:
+                    return OwnTimer(monotonic() + left, interval, number, message)
+                case [Pid() as receiver, bytes(data)] if tag == _TIMER:
+                    return OutgoingTimer(monotonic() + left, interval, number, receiver, data)
+        case [int(ref), Pid() as target, *rest] if tag == _MONITOR and ref > 0:
+            return HeldMonitor(ref, target, rest[0] if rest else NO_REPLACEMENT)
+        case [int(ref), str(service), str() | int() as key, message] if tag == _KEY_MONITOR:
+            return StartingMonitor(ref, service, key, message)
+        case [topic, Variant() as joined, Variant() as left, List() as known] if tag == _FEED:
+            if topic == NODES or (topic.__class__ is tuple and [*map(type, topic)] == [str, str]):
+                return Subscribed(topic, joined.__class__, left.__class__, [*known])
+        case [str(name), bool(is_connected), *rest] if tag == _NODE_MONITOR:
+            return NodeMonitor(name, is_connected, rest[0] if rest else NO_REPLACEMENT)
+    raise ProtocolError("an unknown resource")

@@ -1,0 +1,152 @@
+"""The parts that all instances of keys share, and the two kinds that have no process.
+
+A *dormant* key has arrived while it was idle. It gets its process at its first entry or timer. A
+*blocked* key has a state that this build cannot read, and only keeps the bytes.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Protocol
+
+from meshrt.cluster.sharding.callers import Watcher
+from meshrt.cluster.sharding.images import Image, MailboxLimit, OwnTimer, TrapExit
+from meshrt.cluster.sharding.memberships import Memberships
+from meshrt.cluster.sharding.protocol.entries import Entry
+from meshrt.cluster.sharding.protocol.ownership import Key
+from meshrt.cluster.sharding.protocol.region import Instance, Region
+from meshrt.cluster.sharding.protocol.slots import Saved, Snapshot, Stopped
+from meshrt.cluster.sharding.router import Router
+from meshrt.cluster.sharding.services import Sharded
+from meshrt.cluster.sharding.trial import Trial
+from meshrt.process.core.reason import Reason
+from meshrt.process.core.scheduler import scheduler
+
+if TYPE_CHECKING:
+    from meshrt.cluster.node.driver import Node
+
+CONFLICT = Reason("custom", "conflict")
+"""The exit reason of a key that has lost its state after a partition."""
+
+MOVED = Reason("custom", "moved")
+"""The exit reason of the process of a key that moves. A monitor sees it if the state is lost."""
+
+
+class KeyInstance(Instance, Protocol):
+    """An `Instance` as its host sees it.
+
+    Attributes:
+        is_used: Whether a request has arrived since the last search for idle keys.
+        watchers: The open monitors on the key, or None if it has never had any.
+    """
+
+    is_used: bool
+    watchers: dict[Watcher, None] | None
+
+
+class KeyHost(Protocol):
+    """The host of a region, as its instances see it."""
+
+    node: Node
+    router: Router
+    trial: Trial
+    sharded: Sharded
+    region: Region
+    memberships: Memberships
+
+    def save(self, instance: KeyInstance, image: Image) -> Snapshot:
+        """Return the snapshot of a key that moves. It is `Lost` if `image` cannot be sent."""
+
+    def wake(self, dormant: Dormant) -> KeyInstance:
+        """Give a dormant key its process."""
+
+    def on_exit(self, instance: KeyInstance, snapshot: Snapshot, reason: Reason) -> None:
+        """Remove an instance. `reason` is for its monitors, unless the snapshot is `Saved`."""
+
+    def report(self, text: str, /) -> None:
+        """Log a warning, subject to a rate limit."""
+
+
+def stopped(instance: Instance, mailbox: list[Entry]) -> Stopped:
+    """Return the snapshot of an instance that has stopped."""
+    return Stopped(instance.id, instance.born, 0, mailbox)
+
+
+class _Passive:
+    """An instance without a process, which continues the key that `saved` describes."""
+
+    __slots__ = ("born", "host", "id", "is_closing", "is_used", "key", "shard", "side", "watchers")
+
+    def __init__(self, host: KeyHost, key: Key, shard: int, saved: Saved) -> None:
+        self.host = host
+        self.key = key
+        self.shard = shard
+        self.id = saved.id
+        self.born = saved.born
+        self.side: int | None = None
+        self.is_closing = False
+        self.is_used = True
+        self.watchers: dict[Watcher, None] | None = None
+
+
+class Dormant(_Passive):
+    """A key that has its decoded `image`, but no process yet."""
+
+    __slots__ = ("_timer", "image")
+
+    def __init__(self, host: KeyHost, key: Key, shard: int, saved: Saved, image: Image) -> None:
+        _Passive.__init__(self, host, key, shard, saved)
+        self.image = image
+        self._timer = None
+        if times := [item.due for item in image.resources if isinstance(item, OwnTimer)]:
+            self._timer = scheduler.timers.start(min(times), self._on_timer)
+
+    def _on_timer(self, _timer: object) -> None:
+        self.host.wake(self)
+
+    @staticmethod
+    def suits(image: Image) -> bool:
+        """Return whether a key with `image` needs no process until its next entry or timer."""
+        return image.upgrade is None and (
+            not image.resources
+            or all(isinstance(item, OwnTimer | TrapExit | MailboxLimit) for item in image.resources)
+        )
+
+    def release(self) -> Image:
+        """Cancel the timer that would wake the key, and return the image."""
+        if self._timer is not None:
+            scheduler.timers.cancel(self._timer)
+        return self.image
+
+    def move(self) -> None:
+        """Exit with a snapshot of the state."""
+        self.host.on_exit(self, self.host.save(self, self.release()), MOVED)
+
+    def discard(self) -> None:
+        """Exit without running `terminate`."""
+        self.stop(CONFLICT)
+
+    def stop(self, reason: Reason) -> None:
+        """Exit with `reason`, without running `terminate`."""
+        self.release()
+        self.host.on_exit(self, stopped(self, []), reason)
+
+
+class Blocked(_Passive):
+    """A key whose serialized state `data` this build cannot read, for the reason `problem`."""
+
+    __slots__ = ("data", "is_failing", "problem")
+
+    def __init__(self, host: KeyHost, key: Key, shard: int, saved: Saved, problem: str) -> None:
+        super().__init__(host, key, shard, saved)
+        self.data = saved.data
+        self.is_failing = saved.is_failing
+        self.problem = problem
+
+    def move(self) -> None:
+        """Exit with the unchanged state."""
+        saved = Saved(self.id, self.born, 0, [], self.data, True, self.is_failing)
+        self.host.on_exit(self, saved, MOVED)
+
+    def discard(self) -> None:
+        """Exit, and drop the state."""
+        self.host.on_exit(self, stopped(self, []), CONFLICT)

@@ -1,0 +1,50 @@
+"""The linked processes of a key, and the backoff between its runs of `resume`."""
+
+from __future__ import annotations
+
+from math import inf
+from time import monotonic
+from typing import Final
+
+from meshrt.process.behaviours.stopping import shut_down
+from meshrt.process.core.process import Process
+
+LINK_TIMEOUT: Final = 5000
+"""The milliseconds after which a linked process that ignores the signal to stop is killed."""
+
+# The first and the longest delay, and the time without a failure that resets it, in seconds.
+_FIRST_DELAY: Final = 0.1
+_MAX_DELAY: Final = 5.0
+_RESET_AFTER: Final = 10.0
+
+
+class Backoff:
+    """The delay before a key's next `resume`. `due` is the monotonic time at which it may run."""
+
+    __slots__ = ("_delay", "_failed_at", "due")
+
+    def __init__(self) -> None:
+        self._delay = 0.0
+        self._failed_at = self.due = -inf
+
+    def on_failure(self) -> None:
+        """Record a panic in `resume`, or the crash of a linked process. The first has no delay."""
+        now = monotonic()
+        if now - self._failed_at >= _RESET_AFTER:
+            self._delay = 0.0
+        else:
+            self._delay = min(max(2 * self._delay, _FIRST_DELAY), _MAX_DELAY)
+        self._failed_at, self.due = now, now + self._delay
+
+
+def stop_linked(me: Process) -> list[Process]:
+    """Unlink and stop the linked processes of the key `me`. Return those on this node."""
+    linked = me.links
+    for pid in linked:
+        me.unlink(pid)
+    for pid in linked:
+        if isinstance(pid, Process):
+            shut_down(pid, me, LINK_TIMEOUT)
+        else:
+            pid.shut_down(me, LINK_TIMEOUT)
+    return [pid for pid in linked if isinstance(pid, Process)]

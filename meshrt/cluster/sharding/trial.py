@@ -1,0 +1,177 @@
+"""The trial of a new node, which is ready only when it has taken and read its share of the keys.
+
+Whether a build can read a state depends on the value, so only a real move can tell. A node on trial
+that cannot read one *returns* its keys by setting its level to 0, and never becomes ready. It must
+not exit, because it may have the only copy of a state. A node that has been ready never returns
+keys, or two builds would pass them back and forth. Neither does one that has upgraded a state,
+because the other nodes could not read the result.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import replace
+from math import inf
+from time import monotonic
+from typing import TYPE_CHECKING, Final, Protocol
+
+from meshrt.cluster.formation.bootstrap import LAUNCHED
+from meshrt.cluster.sharding.protocol.agreement import Agreement
+from meshrt.cluster.sharding.protocol.ownership import SHARDS
+from meshrt.cluster.sharding.protocol.region import Region
+from meshrt.cluster.sharding.services import Sharded
+from meshrt.cluster.wire.peer_log import PREFIX, Reporter, printable
+from meshrt.process.observe.health import NotReady, Readiness
+from meshrt.system import log
+
+if TYPE_CHECKING:
+    from meshrt.cluster.node.driver import Node
+
+PATIENCE: Final = 10.0
+"""The seconds without an arrival after which the keys that are still expected delay nothing."""
+
+# The seconds for which a reason must last before it is logged. Most pass within moments.
+_QUIET: Final = 3.0
+
+_REMEDY: Final = (
+    "Roll back, or add `fn upgrade(old :: OldState)` to the service and deploy again. "
+    "`meshc compat OLD NEW` lists the changes"
+)
+
+
+class Arriving(Protocol):
+    """A key whose `upgrade` or `resume` has yet to return on this node."""
+
+    @property
+    def title(self) -> str:
+        """The name of the key for messages."""
+
+
+class Trial:
+    """The readiness of this node. `on_change` is called when it should be evaluated again.
+
+    Attributes:
+        has_passed: Whether the node has been ready.
+    """
+
+    def __init__(self, node: Node, agreement: Agreement, on_change: Callable[[], None]) -> None:
+        self._node = node
+        self._agreement = agreement
+        self._on_change = on_change
+        self._report = Reporter()
+        self.has_passed = self._has_upgraded = self._is_program_ready = False
+        self._failure: NotReady | None = None
+        self._arriving: dict[Arriving, None] = {}
+        # The message of the last panic in `resume`, for each arriving key that has had one.
+        self._panics: dict[Arriving, str] = {}
+        self._last_arrival = -inf
+        self._reason, self._reason_since = "", inf
+
+    # ------------------------------------------------------------------------------------ events
+
+    def on_arrival(self) -> None:
+        """Note that keys have been announced or have arrived."""
+        self._last_arrival = monotonic()
+
+    def await_key(self, key: Arriving) -> None:
+        """Delay the readiness until `on_resumed(key)`."""
+        if not self.has_passed:
+            self._arriving[key] = None
+
+    def on_resumed(self, key: Arriving) -> None:
+        """Stop waiting for a key, because it runs or its process has exited."""
+        if key in self._arriving:
+            del self._arriving[key]
+            self._panics.pop(key, None)
+            self._on_change()
+
+    def on_resume_failed(self, key: Arriving, text: str) -> None:
+        """Record a panic in `resume`. The node takes no further keys while such a key waits."""
+        if key in self._arriving:
+            self._panics[key] = text
+            self._on_change()
+
+    def on_unreadable(self, title: str, problem: str) -> None:
+        """Fail the trial, unless it is over, because the state of the key `title` is unreadable."""
+        if self.has_passed or self._failure is not None:
+            return
+        reason = f"this build cannot read the state of {title}: {printable(problem)}. {_REMEDY}"
+        self._failure = NotReady(reason, is_final=True)
+        outcome = "keeps its keys, because it has upgraded some" if self._has_upgraded else ""
+        text = f"this node {outcome or 'returns its keys'}, and will not become ready: {reason}"
+        log.report("error", "mesh.node", text, prefix=PREFIX)
+        self._on_change()
+
+    def is_returning(self, sharded: Sharded) -> bool:
+        """Return whether the keys of a service are about to go back to other nodes."""
+        if self._failure is None or self._has_upgraded:
+            return False
+        members = (peer.member for peer in self._agreement.peers.values())
+        return any(
+            sharded.identity in member.services and member.level == SHARDS and not member.is_leaving
+            for member in members
+        )
+
+    def commit_upgrade(self, sharded: Sharded) -> bool:
+        """Return whether a key may use the result of its `upgrade`, which cannot be undone."""
+        if self.is_returning(sharded):
+            return False
+        self._has_upgraded = True
+        return True
+
+    # -------------------------------------------------------------------------------- evaluation
+
+    def update_level(self) -> None:
+        """Let the node take keys, or make it stop or return them."""
+        agreement = self._agreement
+        if not self._is_program_ready:
+            self._is_program_ready = Readiness(includes_join=False).health().status == "ready"
+        agreement.is_ready = self._is_program_ready and not (self._failure or self._panics)
+        if self._failure is not None and not self._has_upgraded:
+            agreement.update(replace(agreement.member, level=0))
+
+    def evaluate(self, regions: Iterable[Region], admission: str) -> NotReady | None:
+        """Return why the node is not ready, or None. `admission` is why it takes no part yet."""
+        if self.has_passed or self._failure is not None:
+            return self._failure
+        if not (reason := admission or self._isolation() or self._obstacle([*regions])):
+            self.has_passed = True
+            self._arriving.clear()
+            return None
+        now = monotonic()
+        if reason != self._reason:
+            self._reason, self._reason_since = reason, now
+        elif now >= self._reason_since + _QUIET and (self._is_program_ready or admission):
+            self._reason_since = inf
+            self._report(f"this node is not ready, because {reason}")
+        return NotReady(reason)
+
+    def _isolation(self) -> str:
+        # The nodes of one launcher find each other even if no other machine accepts them.
+        siblings = {name for plan in LAUNCHED for name in plan.peers}
+        if any(session.name not in siblings for session in self._node.cluster.sessions.all()):
+            return ""
+        return self._node.reason_for_isolation()
+
+    def _obstacle(self, regions: list[Region]) -> str:
+        agreement = self._agreement
+        if not self._is_program_ready:
+            return "it takes its keys only when the rest of the program is ready"
+        for key, text in self._panics.items():
+            return f"`resume` of {key.title} has panicked: {printable(text)}"
+        has_share = agreement.opened_level == SHARDS and agreement.member.level == SHARDS
+        if not agreement.peers or not agreement.member.services:
+            has_share = agreement.is_settled
+        if not has_share or any(region.has_unread_state for region in regions):
+            return "it is taking its share of the keys"
+        expected = sum(len(keys) for region in regions for keys in region.expected.values())
+        if expected and monotonic() < self._last_arrival + PATIENCE:
+            return "it is taking its share of the keys"
+        if self._arriving:
+            return "the `upgrade` or `resume` of its keys is running"
+        if expected:
+            self._report(
+                f"this node is ready without {expected} of its keys, whose handlers have delayed "
+                f"their move for {PATIENCE:g} s. They move when their handlers return"
+            )
+        return ""

@@ -1,0 +1,27 @@
+"""Terms for the pids of keys: `{-14: [service, key, ID]}`. The codec of the store has none."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from meshrt.cluster.terms.codec import KEY_PID, TermCodec
+from meshrt.cluster.terms.primitives import ProtocolError
+from meshrt.process.core.key_pid import KeyPid
+
+# No valid service or key has more characters. The limit keeps log lines short.
+_MAX_LENGTH: Final = 4096
+
+
+def with_key_pids(codec: TermCodec) -> TermCodec:
+    """Let `codec` encode and decode the pids of keys, and return it."""
+    codec.register_encoder(KeyPid, lambda pid: {KEY_PID: [pid.service, pid.key, pid.id]})
+    codec.register_decoder(KEY_PID, _decode)
+    return codec
+
+
+def _decode(pairs: list[tuple[Any, Any]]) -> KeyPid:
+    match pairs:
+        case [(_, (str(service), str() | int() as key, int(id_)))] if id_ > 0:
+            if max(len(service), len(str(key))) <= _MAX_LENGTH:
+                return KeyPid(service, key, id_)
+    raise ProtocolError("malformed pid of a key")

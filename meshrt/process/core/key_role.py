@@ -1,0 +1,63 @@
+"""The interface of a key's process for lower layers. `meshrt.cluster.sharding` implements it.
+
+A key outlives its process when it moves. Links, timers, groups, subscriptions and sockets therefore
+tell the role about themselves, so that it can take them along or close them.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final, Protocol
+
+from meshrt.process.core.run_state import per_run
+
+if TYPE_CHECKING:
+    from meshrt.process.core.key_pid import KeyPid
+    from meshrt.process.core.pid import Pid
+    from meshrt.process.core.reason import Reason
+    from meshrt.process.core.timers import Timer
+
+FOREIGN_LINK: Final = (
+    "cannot link {key} with {other}, because a key can be linked only with processes that it has "
+    "started on its node. Use `Process.monitor`"
+)
+"""The message of the panic for any other link."""
+
+ORIGINS: Final[dict[int, KeyPid]] = per_run({})
+"""For each process that is a key or that a key has started, directly or not, the pid of that key.
+
+The processes are identified by their numbers.
+"""
+
+
+class KeyRole(Protocol):
+    """The role of a key's process."""
+
+    def check_link(self, other: Pid, /) -> None:
+        """Panic unless the key has started `other`."""
+
+    def on_link_failure(self, sender: Pid, reason: Reason, /) -> None:
+        """Handle the crash of a linked process, which would terminate any other process."""
+
+    def reroutes_down(self, ref: int, target: Pid, reason: Reason, /) -> bool:
+        """Return False if the monitor `ref` may fire now, and otherwise let it fire later."""
+
+    def add_timer(self, timer: Timer, /) -> None:
+        """Record a timer that the key has started for another receiver."""
+
+    def join(self, group: tuple[str, str], /) -> None:
+        """Add the key to a group."""
+
+    def leave(self, group: tuple[str, str], /) -> None:
+        """Remove the key from a group, if it is a member."""
+
+    def attach(self, resource: Any, /) -> None:
+        """Record a subscription or the session of a socket."""
+
+    def detach(self, resource: Any, /) -> None:
+        """Undo `attach`. Further calls do nothing."""
+
+
+def key_role(process: Any) -> KeyRole | None:
+    """Return the role of `process` if it is the live process of a key, and otherwise None."""
+    role: KeyRole | None = process.role if getattr(process, "key_pid", None) else None
+    return role
