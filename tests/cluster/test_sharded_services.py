@@ -13,15 +13,19 @@ import pytest
 
 from meshrt.cluster.wire.messages import (
     CallReply,
+    Incarnation,
     Message,
     Request,
     ShardDone,
+    ShardEntries,
     ShardKeys,
     ShardMember,
-    ShardRequests,
+    ShardOperation,
     ShardSlot,
+    ShardStates,
     ShardView,
-    WaitingRequest,
+    WaitingEntry,
+    WireSnapshot,
 )
 from tests.cluster.hostile_member import OWN, Hostile, address, against
 from tests.cluster.mesh_programs import TIMEOUT, Program, describe_all, killing_programs
@@ -114,12 +118,15 @@ def test_clock_of_a_key_does_not_go_back_on_a_younger_node() -> None:
 
 
 def view(number: int) -> ShardView:
-    return ShardView(number, (ShardMember(OWN, 0, False, ()),), 0, True)
+    return ShardView(number, (ShardMember(OWN, 0, False, ()),), 0, 1, True)
 
 
-def waiting(arguments: bytes) -> ShardRequests:
-    return ShardRequests(CELL, 1, (WaitingRequest(1, OWN, 77, 0, "grow", "", arguments, ""),))
+def waiting(kind: str, fields: bytes) -> ShardEntries:
+    entry = WaitingEntry(Incarnation(OWN, 77), None, 1, 0, "", kind, fields)
+    return ShardEntries(CELL, 1, False, (entry,))
 
+
+ANNOUNCED = [view(1), ShardKeys(CELL, (1,))]
 
 VIOLATIONS: list[tuple[str, list[Message]]] = [
     ("before the first ShardView", [ShardDone(1)]),
@@ -128,10 +135,14 @@ VIOLATIONS: list[tuple[str, list[Message]]] = [
     ("unknown sharded service", [view(1), ShardKeys("Main.Other", (1,))]),
     ("invalid key of Cell", [view(1), ShardKeys(CELL, ("one",))]),
     ("invalid key of Cell", [view(1), ShardKeys(CELL, (True,))]),
-    ("was not announced", [view(1), ShardSlot(CELL, 1, 7, 0, 9, b"\x01")]),
-    ("was not announced", [view(1), ShardSlot(CELL, (1,), 0, 0, 0, None)]),
-    ("malformed WaitingRequest", [view(1), ShardKeys(CELL, (1,)), waiting(b"\x01")]),
-    ("malformed data", [view(1), ShardKeys(CELL, (1,)), waiting(b"\xc1")]),
+    ("was not announced", [view(1), ShardSlot(CELL, 1, WireSnapshot("saved", 7, 0, 9, b"\x01"))]),
+    ("was not announced", [view(1), ShardSlot(CELL, (1,), None)]),
+    ("was not announced", [view(1), ShardStates(CELL, (1,), (7,), (0,), (9,), (b"\x01",))]),
+    ("malformed ShardStates", [*ANNOUNCED, ShardStates(CELL, (1,), (), (), (), ())]),
+    ("malformed snapshot", [*ANNOUNCED, ShardSlot(CELL, 1, WireSnapshot("other", 7, 0, 9))]),
+    ("malformed operation", [*ANNOUNCED, waiting("invoke", b"\x01")]),
+    ("malformed operation", [view(1), ShardOperation(None, 1, CELL, 1, "exit", (7,), "")]),
+    ("malformed data", [*ANNOUNCED, waiting("invoke", b"\xc1")]),
 ]
 
 
@@ -152,7 +163,6 @@ def test_peer_that_violates_the_protocol_is_disconnected_and_keys_keep_their_sta
             ("Main.Other", "home", (1,)),
             (CELL, "home", ()),
             (CELL, "home", ("one",)),
-            (CELL, "(message)", (1, "text")),
         ]:
             hostile.send(Request(9, 1, 0, 0, service, handler, "() -> String", arguments))
             assert (await hostile.receive(CallReply)).text.startswith("refused: ")

@@ -33,28 +33,28 @@ def client_codec() -> TermCodec:
 @pytest.fixture(autouse=True)
 def program(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(FACTORIES, ADDER[2], adder)
-    monkeypatch.setitem(FUNCTIONS, ("sample", 1), (worker, "(Int)", "String"))
-    monkeypatch.setitem(FUNCTIONS, ("sample", 2), (worker, "(Int, Int)", ""))
+    monkeypatch.setitem(FUNCTIONS, ("specimen", 1), (worker, "(Int)", "String"))
+    monkeypatch.setitem(FUNCTIONS, ("specimen", 2), (worker, "(Int, Int)", ""))
 
 
 def test_signature_mismatch_error_shows_both_signatures() -> None:
-    assert find_entry("sample", 1, "(Int)", None, (1,)) == (worker, (1,))
-    assert find_entry("sample", 1, "(String)", None, ("",)) == (
-        "sample(String) does not match the remote signature sample(Int)"
+    assert find_entry("specimen", 1, "(Int)", None, (1,)) == (worker, (1,))
+    assert find_entry("specimen", 1, "(String)", None, ("",)) == (
+        "specimen(String) does not match the remote signature specimen(Int)"
     )
-    assert find_entry("sample", 0, "()", None, ()) == (
-        "sample() does not match the remote signature sample(Int), sample(Int, Int)"
+    assert find_entry("specimen", 0, "()", None, ()) == (
+        "specimen() does not match the remote signature specimen(Int), specimen(Int, Int)"
     )
     assert find_entry("absent", 0, "()", None, ()) == "undefined function absent()"
 
 
 def test_return_type_is_checked_when_the_request_specifies_one() -> None:
-    assert find_entry("sample", 1, "(Int)", "String", (1,)) == (worker, (1,))
-    assert find_entry("sample", 1, "(Int)", "Int", (1,)) == (
-        "sample(Int) -> Int does not match the remote signature sample(Int) -> String"
+    assert find_entry("specimen", 1, "(Int)", "String", (1,)) == (worker, (1,))
+    assert find_entry("specimen", 1, "(Int)", "Int", (1,)) == (
+        "specimen(Int) -> Int does not match the remote signature specimen(Int) -> String"
     )
-    assert find_entry("sample", 2, "(Int, Int)", "()", (1, 2)) == (
-        "sample(Int, Int) -> () does not match the remote signature sample(Int, Int)"
+    assert find_entry("specimen", 2, "(Int, Int)", "()", (1, 2)) == (
+        "specimen(Int, Int) -> () does not match the remote signature specimen(Int, Int)"
     )
     assert find_entry("absent", 0, "()", "()", ()) == "undefined function absent() -> ()"
 
@@ -78,8 +78,8 @@ def test_function_from_python_is_unsendable() -> None:
         ([*ADDER, []], "wrong number of arguments"),
         ([*ADDER, [1, 2, 3]], "wrong number of arguments"),
         ([*ADDER, [1, [1]]], "wrong number of arguments"),
-        (["sample", 1, "(Float)", "String", []], "does not match the remote signature"),
-        (["sample", 1, "(Int)", "String", [1]], "wrong number of arguments"),
+        (["specimen", 1, "(Float)", "String", []], "does not match the remote signature"),
+        (["specimen", 1, "(Int)", "String", [1]], "wrong number of arguments"),
         (["os.system", 1, "(String)", "Int", []], "undefined function"),
     ],
 )

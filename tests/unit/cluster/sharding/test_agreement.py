@@ -41,7 +41,7 @@ class Node:
         for name in self.agreement.peers:
             self.queues[name].append(ShardDone(self.agreement.round))
 
-    def opened(self) -> None:
+    def opened(self, number: int) -> None:
         self.opened_counts.append(len(self.table.open))
 
 
@@ -172,17 +172,47 @@ def test_node_takes_no_shard_before_it_is_ready() -> None:
 
 
 def test_join_and_leave_move_few_keys_in_each_round() -> None:
-    network = cluster("ab", keys=20)
+    network = cluster("ab", keys=80)
     network.add("c")
     network.run()
     node = network.nodes["c"]
     node.agreement.update(replace(node.agreement.member, is_leaving=True))
     network.run()
     counts = node.opened_counts
-    steps = [abs(after - before) * 20 for before, after in pairwise(counts)]
+    steps = [abs(after - before) * 80 for before, after in pairwise(counts)]
     assert max(counts) > 300
     assert 0.7 < max(steps) / KEYS_PER_STEP < 1.6
     assert network.open_shards("a", "b") == ALL
+
+
+@pytest.mark.parametrize("is_leaving", [False, True])
+def test_steps_are_smaller_if_the_states_are_large(is_leaving: bool) -> None:
+    network = cluster("ab", keys=2)
+    for node in network.nodes.values():
+        node.agreement.keys_per_step = 10
+        node.agreement.request_round()
+    network.run()
+    if is_leaving:
+        node = network.nodes["a"]
+        node.opened_counts = node.opened_counts[-1:]
+        node.agreement.update(replace(node.agreement.member, is_leaving=True))
+    else:
+        network.add("c")
+        node = network.nodes["c"]
+    network.run()
+    steps = [abs(after - before) * 2 for before, after in pairwise(node.opened_counts)]
+    assert sum(steps) > 600
+    assert max(steps) <= 24
+
+
+def test_opened_level_is_that_of_the_last_finished_round() -> None:
+    network = cluster("ab")
+    first = network.nodes["a"].agreement
+    first.update(replace(first.member, level=0, is_leaving=True))
+    network.run(frozen="b")
+    assert first.opened_level == SHARDS
+    network.run()
+    assert first.opened_level == 0
 
 
 def test_last_host_keeps_its_shards_when_it_leaves() -> None:
@@ -261,7 +291,7 @@ def test_shard_closes_as_soon_as_either_view_assigns_it_to_another_node() -> Non
 
 def test_peer_cannot_make_the_round_overflow() -> None:
     agreement = Node("a", ("S",), 0).agreement
-    agreement.on_view("b", ShardView(2**63 - 1, (member("b"),), 0, True))
+    agreement.on_view("b", ShardView(2**63 - 1, (member("b"),), 0, 1, True))
     agreement.advance(0, 0)
     assert agreement.round < 2**40
 
@@ -283,9 +313,9 @@ def member(name: str, level: int = 0) -> ShardMember:
 )
 def test_invalid_marker_is_rejected(number: int, members: tuple[ShardMember, ...]) -> None:
     agreement = Node("a", ("S",), 0).agreement
-    agreement.on_view("b", ShardView(5, (member("b"),), 0, True))
+    agreement.on_view("b", ShardView(5, (member("b"),), 0, 1, True))
     with pytest.raises(ProtocolError):
-        agreement.on_view("b", ShardView(number, members, 0, True))
+        agreement.on_view("b", ShardView(number, members, 0, 1, True))
     assert agreement.peers["b"].marker.round == 5
 
 

@@ -5,10 +5,18 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from meshrt.cluster.sharding.protocol.agreement import Agreement
+from meshrt.cluster.sharding.protocol.entries import (
+    Down,
+    Entry,
+    Invoke,
+    Message,
+    Publication,
+    Watch,
+)
 from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key, owners_in, shard_of
-from meshrt.cluster.sharding.protocol.region import MAX_WAITING, Instance, Loss, Region
-from meshrt.cluster.sharding.protocol.slots import FIND, MESSAGE, Entry, Slot, Snapshot
-from meshrt.cluster.wire.messages import ShardMember, ShardView
+from meshrt.cluster.sharding.protocol.region import MAX_WAITING, Instance, Region
+from meshrt.cluster.sharding.protocol.slots import Lost, Saved, Stopped
+from meshrt.cluster.wire.messages import Incarnation, ShardMember, ShardView
 
 A, B = (ShardMember(name, SHARDS, False, ("S",)) for name in "ab")
 OWN_KEYS = [key for key in range(40) if owners_in((A, B), "S")[shard_of(key)] == "a"]
@@ -18,9 +26,11 @@ OWN, OTHER, *_ = OWN_KEYS
 
 @dataclass
 class Process:
+    key: Key
+    shard: int
     id: int
     born: int
-    side: int = 0
+    side: int | None = None
     is_closing: bool = False
     events: list[str] = field(default_factory=list)
 
@@ -37,7 +47,8 @@ class Node:
     def __init__(self) -> None:
         self.processes: dict[Key, Process] = {}
         self.refused: list[tuple[str, str]] = []
-        self.losses: list[tuple[Key, Loss]] = []
+        self.conflicts: list[tuple[Key, int]] = []
+        self.takes_states = True
         self.announced: dict[str, list[Key]] = {}
         self.agreement = Agreement(self, "a")
         self.agreement.update(A)
@@ -50,27 +61,32 @@ class Node:
     def agreed(self) -> None:
         self.announced = self.region.on_agreed()
 
-    def opened(self) -> None:
+    def opened(self, number: int) -> None:
         self.region.on_opened()
 
-    def start(self, key: Key, snapshot: Snapshot | None) -> Process:
-        is_usable = snapshot is not None and snapshot.data
-        process = Process(snapshot.id, snapshot.born) if snapshot and is_usable else Process(1, 50)
-        self.processes[key] = process
-        return process
+    def start(self, key: Key, shard: int) -> Process:
+        self.processes[key] = Process(key, shard, 1, 50)
+        return self.processes[key]
+
+    def restore(self, key: Key, shard: int, saved: Saved) -> Process | None:
+        if not self.takes_states:
+            return None
+        self.processes[key] = Process(key, shard, saved.id, saved.born)
+        return self.processes[key]
 
     def accept(self, instance: Instance | None, entry: Entry) -> None:
         if isinstance(instance, Process):
-            instance.events.append(entry.arguments[0])
+            instance.events.append(entry.context)
+            instance.is_closing |= entry.context == "exit"
 
     def resume_later(self, key: Key) -> None:
         pass
 
     def refuse(self, entry: Entry, reason: str) -> None:
-        self.refused.append((entry.arguments[0], reason))
+        self.refused.append((entry.context, reason))
 
-    def state_lost(self, key: Key, loss: Loss) -> None:
-        self.losses.append((key, loss))
+    def on_conflict(self, key: Key, id_: int) -> None:
+        self.conflicts.append((key, id_))
 
     def send(self, key: Key, entry: Entry) -> None:
         self.region.deliver(key, shard_of(key), entry)
@@ -78,7 +94,7 @@ class Node:
     def meet(self) -> None:
         """Agree on another round with `b`."""
         number = self.agreement.round + 1
-        self.agreement.on_view("b", ShardView(number, (A, B), 0, False))
+        self.agreement.on_view("b", ShardView(number, (A, B), 0, 1, False))
         self.agreement.advance(number, 0)
 
     def finish(self, *keys: Key) -> None:
@@ -88,8 +104,25 @@ class Node:
         self.agreement.on_done("b", self.agreement.round, 0)
 
 
-def request(text: str, number: int = 0, node: str = "c", handler: str = "add") -> Entry:
-    return Entry(number, node, 1, 1, ("S", handler, ""), (text,))
+C = Incarnation("c", 1)
+ADD = Invoke(("S", "add", ""), ())
+
+
+def request(text: str, number: int = 0, node: str = "c", serial: int = 0) -> Entry:
+    """Return a call from the round `number`. The context of each entry is its label."""
+    return Entry(ADD, Incarnation(node, 1), 1, number, serial, text)
+
+
+def publication(text: str, number: int, serial: int) -> Entry:
+    return Entry(Publication(7, None), C, None, number, serial, text)
+
+
+def saved(data: bytes = b"state", *mailbox: Entry, born: int = 10, side: int = 1) -> Saved:
+    return Saved(7, born, side, [*mailbox], data)
+
+
+def stopped(*mailbox: Entry) -> Stopped:
+    return Stopped(1, 50, 0, [*mailbox])
 
 
 def test_announced_key_waits_for_its_slot_and_gets_its_requests_in_order() -> None:
@@ -100,8 +133,8 @@ def test_announced_key_waits_for_its_slot_and_gets_its_requests_in_order() -> No
     node.finish(OWN)
     node.send(OWN, request("fifth", 3))
     assert [*node.processes] == [OTHER]
-    snapshot = Snapshot(7, 10, 1, b"state", [request("first")])
-    node.region.on_slot("b", OWN, Slot([request("second", 2), request("third", 2)], snapshot))
+    snapshot = saved(b"state", request("first"))
+    node.region.on_slot("b", OWN, [request("second", 2), request("third", 2)], snapshot)
     assert node.processes[OWN].events == ["first", "second", "third", "fourth", "fifth"]
     assert node.processes[OWN].id == 7
 
@@ -113,8 +146,8 @@ def test_slot_leaves_in_the_round_after_its_exit_and_small_states_leave_first() 
         node.send(key, request("start"))
     node.meet()
     assert sorted(node.announced["b"]) == [large, small, busy]
-    node.region.on_exit(large, bytes(100_000), [])
-    node.region.on_exit(small, b"state", [])
+    node.region.on_exit(large, saved(bytes(100_000)))
+    node.region.on_exit(small, saved())
     assert node.region.needs_round
     assert node.region.take_slot("b") is None
     node.meet()
@@ -125,12 +158,62 @@ def test_slot_leaves_in_the_round_after_its_exit_and_small_states_leave_first() 
     assert node.processes[busy].events == ["start", "move"]
 
 
-def test_next_process_gets_the_requests_but_not_the_messages_of_a_crashed_one() -> None:
+def test_publications_and_monitors_take_their_place_among_the_requests_of_both_nodes() -> None:
     node = Node()
-    node.send(OWN, request("crash"))
+    node.meet()
+    node.finish(OWN)
+    for entry in (request("b", 2, serial=1), request("d", 2, serial=2), request("f", 3, serial=3)):
+        node.send(OWN, entry)
+    down = Entry(Down(7, 1, None, "normal", "normal"), C, None, 1, 0, "down")
+    published = [publication("a", 2, 1), publication("c", 2, 2), publication("e", 3, 3)]
+    node.region.on_slot("b", OWN, [down, *published], saved())
+    assert node.processes[OWN].events == [*"abcdef", "down"]
+
+
+def test_state_that_the_host_does_not_take_waits_with_its_requests_and_can_move_on() -> None:
+    node = Node()
+    node.meet()
+    node.finish(OWN)
+    node.takes_states = False
+    node.region.on_slot("b", OWN, [request("first", 1)], saved())
+    node.send(OWN, request("second", 2))
+    assert (node.processes, node.refused, node.region.has_unread_state) == ({}, [], True)
+    node.takes_states = True
+    node.meet()
+    node.finish()
+    assert (node.processes[OWN].events, node.region.has_unread_state) == (
+        ["first", "second"],
+        False,
+    )
+
+
+def test_key_whose_state_was_lost_starts_without_a_request_but_a_stopped_one_does_not() -> None:
+    node = Node()
+    node.meet()
+    node.finish(OWN, OTHER)
+    node.region.on_slot("b", OWN, [], Lost(7, 10, 1, []))
+    node.region.on_slot("b", OTHER, [], stopped())
+    assert [*node.processes] == [OWN]
+
+
+def test_entries_behind_an_exit_signal_keep_their_order_for_the_next_process() -> None:
+    node = Node()
+    node.meet()
+    node.finish(OWN)
+    waiting = [request("exit", 2), request("a", 2), publication("b", 2, 1)]
+    node.region.on_slot("b", OWN, waiting, saved())
+    node.send(OWN, request("c", 2, serial=1))
+    assert node.processes[OWN].events == ["exit"]
+    node.region.on_exit(OWN, stopped())
+    assert node.processes[OWN].events == [*"abc"]
+
+
+def test_next_process_gets_the_queued_requests_of_one_that_has_stopped() -> None:
+    node = Node()
+    node.send(OWN, request("stop"))
     node.processes[OWN].is_closing = True
     node.send(OWN, request("later", 1))
-    node.region.on_exit(OWN, None, [request("tick", handler=MESSAGE), request("queued")])
+    node.region.on_exit(OWN, stopped(request("queued")))
     assert node.processes[OWN].events == ["queued", "later"]
 
 
@@ -138,16 +221,17 @@ def test_restarted_key_gets_only_the_start_of_a_long_backlog_at_first() -> None:
     node = Node()
     node.send(OWN, request("crash"))
     texts = [str(number) for number in range(100)]
-    node.region.on_exit(OWN, None, [*map(request, texts)])
+    node.region.on_exit(OWN, stopped(*map(request, texts)))
     node.send(OWN, request("later", 1))
     assert node.processes[OWN].events == texts[:32]
     node.region.resume(OWN)
     assert node.processes[OWN].events == [*texts, "later"]
 
 
-def test_query_for_a_key_does_not_start_it() -> None:
+def test_operation_on_a_pid_does_not_start_the_key() -> None:
     node = Node()
-    node.send(OWN, request("query", handler=FIND))
+    node.send(OWN, Entry(Watch(7), C, 1))
+    node.send(OWN, Entry(Message(7, "text")))
     assert not node.processes
 
 
@@ -157,21 +241,21 @@ def conflict(side: int, born: int) -> Node:
     node.send(OWN, request("start"))
     node.meet()
     node.finish(OWN)
-    node.region.on_slot("b", OWN, Slot([], Snapshot(7, born, side, b"state", [request("unread")])))
-    assert node.losses == [(OWN, "conflict")]
+    node.region.on_slot("b", OWN, [], saved(b"state", request("unread"), born=born, side=side))
+    assert len(node.conflicts) == 1
     return node
 
 
 def test_older_process_wins_between_equal_sides_and_the_losers_mailbox_is_dropped() -> None:
     node = conflict(side=1, born=60)
     assert node.processes[OWN].events == ["start"]
-    assert node.refused == [("unread", "noconnection")]
+    assert (node.refused, node.conflicts) == ([("unread", "noconnection")], [(OWN, 7)])
     assert conflict(side=1, born=40).processes[OWN].events == ["start", "discard"]
 
 
 def test_larger_side_wins_although_its_process_is_younger() -> None:
     node = conflict(side=2, born=60)
-    node.region.on_exit(OWN, None, [request("stale")])
+    node.region.on_exit(OWN, stopped(request("stale")))
     assert (node.processes[OWN].id, node.processes[OWN].events) == (7, ["unread"])
     assert node.refused == [("stale", "noconnection")]
 
@@ -187,15 +271,17 @@ def test_requests_of_a_lost_peer_are_dropped_but_not_those_of_one_that_has_stopp
     assert node.processes[OWN].events == ["stopped"]
 
 
-def test_calls_fail_when_too_many_wait_but_casts_and_other_keys_are_not_affected() -> None:
+def test_calls_fail_when_too_many_wait_but_casts_monitors_and_other_keys_are_not_affected() -> None:
     node = Node()
     node.meet()
     waiting = request("waiting")
     node.send(OWN, waiting)
-    node.region.slots[OWN].requests *= MAX_WAITING
+    node.region.slots[OWN].waiting *= MAX_WAITING
     node.finish(OWN, OTHER)
     node.send(OWN, request("call"))
-    node.send(OWN, Entry(0, "c", 1, 0, ("S", "add", ""), ("cast",)))
+    node.send(OWN, Entry(ADD, C, context="cast"))
+    node.send(OWN, Entry(Watch(7), C, 1))
+    node.send(OWN, publication("news", 1, 1))
     node.send(OTHER, request("other"))
-    assert node.refused == [("call", "overloaded")]
-    assert len(node.region.slots[OWN].requests) == MAX_WAITING + 1
+    assert node.refused == [("call", "overloaded"), ("news", "overloaded")]
+    assert len(node.region.slots[OWN].waiting) == MAX_WAITING + 2

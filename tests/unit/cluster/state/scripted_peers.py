@@ -40,8 +40,9 @@ class Line:
         self.sent.append(message)
 
     def messages(self) -> list[Any]:
-        """Return the messages that were sent to processes."""
-        return [one.message for one in self.sent if isinstance(one, Send)]
+        """Return the messages that were sent to processes. Publications lack their number."""
+        sends = [one for one in self.sent if isinstance(one, Send)]
+        return [one.message if one.number else one.message[:2] for one in sends]
 
     async def wait_drained(self) -> None:
         await trio.sleep_forever()

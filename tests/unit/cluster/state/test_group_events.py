@@ -42,7 +42,7 @@ def test_subscribers_share_one_subscription_until_the_last_one_exits() -> None:
             spawn(subscriber)
         while KEY not in FEEDS or len(FEEDS[KEY].subscriptions) < 50:
             yield me.yield_turn()
-        receive(node, peer, [GroupChange(1, True, (5,))])
+        receive(node, peer, [GroupChange(1, True, (5,), ())])
         while len(PROCESSES) > process_count:
             yield me.yield_turn()
         assert peer.sent == [GroupSubscribe(1, *KEY), GroupUnsubscribe(1)]
@@ -57,9 +57,11 @@ def test_events_alternate_despite_late_and_repeated_changes() -> None:
         subscribe()
         group.unsubscribe(NEWS)
         subscribe()
-        receive(node, peer, [GroupChange(1, True, (4,)), GroupUnsubscribe(9)])
-        receive(node, peer, [GroupChange(2, True, (5, 5, 6)), GroupChange(2, False, (7, 6, 6))])
-        receive(node, peer, [GroupChange(2, True, (0,))])
+        receive(node, peer, [GroupChange(1, True, (4,), ()), GroupUnsubscribe(9)])
+        receive(
+            node, peer, [GroupChange(2, True, (5, 5, 6), ()), GroupChange(2, False, (7, 6, 6), ())]
+        )
+        receive(node, peer, [GroupChange(2, True, (0,), ())])
         assert peer.closed
         node.connection_lost(peer, "aborted")
         for expected in (5, 6, -6, -5):

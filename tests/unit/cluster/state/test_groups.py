@@ -151,9 +151,17 @@ def test_concurrent_callers_of_members_share_a_query_that_follows_their_calls() 
 def test_malformed_publications_and_queries_are_harmless() -> None:
     def test(me: Process, node: Node, hung: Line, peer: Any) -> Steps:
         group.join(NEWS, me)
-        junk = (None, (), (KEY,), (List.adopt([]), 1), (("news", 1), 1), (KEY, 1, 2))
+        junk: tuple[Any, ...] = (
+            None,
+            (),
+            (KEY,),
+            (List.adopt([]), 1, 1),
+            (("news", 1), 1, 1),
+            (KEY, 1),
+        )
+        junk += ((KEY, 1, 0), (KEY, 1, "2"), (KEY, 1, 2, 3))
         receive(node, peer, [Send(0, 1, term) for term in junk])
-        receive(node, peer, [SendMany(1, (0, len(junk) + 1), (*junk, (KEY, 5)))])
+        receive(node, peer, [SendMany(1, (0, len(junk) + 1), (*junk, (KEY, 5, 1)))])
         assert (me.unread, (yield from me.receive())) == (1, 5)
         for handler, args in (("backlog", (KEY,)), ("backlog", ()), ("other", (junk,))):
             receive(node, peer, [Request(9, 5, 0, 1, "Group", handler, "", args)])
@@ -188,7 +196,7 @@ def test_slow_client_does_not_delay_a_room(monkeypatch: pytest.MonkeyPatch) -> N
         clients: list[Any] = [Client(backpressure.UNSENT + 1), Client(len(text)), Client(0)]
         for client in clients:
             rooms.join(connection_ids.enter(client), "hall")
-        receive(node, peer, [Send(0, 1, ("hall", 5)), Send(0, 1, ("hall", "remote"))])
+        receive(node, peer, [Send(0, 1, ("hall", 5, 1)), Send(0, 1, ("hall", "remote", 2))])
         while not clients[2].received:
             yield from me.sleep(1)
         receive(node, peer, [Request(9, 5, 0, 1, "Group", "backlog", "", ("hall",))])
@@ -210,7 +218,7 @@ def test_burst_from_a_peer_waits_only_in_its_own_room(monkeypatch: pytest.Monkey
         fast: Any = Client(0)
         rooms.join(connection_ids.enter(slow), "hall")
         rooms.join(connection_ids.enter(fast), "attic")
-        burst = (("hall", "a"), ("hall", "b"), ("attic", "c"))
+        burst = (("hall", "a", 1), ("hall", "b", 2), ("attic", "c", 3))
         receive(node, peer, [Send(0, 1, term) for term in burst])
         while not (fast.received and slow.received):
             yield from me.sleep(1)

@@ -1,0 +1,144 @@
+"""The serialized forms of operations, images and pids, and the rejection of malformed ones."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+import pytest
+
+from meshrt.cluster.sharding import images
+from meshrt.cluster.sharding.images import Image, UnreadableState, decode_image, encode_image
+from meshrt.cluster.sharding.operation_codec import decode_operation, encode_operation
+from meshrt.cluster.sharding.protocol import entries as ops
+from meshrt.cluster.sharding.services import Sharded
+from meshrt.cluster.terms.codec import KEY_PID, TermCodec
+from meshrt.cluster.terms.key_pids import with_key_pids
+from meshrt.cluster.terms.primitives import ProtocolError
+from meshrt.process.behaviours.service import Service
+from meshrt.process.core.key_pid import KeyPid
+from meshrt.process.core.system_messages import NO_REPLACEMENT
+from meshrt.values import Err, Ok
+from meshrt.values.collections.list import List
+
+TERMS = with_key_pids(TermCodec(lambda _value: None, lambda triple: triple))
+PID = KeyPid("Main.Room", "red", 7)
+
+
+def unused(*_arguments: Any) -> Any:
+    raise AssertionError
+
+
+ROOM = Sharded(Service("Main.Room"), unused, "String", "Int", "Atom", 0, "", False, {}, None)
+
+OPERATIONS = [
+    ops.Invoke(("Main.Room", "add", "(Int) -> Int"), (1,)),
+    ops.ClientCast((1,)),
+    ops.Start(),
+    ops.Cancel(3, True),
+    ops.Message(7, "text"),
+    ops.Notification(7, "text", "", ("membership", "nodes")),
+    ops.Publication(7, "text"),
+    ops.Ask(7, ("text",)),
+    ops.Delivery(7, ()),
+    ops.Stop(7),
+    ops.Exit(7, PID, "custom", "text"),
+    ops.Down(7, 3, PID, "normal", "normal"),
+    ops.Watch(7),
+    ops.OpenCall(7, "add"),
+]
+
+
+def test_every_operation_survives_serialization() -> None:
+    classes = {cls for cls in vars(ops).values() if isinstance(cls, type)}
+    kinds = {cls for cls in classes if issubclass(cls, ops.Operation)}
+    assert {*map(type, OPERATIONS)} == kinds - {ops.Operation, ops.PidOperation}
+    for operation in OPERATIONS:
+        kind, fields = encode_operation(operation)
+        assert decode_operation(kind, TERMS.decode(TERMS.pack(fields))) == operation
+
+
+@pytest.mark.parametrize(
+    ("kind", "fields"),
+    [
+        ("other", ()),
+        ("start", None),
+        ("stop", ()),
+        ("stop", ("7",)),
+        ("invoke", (("Main.Room", "add"), ())),
+        ("exit", (7, PID, "other", "text")),
+        ("down", (7, 3, 5, "normal", "normal")),
+        ("notification", (7, None, "", ())),
+    ],
+)
+def test_malformed_operation_is_rejected(kind: str, fields: object) -> None:
+    with pytest.raises(ProtocolError):
+        decode_operation(kind, fields)
+
+
+@pytest.mark.parametrize(
+    "fields", [None, ["Room", "red"], ["Room", 1.5, 7], ["Room", "red", 0], ["Room", "x" * 5000, 7]]
+)
+def test_malformed_pid_is_rejected(fields: object) -> None:
+    with pytest.raises(ProtocolError):
+        TERMS.decode(TERMS.pack({KEY_PID: fields}))
+
+
+def test_pid_differs_by_service_key_and_id() -> None:
+    others = [
+        KeyPid("Main.Hall", "red", 7),
+        KeyPid("Main.Room", "blue", 7),
+        KeyPid("Main.Room", "red", 8),
+    ]
+    assert TERMS.decode(TERMS.pack(PID)) == PID
+    assert PID not in others
+
+
+def test_resources_survive_serialization() -> None:
+    resources: list[images.Resource] = [
+        images.TrapExit(),
+        images.MailboxLimit(5),
+        images.HeldMonitor(3, PID, NO_REPLACEMENT),
+        images.HeldMonitor(4, PID, None),
+        images.StartingMonitor(5, "Main.Room", "blue", "text"),
+        images.Subscribed(("news", "Int"), Ok, Err, [PID]),
+        images.NodeMonitor("b", False, NO_REPLACEMENT),
+    ]
+    image = decode_image(TERMS, ROOM, encode_image(TERMS, ROOM, Image(9, resources, 0)))
+    assert (image.state, image.resources, image.upgrade) == (9, resources, None)
+
+
+def test_state_of_another_type_needs_an_upgrade() -> None:
+    data = encode_image(TERMS, replace(ROOM, state_type="String"), Image("9", [], 0))
+    with pytest.raises(UnreadableState, match="type String, for which there is no `upgrade`"):
+        decode_image(TERMS, ROOM, data)
+    assert decode_image(TERMS, replace(ROOM, upgrades={"String": unused}), data).upgrade is unused
+
+
+def test_build_can_add_a_first_receive_block_but_cannot_change_its_type() -> None:
+    def move_from(message_type: str) -> Image:
+        data = encode_image(TERMS, replace(ROOM, message_type=message_type), Image(9, [], 0))
+        return decode_image(TERMS, ROOM, data)
+
+    assert move_from("").state == 9
+    with pytest.raises(UnreadableState, match="its messages have the type Int"):
+        move_from("Int")
+
+
+@pytest.mark.parametrize(
+    "value",
+    [
+        None,
+        ("Int", "Atom", 9),
+        ("Int", "Atom", 9, None, "now", 0),
+        ("Int", "Atom", 9, None, float("inf"), 0),
+        ("Int", "Atom", 9, 5, 0, 0),
+        *(
+            ("Int", "Atom", 9, List.adopt([resource]), 0, 0)
+            for resource in [(), (99,), (1, 0), (2, -1.0, 0.0, 0, None), (4, 0, PID), (6, 1, Ok(1))]
+        ),
+    ],
+)
+def test_malformed_image_is_unreadable(value: object) -> None:
+    with pytest.raises(UnreadableState, match="malformed"):
+        decode_image(TERMS, ROOM, TERMS.pack(value))
