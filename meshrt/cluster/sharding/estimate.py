@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from contextlib import suppress
-from itertools import islice
+from itertools import chain, islice
 from time import monotonic
 from typing import Final, NamedTuple
 
@@ -29,7 +29,7 @@ _BUSY_WEIGHT, _BUSY_SECONDS = 2000, 200e-6
 _DECODING_FACTOR: Final = 3
 # The assumed throughput of the network, in bytes per second.
 _BANDWIDTH: Final = 100e6
-# The largest number of keys in the sample of a service. It also ends at `STEP_BYTES`.
+# The largest number of keys in the sample of a service. Large states end it earlier.
 _SAMPLE: Final = 250
 
 
@@ -54,9 +54,11 @@ def estimate(hosts: Iterable[Instances]) -> Estimate | None:
 
 def _sample(host: Instances) -> tuple[float, float]:
     """Return the mean weight and the mean seconds of some keys of `host`."""
-    running = host.region.running
-    count, weight, seconds = 0, 0, 0.0
-    for instance in islice(running.values(), 0, None, 1 + len(running) // _SAMPLE):
+    region = host.region
+    # The order of the shards is unrelated to the age of the keys, and thus to their size.
+    instances = chain.from_iterable(map(dict.values, region.by_shard))
+    count, weight, largest, seconds = 0, 0, 0, 0.0
+    for instance in islice(instances, 0, None, 1 + len(region.running) // _SAMPLE):
         started = monotonic()
         size = _size(host, instance)
         seconds += _DECODING_FACTOR * (monotonic() - started) + size / _BANDWIDTH
@@ -66,7 +68,9 @@ def _sample(host: Instances) -> tuple[float, float]:
         count += 1
         weight += size + (_IDLE_WEIGHT if is_idle else _BUSY_WEIGHT)
         seconds += _IDLE_SECONDS if is_idle else _BUSY_SECONDS
-        if weight > STEP_BYTES:
+        largest = max(largest, size)
+        # A single large state says little about the others.
+        if weight - largest > STEP_BYTES:
             break
     return weight / count, seconds / count
 

@@ -33,6 +33,7 @@ PATIENCE: Final = 10.0
 # The seconds for which a reason must last before it is logged. Most pass within moments.
 _QUIET: Final = 3.0
 
+_TAKING_KEYS: Final = "it is taking its share of the keys"
 _REMEDY: Final = (
     "Roll back, or add `fn upgrade(old :: OldState)` to the service and deploy again. "
     "`meshc compat OLD NEW` lists the changes"
@@ -143,7 +144,11 @@ class Trial:
             self._reason, self._reason_since = reason, now
         elif now >= self._reason_since + _QUIET and (self._is_program_ready or admission):
             self._reason_since = inf
-            self._report(f"this node is not ready, because {reason}")
+            text = f"this node is not ready, because {reason}"
+            if reason == _TAKING_KEYS:
+                log.report("info", "mesh.node", text, prefix=PREFIX)
+            else:
+                self._report(text)
         return NotReady(reason)
 
     def _isolation(self) -> str:
@@ -163,10 +168,10 @@ class Trial:
         if not agreement.peers or not agreement.member.services:
             has_share = agreement.is_settled
         if not has_share or any(region.has_unread_state for region in regions):
-            return "it is taking its share of the keys"
+            return _TAKING_KEYS
         expected = sum(len(keys) for region in regions for keys in region.expected.values())
         if expected and monotonic() < self._last_arrival + PATIENCE:
-            return "it is taking its share of the keys"
+            return _TAKING_KEYS
         if self._arriving:
             return "the `upgrade` or `resume` of its keys is running"
         if expected:
