@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 import math
+import sys
 from collections.abc import Iterator
 from types import CodeType
 from typing import Any
@@ -174,7 +175,8 @@ def test_process_local_values_are_not_portable(value: Any) -> None:
 
 def test_deeply_nested_value_is_not_portable() -> None:
     deep = None
-    for _ in range(100_000):
+    # An earlier test may have raised the limit.
+    for _ in range(max(100_000, sys.getrecursionlimit())):
         deep = (deep,)
     with pytest.raises(NotPortable):
         encode(deep)
