@@ -108,8 +108,14 @@ class Memberships:
         self._departed = [item for item in self._departed if item.round >= number]
 
     def deliver(self, published: Published) -> None:
-        """Pass a publication to each member, as an entry."""
+        """Pass a publication to each member. It needs an entry unless the process can take it."""
         region = self._region
         for member in [*self._by_group.get(published.group, ())]:
-            if published.serial > member.floors.get(published.sender, 0):
-                region.deliver(member.pid.key, member.shard, published.entry(member.pid.id))
+            if member.floors and published.serial <= member.floors.get(published.sender, 0):
+                continue
+            pid = member.pid
+            process = getattr(region.receptive(pid.key), "process", None)
+            if process is not None and process.key_pid.id == pid.id:
+                process.send(published.message)
+            else:
+                region.deliver(pid.key, member.shard, published.entry(pid.id))
