@@ -74,7 +74,7 @@ def schedule(pid: Pid, delay: float, interval: float, message: object, number: i
     """Start a timer of the running process. `delay` and `interval` are in seconds."""
     site, running = "", scheduler.running
     starter = key_role(running)
-    if starter is not None and pid == running.key_pid:
+    if starter is not None and pid in (running, running.key_pid):
         pid, starter = running, None
     if not isinstance(pid, Process):
         site = sender_site()

@@ -498,3 +498,17 @@ def main(me):
         COUNT=count,
     )
     assert (ran.status, ran.log) == (0, [count])
+
+
+def test_timer_for_the_process_of_a_key_is_not_one_for_another_receiver(program: Program) -> None:
+    """A move restores the key's timers with its process as their receiver."""
+    ran = program("""
+from types import SimpleNamespace
+
+def main(me):
+    me.key_pid, me.role = object(), SimpleNamespace(add_timer=log.append)
+    Timer_.send_after(me, 0, "tick")
+    me.key_pid = me.role = None
+    log.append((yield from receive(me)))
+""")
+    assert ran.log == ["tick"]
