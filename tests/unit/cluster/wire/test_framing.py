@@ -33,12 +33,14 @@ from meshrt.cluster.wire.messages import (
     CallStatus,
     Entry,
     Exit,
+    GroupName,
     Incarnation,
     Message,
     NameStatus,
     PeerList,
     Ping,
     Pong,
+    PublicationFloor,
     RegisterVote,
     RegistrySync,
     Request,
@@ -49,8 +51,9 @@ from meshrt.cluster.wire.messages import (
     Spawn,
     TooLarge,
     Unregister,
-    WaitingRequest,
+    WaitingEntry,
     WireReason,
+    WireSnapshot,
 )
 from meshrt.values import Some
 from tests.support.tiers import examples
@@ -59,6 +62,7 @@ from tests.unit.cluster.wire.frames import drain, each, make_codec, never
 A = PidTriple("a@h:1", 5, 17)
 B = PidTriple("b@[::1]:2", 4_000_000_000, 2**63 - 1)
 ENTRY = Entry("db", A, "a@h:1", "b@h:2", 9, 1_700_000_000_000_000_000)
+NODE = Incarnation("a@h:1", 5)
 
 SAMPLES: dict[Any, Any] = {
     "u32": 2**32 - 1,
@@ -69,12 +73,14 @@ SAMPLES: dict[Any, Any] = {
     str: "grüße",
     bytes: b"\x00\xff",
     ShardMember: ShardMember("a@h:1", 1024, True, ("Main.Room(String)",)),
-    WaitingRequest: WaitingRequest(3, "a@h:1", 5, 9, "join", "(Int)", b"\x91\x01", ""),
+    WaitingEntry: WaitingEntry(NODE, 9, 3, 4, "", "stop", b"\x91\x01"),
+    GroupName: GroupName("news", "Int"),
+    WireSnapshot: WireSnapshot("saved", 7, 1, 2, b"\x01", True, True, (PublicationFloor(NODE, 4),)),
     CallStatus: CallStatus.BAD_ARGUMENT,
     PidTriple: B,
     WireReason: WireReason("linked", "boom", A),
     Entry: ENTRY,
-    Incarnation: Incarnation("a@h:1", 5),
+    Incarnation: NODE,
     NameStatus: NameStatus("db", A),
     SessionStatus: SessionStatus("a@h:1", 5, "ready", True, 1, 2, 3, 4, 5, 2**63 - 1),
 }
@@ -86,8 +92,9 @@ def sample_of(annotation: str) -> Any:
         "U32": "u32", "U64": "u64", "I64": "i64", "Term": "term", "bool": bool, "str": str,
         "PidTriple": PidTriple, "WireReason": WireReason, "Entry": Entry, "Entry | None": Entry,
         "NameStatus": NameStatus, "SessionStatus": SessionStatus,
-        "U64 | None": "u64", "Incarnation": Incarnation, "bytes | None": bytes,
-        "ShardMember": ShardMember, "WaitingRequest": WaitingRequest,
+        "U64 | None": "u64", "Incarnation": Incarnation, "bytes": bytes,
+        "ShardMember": ShardMember, "WaitingEntry": WaitingEntry, "GroupName": GroupName,
+        "WireSnapshot | None": WireSnapshot,
         "CallStatus": CallStatus,
     }  # fmt: skip
     if annotation.startswith("tuple["):
