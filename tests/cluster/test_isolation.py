@@ -15,9 +15,11 @@ import trio.testing
 
 from meshrt.cluster.formation.discovery_task import LOOKUP_TIME, MAX_ISOLATED_PAUSE, DiscoveryTask
 from meshrt.cluster.node.driver import Node
+from meshrt.cluster.state.settings import Settings
 from meshrt.cluster.wire.handshake import Rejection
 from tests.cluster import connected_nodes
 from tests.cluster.connected_nodes import run, run_with_mock_clock
+from tests.support.free_ports import reserved_ports
 
 COOKIES_DIFFER = "rejects it: the cookies differ. Use the same cookie on all nodes"
 TRY_AGAIN = socket.gaierror(socket.EAI_AGAIN, "try again")
@@ -45,7 +47,9 @@ class Resolver(trio.abc.HostnameResolver):
 
 
 @asynccontextmanager
-async def node_and_peer(cookie: str) -> AsyncIterator[tuple[Node, connected_nodes.Node]]:
+async def node_and_peer(
+    cookie: str, join_time: float = 0.0
+) -> AsyncIterator[tuple[Node, connected_nodes.Node]]:
     """Provide a node that does not listen, and a listening peer that has `cookie`."""
     own = connected_nodes.Node("a@127.0.0.1:0")
     own.listener.close()
@@ -54,6 +58,7 @@ async def node_and_peer(cookie: str) -> AsyncIterator[tuple[Node, connected_node
         # `Node.start` would change the settings of the OS process.
         node = Node(nursery)
         node._wire = own.wire
+        node.cluster.settings = replace(node.cluster.settings, join_time=join_time)
         node.cluster.start(own.name.text, 7, node.now)
         nursery.start_soon(peer.serve)
         yield node, peer
@@ -172,6 +177,33 @@ def test_failing_lookup_is_repeated_with_a_short_backoff() -> None:
             assert sum(time > 100 for time in resolver.times) == 1
 
     trio.run(test, clock=trio.testing.MockClock(autojump_threshold=0))
+
+
+def test_unknown_seed_counts_until_a_cached_answer_has_expired() -> None:
+    async def test() -> None:
+        async with node_and_peer("secret", Settings().join_time) as (node, _):
+            Resolver(UNKNOWN)
+            node.nursery.start_soon(discover(node, 1).run)
+            await trio.sleep(44)
+            assert node.reason_for_isolation().startswith("DNS does not list it under seed")
+            await trio.sleep(1 + MAX_ISOLATED_PAUSE)
+            assert node.reason_for_isolation() == ""
+
+    trio.run(test, clock=trio.testing.MockClock(autojump_threshold=0))
+
+
+def test_answer_without_a_live_node_counts_until_it_lists_this_node() -> None:
+    async def test() -> None:
+        async with node_and_peer("secret", join_time=1000) as (node, peer):
+            Resolver(["127.0.0.1"])
+            with reserved_ports(1) as (closed_port,):
+                await discover(node, closed_port).resolve_and_dial()
+            assert node.reason_for_isolation().startswith("DNS does not list it under seed")
+            peer.rejection = (Rejection.OWN_NAME, "a node cannot connect to itself")
+            await discover(node, peer.name.port).resolve_and_dial()
+            assert node.reason_for_isolation() == ""
+
+    run(test)
 
 
 def test_lookup_without_an_answer_times_out() -> None:

@@ -71,6 +71,10 @@ class Discovery:
             if candidate not in self._foreign_addresses
         ]
 
+    def lists_own_address(self) -> bool:
+        """Return whether the last lookup found an address that belongs to this node."""
+        return not self._own_addresses.isdisjoint(self._addresses)
+
     def _should_dial(self, address: str, connected: Collection[str]) -> bool:
         if address in self._own_addresses or self._names.get(address) in connected:
             return False

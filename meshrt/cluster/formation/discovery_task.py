@@ -40,6 +40,12 @@ MAX_ISOLATED_PAUSE = 4.0
 """The maximum seconds between two lookups while the node has no peers, but may not be alone."""
 LOOKUP_TIME = 30.0
 """The seconds that a lookup may take. A resolver waits 5 s for each query that gets no answer."""
+STALE_JOIN_TIMEOUTS = 3
+"""The number of join timeouts after the start in which an answer without this node may be stale.
+
+A pod can look up its Service before Kubernetes has published any pod's address. CoreDNS then
+repeats that answer to all pods for 30 s, which is twice the default join timeout.
+"""
 
 SEED_FILTERS: list[Callable[[str, str], str]] = []
 """Hooks that map the name of a starting node and its seed to the seed to use, or "" for none."""
@@ -80,6 +86,9 @@ class DiscoveryTask:
         self._obstacles = Obstacles()
         self._lookup_obstacle = f"the DNS lookup of {seed} has not finished"
         self._listed_endpoints: set[str] = set()
+        self._stale_time = STALE_JOIN_TIMEOUTS * host.cluster.settings.join_time
+        self._stale_until = trio.current_time() + self._stale_time
+        self._may_be_stale = True
         self.on_change: Callable[[], object] = lambda: None
         self._report_success = Reporter(partial(log_line, level="info"))
 
@@ -106,7 +115,14 @@ class DiscoveryTask:
 
     def reason_for_isolation(self) -> str:
         """Return why the seed may have other nodes than this one, or "". See `isolation`."""
-        return self._lookup_obstacle or self._obstacles.reason()
+        if reason := self._lookup_obstacle or self._obstacles.reason():
+            return reason
+        if self._may_be_stale and not self._discovery.lists_own_address():
+            return (
+                f"DNS does not list it under {self._seed}, so the answer may be out of date. "
+                f"It waits up to {self._stale_time:g} s for a newer one"
+            )
+        return ""
 
     def unreached_addresses(self, connected: Collection[str]) -> list[str]:
         """Return the addresses that belong neither to this node nor to one in `connected`.
@@ -120,7 +136,9 @@ class DiscoveryTask:
         """Resolve the seed once and dial the addresses that are not connected."""
         # Each failure, and whether it only means that no node is listening.
         failures: dict[str, bool] = {}
+        asked_at = trio.current_time()
         addresses = await self._look_up(failures)
+        self._may_be_stale = asked_at < self._stale_until
         due = self._discovery.to_dial(addresses, self._connected_names())
         listed = {self._endpoint(address) for address in addresses[:MAX_ADDRESSES]}
         self._obstacles.retain(listed)

@@ -5,6 +5,7 @@ may become ready, because a deployment would replace the nodes that hold the key
 The two differ in how their dials fail. If nothing accepts the connection, no node is there. If the
 handshake fails, a node may be there, and that fact is an *obstacle* until a later dial has another
 result. A dial that has not finished and a DNS lookup that fails temporarily are obstacles too.
+For a limited time, so is a DNS answer that lacks the node itself, because it may be stale.
 
 A node whose packets are all dropped cannot be distinguished from a first node.
 """
