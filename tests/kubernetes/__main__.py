@@ -114,7 +114,7 @@ def _run(names: list[str]) -> None:
     say("deploying the template")
     shop = Shop()
     for name in dict.fromkeys(names):
-        print(f"  {name:17}", end="", flush=True)
+        print(f"  {name:18}", end="", flush=True)
         started = time.monotonic()
         observations = SCENARIOS[name](shop)
         shop.audit()

@@ -13,14 +13,24 @@ from pathlib import Path
 from typing import Final
 
 from tests.support.project_files import write_files
-from tests.web.lobby import write_lobby
+from tests.web import lobby
 
 FIRST: Final = "registry.example.com/shop:0.1.0"
 CHANGED: Final = "registry.example.com/shop:0.2.0"
 REFUSED: Final = "registry.example.com/shop:0.3.0"
 FIRST_LOBBY: Final = "registry.example.com/lobby:0.1.0"
 CHANGED_LOBBY: Final = "registry.example.com/lobby:0.2.0"
-ALL: Final = FIRST, CHANGED, REFUSED, FIRST_LOBBY, CHANGED_LOBBY
+UNREADABLE_LOBBY: Final = "registry.example.com/lobby:0.3.0"
+UPGRADED_LOBBY: Final = "registry.example.com/lobby:0.4.0"
+
+_LOBBIES: Final = {
+    FIRST_LOBBY: (),
+    CHANGED_LOBBY: lobby.OPTIONAL_FIELD,
+    UNREADABLE_LOBBY: lobby.REQUIRED_FIELD,
+    UPGRADED_LOBBY: lobby.UPGRADE,
+}
+
+ALL: Final = FIRST, CHANGED, REFUSED, *_LOBBIES
 
 STOCK: Final = 1_000_000
 PRODUCTS: Final = [f"tea-{number}" for number in range(12)]
@@ -93,12 +103,12 @@ def _init(directory: Path, name: str, template: str) -> Path:
 
 def write_project(directory: Path, build: str) -> Path:
     """Create the project of a build of `ALL` in `directory`, and return its path."""
-    if build in (FIRST_LOBBY, CHANGED_LOBBY):
+    if build in _LOBBIES:
         project = _init(directory, "lobby", "cluster")
         shutil.rmtree(project / "tests")
         for source in project.glob("*.mpl"):
             source.unlink()
-        return write_lobby(project, is_changed=build == CHANGED_LOBBY)
+        return lobby.write_lobby(project, _LOBBIES[build])
     project = write_files(_init(directory, "shop", "durable"), {"client.py": _CLIENT})
     api, sales, shipping = (project / f"{name}.mpl" for name in ("api", "sales", "shipping"))
     replace(sales, ") = 10\n", f") = {STOCK}\n")

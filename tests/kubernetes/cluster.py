@@ -81,8 +81,14 @@ clusterDomain: cluster.local
 resolvConf: ""
 """
 
-# The lifetimes of the records are those of kubeadm.
+# The lifetimes of the records are those of kubeadm. The first block replaces an upstream server.
+# Without it, each lookup of an unknown name would end in SERVFAIL, which is a temporary failure.
 _COREDNS = f""".:53 {{
+    template ANY ANY {{
+        rcode NXDOMAIN
+    }}
+}}
+cluster.local:53 in-addr.arpa:53 {{
     errors
     kubernetes cluster.local in-addr.arpa {{
         kubeconfig {FILES}/kubeconfig check

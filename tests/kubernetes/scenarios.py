@@ -10,9 +10,8 @@ from functools import partial
 
 import yaml
 
-from tests.kubernetes import autoscaling, builds
+from tests.kubernetes import autoscaling, builds, lobby
 from tests.kubernetes.cluster import apply, get, kubectl, kubectl_command, run, wait_until
-from tests.kubernetes.lobby import deploy_lobby
 from tests.kubernetes.shop import (
     DATABASE_PORT,
     Pod,
@@ -272,5 +271,8 @@ SCENARIOS: dict[str, Callable[[Shop], str]] = {
     "python-client": python_client,
     "database-outage": database_outage,
     "cut-off-pod": cut_off_pod,
-    "lobby": lambda _shop: deploy_lobby(),
+    "lobby": lambda _shop: lobby.add_optional_field(),
+    "lobby-upgrade": lambda _shop: lobby.stall_undo_and_upgrade(),
+    "lobby-dns-outage": lambda _shop: lobby.start_without_dns(),
+    "lobby-dns-cache": lambda _shop: lobby.start_with_cached_nxdomain(),
 }

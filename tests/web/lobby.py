@@ -26,20 +26,54 @@ FAILURES: Final = ("cannot join", "loses its state", "lose their state", "panic"
 _TIMEOUT = 60
 _GOING_AWAY = 1001
 
+Edits = tuple[tuple[str, str], ...]
+"""The differences between `rooms.mpl` and another build of it, as pairs of old and new text."""
 
-def write_lobby(directory: Path, *, is_changed: bool) -> Path:
-    """Copy the sample into `directory`. The changed build has a new optional field."""
+OPTIONAL_FIELD: Final[Edits] = (
+    ("end deriving(Json)", "  last_player :: String? = None\nend deriving(Json)"),
+    ("%{board | scores}", "%{board | scores, last_player: Some(player)}"),
+)
+
+REQUIRED_FIELD: Final[Edits] = (
+    ("end deriving(Json)", "  last_player :: String\nend deriving(Json)"),
+    ("Board { room: room }", 'Board { room: room, last_player: "" }'),
+    ("%{board | scores}", "%{board | scores, last_player: player}"),
+)
+"""A build that cannot read the states of the sample."""
+
+_TABLE = """end
+
+struct Table do
+  room :: String
+  seconds :: Int = 0
+  scores :: Map<String, Int> = %{}
+  last_player :: String
+end deriving(Json)"""
+
+_INIT_AND_UPGRADE = """Table { room: room, last_player: "" }
+  end
+
+  fn upgrade(old :: Board) do
+    Table { room: old.room, seconds: old.seconds, scores: old.scores, last_player: "" }"""
+
+UPGRADE: Final[Edits] = (
+    ("end deriving(Json)", _TABLE),
+    ("(board :: Board) -> Board", "(board :: Table) -> Table"),
+    ("Board { room: room }", _INIT_AND_UPGRADE),
+    ("%{board | scores}", "%{board | scores, last_player: player}"),
+)
+"""A build that adds the same required field to a new type, and converts the old states."""
+
+
+def write_lobby(directory: Path, edits: Edits = ()) -> Path:
+    """Copy the sample into `directory`, and apply `edits`."""
     ignored = shutil.ignore_patterns("*.test.mpl", "target", ".*")
     shutil.copytree(SAMPLE, directory, ignore=ignored, dirs_exist_ok=True)
-    if is_changed:
-        text = (directory / "rooms.mpl").read_text()
-        for old, new in (
-            ("end deriving(Json)", "  last_player :: String? = None\nend deriving(Json)"),
-            ("%{board | scores}", "%{board | scores, last_player: Some(player)}"),
-        ):
-            assert text.count(old) == 1, f"rooms.mpl must contain {old!r} once"
-            text = text.replace(old, new)
-        (directory / "rooms.mpl").write_text(text)
+    text = (directory / "rooms.mpl").read_text()
+    for old, new in edits:
+        assert text.count(old) == 1, f"rooms.mpl must contain {old!r} once"
+        text = text.replace(old, new)
+    (directory / "rooms.mpl").write_text(text)
     return directory
 
 
@@ -101,11 +135,17 @@ class Game:
     @contextmanager
     def playing(self, address: Callable[[], str]) -> Iterator[None]:
         """Let all players tap from before the block until after it."""
+        with self.connecting(address):
+            self.await_points()
+            yield
+
+    @contextmanager
+    def connecting(self, address: Callable[[], str]) -> Iterator[None]:
+        """Let all players tap as soon as they can connect, and until after the block."""
         is_over = threading.Event()
         with ThreadPoolExecutor(len(self.players)) as pool:
             self._loops = [pool.submit(player.play, address, is_over) for player in self.players]
             try:
-                self.await_points()
                 yield
                 self.await_points()
             finally:
@@ -122,6 +162,13 @@ class Game:
                 assert not loop.done(), f"{player.room}: {loop.exception()!r}"
                 assert time.monotonic() < deadline, f"{player.room} does not answer"
                 time.sleep(0.05)
+
+    def check_undisturbed(self) -> str:
+        """Check that no socket has closed, as it would after a failed call. Return a summary."""
+        for player in self.players:
+            assert not player.closes, f"{player.room}: {player.closes}"
+        points = sum(player.score for player in self.players)
+        return f"{len(ROOMS)} rooms kept {points:,} points; no socket closed"
 
     def check_deployment(self) -> str:
         """Check that all nodes were replaced with the changed build. Return the observations."""

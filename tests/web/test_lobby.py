@@ -15,7 +15,7 @@ from tests.support.forking import meshc
 from tests.support.free_ports import reserved_ports
 from tests.web.browser import running_browser
 from tests.web.http_client import port_of
-from tests.web.lobby import FAILURES, SAMPLE, Game, write_lobby
+from tests.web.lobby import FAILURES, OPTIONAL_FIELD, SAMPLE, Game, write_lobby
 
 pytestmark = pytest.mark.slow
 
@@ -37,8 +37,8 @@ def test_simulations_of_the_sample_pass() -> None:
 
 
 def test_rooms_keep_their_state_in_a_deployment_with_players(tmp_path: Path) -> None:
-    old = write_lobby(tmp_path / "old", is_changed=False)
-    new = write_lobby(tmp_path / "new", is_changed=True)
+    old = write_lobby(tmp_path / "old")
+    new = write_lobby(tmp_path / "new", OPTIONAL_FIELD)
     serving: dict[Program, str] = {}
     names: dict[Program, str] = {}
     logs = []
