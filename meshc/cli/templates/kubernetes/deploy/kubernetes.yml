@@ -6,6 +6,7 @@ spec:
   # State is in memory or in PostgreSQL, so the pods need neither stable names nor volumes.
   replicas: 3
   # A new pod is ready before an old one stops, so the keys of sharded services always have a host.
+  # A build that cannot read their states never becomes ready, so its update stalls.
   strategy:
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
   selector:
@@ -82,7 +83,7 @@ spec:
         - {name: tmp, emptyDir: {}}
         - {name: config, configMap: {name: PROJECT_NAME-revoked-tokens}}
 ---
-# The discovery seed. It also lists unready pods, so that a node joins before it gets requests.
+# The discovery seed. It also lists unready pods, because a node must join to become ready.
 apiVersion: v1
 kind: Service
 metadata: {name: PROJECT_NAME-nodes}
