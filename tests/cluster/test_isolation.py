@@ -149,6 +149,19 @@ def test_member_and_node_of_another_cluster_are_no_obstacles(cluster: str) -> No
     run(test)
 
 
+def test_address_of_a_node_that_is_already_connected_is_no_obstacle() -> None:
+    async def test() -> None:
+        async with node_and_peer("secret", join_time=1000) as (node, sibling):
+            node.join(sibling.name.text)
+            while not node.cluster.sessions.all():
+                await node.wait_for_change()
+            Resolver(["127.0.0.1"])
+            await discover(node, sibling.name.port).resolve_and_dial()
+            assert node.reason_for_isolation() == ""
+
+    run(test)
+
+
 def test_temporary_lookup_failure_of_a_static_peer_counts() -> None:
     async def test(clock: trio.testing.MockClock) -> None:
         async with node_and_peer("secret") as (node, _):

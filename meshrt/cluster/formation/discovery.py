@@ -60,9 +60,7 @@ class Discovery:
         """
         if not self._addresses:
             return None
-        reached = {
-            address for address in self._addresses if not self._should_dial(address, connected)
-        }
+        reached = self.reached_addresses(connected)
         families = {":" in address for address in reached or self._addresses}
         return [
             candidate
@@ -71,9 +69,9 @@ class Discovery:
             if candidate not in self._foreign_addresses
         ]
 
-    def lists_own_address(self) -> bool:
-        """Return whether the last lookup found an address that belongs to this node."""
-        return not self._own_addresses.isdisjoint(self._addresses)
+    def reached_addresses(self, connected: Collection[str]) -> set[str]:
+        """Return the listed addresses that belong to this node or to one in `connected`."""
+        return {address for address in self._addresses if not self._should_dial(address, connected)}
 
     def _should_dial(self, address: str, connected: Collection[str]) -> bool:
         if address in self._own_addresses or self._names.get(address) in connected:

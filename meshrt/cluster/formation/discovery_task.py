@@ -115,9 +115,13 @@ class DiscoveryTask:
 
     def reason_for_isolation(self) -> str:
         """Return why the seed may have other nodes than this one, or "". See `isolation`."""
+        # The nodes of a launcher share an address, at which all but one of them find a sibling.
+        reached = self._discovery.reached_addresses(self._connected_names())
+        for address in reached:
+            self._obstacles.remove(self._endpoint(address))
         if reason := self._lookup_obstacle or self._obstacles.reason():
             return reason
-        if self._may_be_stale and not self._discovery.lists_own_address():
+        if self._may_be_stale and not reached:
             return (
                 f"DNS does not list it under {self._seed}, so the answer may be out of date. "
                 f"It waits up to {self._stale_time:g} s for a newer one"

@@ -365,7 +365,7 @@ class Node:
         return was_connected
 
     def reason_for_isolation(self) -> str:
-        """Return why this node, which has no peers, may not be alone. Return "" if it is.
+        """Return why the cluster may have nodes that this node cannot connect to, or "".
 
         The result is a clause for operators about "it", the node. See `formation.isolation`.
 
