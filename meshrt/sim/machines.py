@@ -19,6 +19,7 @@ from meshrt.sim.code.isolates import IMPORTER, Isolate
 from meshrt.sim.code.linking import ENTRY_MODULE, Copy, copy_of
 from meshrt.sim.coverage import ACTION_SECONDS
 from meshrt.sim.kernel import Incarnation, Machine, Waiter, mesh_position, sim
+from meshrt.sim.outside_keys import guard_key_pids
 from meshrt.sim.results import TEST
 from meshrt.values import Err, Ok, Panic, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -373,4 +374,5 @@ def call_on(me: Process, machine: Machine, function: Any) -> Generator[Any, Any,
     if reply is None:
         return Err("timeout" if target.alive else "down")
     result: Variant = reply.load()
+    guard_key_pids()
     return result

@@ -98,6 +98,11 @@ class Options(NamedTuple):
         """Whether the run keeps the runtime's fast paths. Both kinds of scheduling get a share."""
         return self.seed % 8 in (3, 6)
 
+    @property
+    def has_dormant_keys(self) -> bool:
+        """Whether idle keys arrive without a process, as in production. Otherwise all get one."""
+        return self.seed % 3 != 1
+
 
 class Event(NamedTuple):
     """An entry of the trace.

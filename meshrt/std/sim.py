@@ -116,7 +116,7 @@ def on(me: Process, name: str, function: Callable[[], Any]) -> Generator[Any, An
 
     The call does not use the network. Returns `Err("down")` if the machine is down or goes down,
     `Err("timeout")` after 60 virtual seconds, and `Err(reason)` if the process exits early without
-    failing the run.
+    failing the run. The only pids that can be copied are those of the keys of sharded services.
 
     On a machine with another build, the function uses that build's version of each definition of
     the project. The run fails if that version is missing or has other types.

@@ -69,7 +69,7 @@ def test_trace_describes_the_requests_moves_and_losses_of_keys() -> None:
     moves, deadlock = outcomes("reports/keys.test.mpl", "--sim-seed", "0").values()
     trace, report = normalized(moves.output), normalized(moves.failure)
     for event in (
-        'a key Room("green") starts as <pid>',
+        'a key Room("green") starts as <Room("green").',
         'a message a <pid> -> a Room("green"): Room("green").join(0)',
         'a message a Room("green") -> a <pid>: reply 1',
         'b key a -> b: Room("green") moves',
@@ -84,7 +84,7 @@ def test_trace_describes_the_requests_moves_and_losses_of_keys() -> None:
     assert "is lost" not in trace and "move()" not in trace
     # The diagram has one row for the move, and none for the queries of the monitors.
     assert 'a -> b: Room("green") moves' in report
-    assert "resumes" not in report and "(start)" not in report and "reply (" not in report
+    assert "continues" not in report and "(start)" not in report and "reply (" not in report
     assert '<pid> Room("red") on test in Room' in normalized(deadlock.failure)
 
 

@@ -26,7 +26,13 @@ from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.router import checked_shard
 from meshrt.cluster.sharding.services import SERVICES, Sharded, StateFunction
 from meshrt.process.behaviours.call_failure import CallFailed
-from meshrt.process.behaviours.service import CALL_TIMEOUT, Handler, Request, Service
+from meshrt.process.behaviours.service import (
+    CALL_OBSERVERS,
+    CALL_TIMEOUT,
+    Handler,
+    Request,
+    Service,
+)
 from meshrt.process.behaviours.service_receive import ReceivingService
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import FAST_SEND, Process, current
@@ -167,6 +173,8 @@ def _requester(handler: Handler) -> Callable[..., Generator[Any, Any, Any]]:
     """
     service, function, is_inline = handler.service, handler.function, handler.inline
     stored_name, is_immediate = service.stored_name, not (handler.defers or handler.keys)
+    for observer in CALL_OBSERVERS:
+        function = observer.wrap_inline(handler, function)
 
     def client(me: Process, key: Key, *arguments: Any) -> Generator[Any, Any, Any]:
         driver: Any = SHARDING.value

@@ -44,7 +44,7 @@ _SWEEP_BATCH: Final = 2000
 # The seconds for which a restarted key must run before it gets the rest of a long backlog.
 _BACKLOG_DELAY: Final = 0.02
 
-_LOSSES: Final[dict[Loss, str]] = {
+LOSSES: Final[dict[Loss, str]] = {
     "conflict": "another process ran for it during a partition, and has won",
     "incompatible": "this build cannot read it",
     "no_host": "no other node hosts the service",
@@ -201,7 +201,7 @@ class Instances:
     def state_lost(self, key: Key, loss: Loss, detail: str = "") -> None:
         """Count and log that the state of `key` is discarded."""
         self.losses[loss] += 1
-        text = f"{self.sharded.title(key)} loses its state, because {_LOSSES[loss]}"
+        text = f"{self.sharded.title(key)} loses its state, because {LOSSES[loss]}"
         self.report(f"{text}: {detail}" if detail else text)
 
     def report_remaining(self, loss: Loss) -> None:
@@ -210,7 +210,7 @@ class Instances:
             self.losses[loss] += count
             keys = "1 key loses its" if count == 1 else f"{count} keys lose their"
             # The rate limit of the other reports must not suppress this one.
-            Reporter()(f"{self.sharded.name}: {keys} state, because {_LOSSES[loss]}")
+            Reporter()(f"{self.sharded.name}: {keys} state, because {LOSSES[loss]}")
 
     def fail_remote_calls(self) -> None:
         """Fail all waiting entries, and the requests of other nodes that have not been answered."""

@@ -32,6 +32,9 @@ class _Pickler(pickle.Pickler):
         if value.__class__.__module__ == "meshrt.durable.workflows.registry":
             # The function value of a step captures its definition.
             return value.__class__, tuple(value)
+        if value.__class__.__module__ == "meshrt.process.core.key_pid":
+            # The pid of a key names no node, so it is valid on every machine.
+            return value.__class__, (value.service, value.key, value.id)
         if value.__class__ is not FunctionType:
             return self.values.reduce_value(value)
         if value.__globals__.__class__ is not dict:
@@ -68,8 +71,8 @@ def _try_pack(value: object) -> tuple[bytes, str, list[FunctionType]]:
 def pack(value: object, description: str = "the function") -> bytes:
     """Serialize a value for `unpack`.
 
-    Panics if it contains a pid, a connection or another value that belongs to one machine. The
-    message names the captured variable, or otherwise `description`.
+    Panics if it contains a connection, a pid other than a key's, or another value that belongs to
+    one machine. The message names the captured variable, or otherwise `description`.
     """
     packed, obstacle, closures = _try_pack(value)
     if packed:

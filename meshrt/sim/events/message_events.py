@@ -13,7 +13,7 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.sim import patches
-from meshrt.sim.events.recording import message_text, name_of, record, show, title_of
+from meshrt.sim.events.recording import call_text, message_text, name_of, record, show, title_of
 from meshrt.sim.kernel import Incarnation, Machine, mesh_position, sim
 from meshrt.values import Ok, Variant
 
@@ -28,6 +28,9 @@ ORIGINS: Final[dict[Incarnation, str]] = {}
 PUBLICATIONS: Final[dict[Incarnation, str]] = {}
 """The description of the group whose publication an incarnation is delivering now, or ""."""
 
+KEY_REQUESTS: Final[dict[object, str]] = {}
+"""The name of the key of each request that a local caller has sent on the fast path."""
+
 
 def record_message(text: str, sender: object = None, receiver: object = None, **fields: Any) -> int:
     """Record a message that arrives on the running machine, and return the index of its event.
@@ -37,6 +40,7 @@ def record_message(text: str, sender: object = None, receiver: object = None, **
     name = sim.running.name
     source = f"{name} {name_of(sender)}" if sender else ORIGINS.get(sim.running, name)
     target = f"{name} {name_of(receiver)}" if receiver else name
+    fields.setdefault("subject", title_of(receiver))
     return sim.record(name, "message", text, source, target, **fields)
 
 
@@ -58,8 +62,13 @@ def trace_call_on(
 
 
 def record_send(process: Process, message: object) -> None:
-    """Record a message or a request for a local process. `key_events` records those for keys."""
-    if isinstance(message, sys.modules[_SERVICE].Request) and title_of(process):
+    """Record a message or a request for a local process."""
+    if isinstance(message, sys.modules[_SERVICE].Request) and (title := title_of(process)):
+        # `key_events` records a request that has been an entry. It has no local caller.
+        if message.caller is not None:
+            KEY_REQUESTS[message] = title
+            text = call_text(title, message.handler.name, message.arguments)
+            record_message(text, message.caller, process)
         return
     running = sys.modules["meshrt.process.core.scheduler"].scheduler.running
     sender = running if running.__class__ is process.__class__ else None

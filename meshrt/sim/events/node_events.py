@@ -19,7 +19,10 @@ from meshrt.cluster.wire.messages import (
     Request,
     Send,
     SendMany,
+    ShardEntries,
+    ShardOperation,
     ShardSlot,
+    ShardStates,
     Spawn,
 )
 from meshrt.sim import patches
@@ -61,8 +64,13 @@ class _Inbound:
 # These are keyed by the receiving socket.
 _inbound: Final[dict[Any, _Inbound]] = defaultdict(_Inbound)
 
-GROUPS: Final[dict[Incarnation, Container[Key]]] = {}
-"""For each incarnation that has joined a group, the groups that have members there."""
+_CALLER_LEFT: Final = "the caller no longer waits for it"
+
+# The kinds of operations on keys that the runtime sends for its own purposes.
+_CONTROL: Final = ("start", "cancel", "down", "watch")
+
+GROUPS: Final[dict[Incarnation, Iterable[Container[Key]]]] = {}
+"""For each incarnation that has joined a group, its tables of the groups that have members."""
 
 KEY_CALLS: Final[dict[Incarnation, Container[int]]] = {}
 """For each incarnation with sharded services, the numbers of its pending calls of keys."""
@@ -81,9 +89,24 @@ def _address(message: object) -> tuple[str, int] | None:
         return "reply", message.request
     if isinstance(message, Request):
         return "request", message.number
-    if isinstance(message, ShardSlot):
-        return ("move", 0) if message.snapshot and message.snapshot.data else None
+    if isinstance(message, ShardSlot | ShardStates):
+        return ("move", 0) if _moved_keys(message) else None
+    if isinstance(message, ShardEntries):
+        return ("entries", 0) if _count_entries(message) else None
+    if isinstance(message, ShardOperation):
+        return None if message.kind in _CONTROL else ("operation", 0)
     return ("call", message.request) if isinstance(message, Call) else None
+
+
+def _moved_keys(message: ShardSlot | ShardStates) -> tuple[Any, ...]:
+    """Return the keys whose states a message carries."""
+    if isinstance(message, ShardStates):
+        return message.keys
+    return (message.key,) if message.snapshot and message.snapshot.data else ()
+
+
+def _count_entries(message: ShardEntries) -> int:
+    return sum(entry.kind not in _CONTROL for entry in message.entries)
 
 
 def _record_send(connection: Connection, address: tuple[str, int], text: str) -> None:
@@ -126,7 +149,7 @@ def _is_for_key(request: int) -> bool:
 
 def _record_arrivals(cluster: Cluster, connection: Connection, messages: list[Message]) -> None:
     """Record that `messages` have arrived on a connection, or that they have no receiver."""
-    from meshrt.process.core.process import local
+    from meshrt.process.core.process import CALL_ADDRESS, local
 
     sends = _inbound[_socket_of(connection)].sends
     session = cluster.sessions.of(connection)
@@ -134,6 +157,8 @@ def _record_arrivals(cluster: Cluster, connection: Connection, messages: list[Me
         parts: Iterable[Message] = [message]
         if isinstance(message, SendMany):
             parts = message.iter_sends()
+        elif isinstance(message, ShardStates):
+            parts = [message] * len(message.keys)
         for address in map(_address, parts):
             if address is None or address not in sends:
                 continue
@@ -146,9 +171,10 @@ def _record_arrivals(cluster: Cluster, connection: Connection, messages: list[Me
                 key = send.text.removeprefix("the state of ")
                 record("key", f"{key} moves", send.source, send.target, subject=key, start=index)
             elif kind == "reply" and not (cluster.calls.is_pending(number) or _is_for_key(number)):
-                _record_loss(index, "the caller no longer waits for it")
+                _record_loss(index, _CALLER_LEFT)
             elif kind in ("send", "request") and number and not local(number).alive:
-                _record_loss(index, f"the process <{sim.running.name}.{number}> has exited")
+                exited = f"the process <{sim.running.name}.{number}> has exited"
+                _record_loss(index, _CALLER_LEFT if number >= CALL_ADDRESS else exited)
             else:
                 text = sim.trace[index].text
                 sim.record(sim.running.name, "arrival", text, start=index, is_detail=True)
@@ -172,8 +198,16 @@ def record_crash(incarnation: Incarnation) -> None:
 
 def _record_request(connection: Connection, message: Message) -> None:
     # A `Send` can bypass the connection's `send`, and may belong to the runtime.
-    if isinstance(message, ShardSlot):
-        text = f"the state of {_key_title(message.service, (message.key,))}"
+    if isinstance(message, ShardSlot | ShardStates):
+        for key in _moved_keys(message):
+            text = f"the state of {_key_title(message.service, (key,))}"
+            _record_send(connection, ("move", 0), text)
+        return
+    if isinstance(message, ShardEntries):
+        count, key = _count_entries(message), _key_title(message.service, (message.key,))
+        text = f"the backlog of {key} ({count} request{'s' if count > 1 else ''})"
+    elif isinstance(message, ShardOperation):
+        text = _operation_text(message)
     elif isinstance(message, Request):
         key = _key_title(message.service, message.args)
         text = call_text(key or message.service, message.handler, message.args[bool(key) :])
@@ -185,6 +219,18 @@ def _record_request(connection: Connection, message: Message) -> None:
         return
     if not connection.peer.is_tool and (address := _address(message)):
         _record_send(connection, address, text)
+
+
+def _operation_text(message: ShardOperation) -> str:
+    key = _key_title(message.service, (message.key,))
+    match message.kind, message.fields:
+        case ("message", (_, content, _)) | ("ask", (_, (content, *_))):
+            return f"{show((content,))} for {key}"
+        case "delivery", (_, (None, (content, *_))):
+            return f"{show((content,))} for {key}"
+        case "client_cast", (((_, handler, _), arguments),):
+            return call_text(key, handler, arguments)
+    return f"the {message.kind} request for {key}"
 
 
 def _key_title(service: str, arguments: tuple[Any, ...]) -> str:
@@ -210,7 +256,9 @@ def _reach_arrival(message: Message) -> None:
         reach(f"before call {message.name.removeprefix('Main.')}")
     elif isinstance(message, CallReply):
         reach("after reply")
-    elif isinstance(message, Send | SendMany):
+    elif isinstance(message, Send | SendMany) or (
+        isinstance(message, ShardOperation) and message.kind == "message"
+    ):
         reach("before receive")
 
 
@@ -250,7 +298,7 @@ class _Recorder:
             _record_send(connection, ("send", 0), text)
         for target, groups in GROUPS.items():
             is_missed = target is not sim.running and target.name not in connections
-            if is_missed and target.alive and key in groups:
+            if is_missed and target.alive and any(key in table for table in groups):
                 reason = f"{target.name} has members, but is not connected"
                 record("lost", f"{text} is lost: {reason}", sim.running.name, target.name)
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from meshrt.sim import failures, machines, patches
 from meshrt.sim.events import fast_paths, message_events, node_events
-from meshrt.sim.events.recording import group_text, message_text, record, show, title_of
+from meshrt.sim.events.recording import call_text, group_text, message_text, record, show, title_of
 from meshrt.sim.kernel import Incarnation, mesh_position, on_kill, sim
 from meshrt.sim.results import Position
 
@@ -56,9 +56,9 @@ class _ProcessRecorder:
             sim.record(name, "timeout", text, f"{name} {process}", position=position)
 
     def group_joined(self) -> None:
-        from meshrt.process.groups import MEMBERS
+        from meshrt.process.groups import KEYS, MEMBERS
 
-        node_events.GROUPS[sim.running] = MEMBERS
+        node_events.GROUPS[sim.running] = MEMBERS, KEYS
 
     def publishing(self, group: Key | None) -> None:
         text = "" if group is None else f" in {group_text(group)}"
@@ -74,12 +74,9 @@ class _ProcessRecorder:
     def process_exited(self, process: Process, reason: Reason) -> None:
         from meshrt.process.api import scheduler
 
-        if title := title_of(process):
-            # Its unread requests pass to the next process.
-            if reason.text != "moved" and not scheduler.exiting:
-                text = f"{title} exits ({reason.text}), which discards its state"
-                sim.record(sim.running.name, "key", text, subject=title)
-        elif process.unread and reason.kind != "normal" and not scheduler.exiting:
+        # The unread requests of a key pass to its next process.
+        is_lost = process.unread and not title_of(process)
+        if is_lost and reason.kind != "normal" and not scheduler.exiting:
             text = f"{process} exited ({reason.text}) with {_unread_text(process)}"
             sim.record(sim.running.name, "lost", text)
 
@@ -94,7 +91,13 @@ class _CallRecorder:
     wrap_inline = staticmethod(fast_paths.watch_inline)
 
     def call_failed(self, request: Request, reason: str) -> None:
-        if request.caller is not None:
+        from meshrt.process.behaviours.call_failure import CallFailed
+
+        if title := message_events.KEY_REQUESTS.get(request):
+            text = call_text(title, request.handler.name, request.arguments)
+            text += f" failed: {CallFailed(reason).text}"
+            sim.record(sim.running.name, "failure", text, subject=title)
+        elif request.caller is not None:
             sim.record(sim.running.name, "failure", f"{message_text(request)} failed: {reason}")
 
     def call_rejected(self, process: Pid, service: str, reason: str) -> None:
