@@ -62,6 +62,7 @@ from typing import Any, Final
 import msgpack
 
 from meshrt.cluster.terms.primitives import PidTriple, ProtocolError
+from meshrt.process.core.pid import Pid
 from meshrt.process.core.run_state import per_run
 from meshrt.values import NONE, TYPES, Atom, Struct, Variant
 from meshrt.values import call_error as call_error  # Registers the type for decoding.
@@ -756,6 +757,8 @@ def kind_of(value: object) -> str:
         return "a function"
     if value.__class__ is int:
         return "an integer beyond 64 bits"
+    if isinstance(value, Pid):
+        return "a pid"
     name = getattr(value, "mesh_name", None) or type(value).__name__
     return f"a value of type {name}"
 

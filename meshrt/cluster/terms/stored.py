@@ -11,6 +11,7 @@ from typing import Any, Final
 import msgpack
 
 from meshrt.cluster.terms.codec import (
+    KEY_PID,
     PID,
     STRUCT,
     TOO_MANY_ITEMS,
@@ -33,7 +34,7 @@ TOO_MANY_REMEDY: Final = "Pack the elements into `Bytes` or a `:data` value, suc
 """The end of each error about the number of its elements."""
 
 _MAX_REASON_LENGTH = 400
-_PID_TAG = msgpack.packb(PID)
+_PID_TAGS = msgpack.packb(PID), msgpack.packb(KEY_PID)
 
 
 class UnreadableState(Exception):
@@ -53,7 +54,7 @@ class _StoredTermCodec(TermCodec):
     def unknown_entries(self, data: bytes) -> dict[str, Any]:
         """Leave out the fields with pids, which a value can have if it came in a message."""
         entries = super().unknown_entries(data)
-        if _PID_TAG not in data:
+        if not any(tag in data for tag in _PID_TAGS):
             return entries
         return {key: term for key, term in entries.items() if not _contains_pid(term)}
 
@@ -63,7 +64,7 @@ def _contains_pid(term: object) -> bool:
     pending = [term]
     for part in pending:
         if isinstance(part, dict):
-            if PID in part:
+            if PID in part or KEY_PID in part:
                 return True
             pending += part.values()
         elif isinstance(part, list):

@@ -39,6 +39,7 @@ from meshrt.process.behaviours.restart_policy import (
 )
 from meshrt.process.behaviours.service import Server, Service, serve
 from meshrt.process.behaviours.stopping import shut_down
+from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.mailbox import Signal
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, TIMEOUT, Process
@@ -412,6 +413,8 @@ def _rejection(me: Process, state: SupervisorState, pid: Pid) -> str | None:
         return pid.exit_reason.text
     if pid is me:
         return "its process is the supervisor itself"
+    if isinstance(pid, KeyPid):
+        return f"{pid} is a key of a sharded service, which cannot be supervised"
     other = state.supervision.child_of(pid)
     return None if other is None else f"its process already belongs to child {other.name}"
 

@@ -30,7 +30,7 @@ def require_local(pid: Pid, kind: str) -> Pid:
 
     The check is needed because some Python objects would be serialized as ordinary data.
     """
-    if isinstance(pid, Process):
+    if isinstance(pid.resolve(), Process):
         return pid
     raise Panic(f"cannot send a value of type {kind} to another node")
 

@@ -10,6 +10,7 @@ from collections import deque
 from collections.abc import Iterable
 from typing import Any, Final
 
+from meshrt.process.core.pid import Pid
 from meshrt.process.core.system_messages import content_of
 from meshrt.system.redaction import abbreviate, redact_url
 from meshrt.values import Atom, Variant
@@ -24,7 +25,7 @@ UNAVAILABLE: Final = object()
 """A stand-in for a value that optimized code no longer holds in its ordinary form."""
 
 _BEING_CHANGED: Final = "(being changed)"
-_TYPE_NAMES: Final = {"str": "String", "NoneType": "()", "Process": "Pid", "RemotePid": "Pid"}
+_TYPE_NAMES: Final = {"str": "String", "NoneType": "()"}
 
 
 class _PreviewPrinter(Printer):
@@ -52,6 +53,8 @@ def type_name(value: Any) -> str:
     cls = value.__class__
     if _is_being_changed(value):
         return _BEING_CHANGED
+    if isinstance(value, Pid):
+        return "Pid"
     name: str = getattr(cls, "mesh_source_type", "") or getattr(cls, "mesh_type", cls.__name__)
     name = name.rpartition(".")[2]
     return _TYPE_NAMES.get(name) or name[0].upper() + name[1:]

@@ -7,11 +7,12 @@ from collections.abc import Callable, Generator, Sequence
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.process.api import TIMEOUT, Pid, Process, scheduler, spawn
+from meshrt.process.core.reason import KILLED
 from meshrt.process.core.suspending import call
 from meshrt.sql.fragment import LONGEST_NAME, identifier
 from meshrt.sql.handle import message
 from meshrt.sql.postgres.lazy_open import open_session
-from meshrt.values import Err, Ok, Variant
+from meshrt.values import Err, Ok, Panic, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
@@ -65,7 +66,12 @@ def start_listener(
     listener.at_exit(lambda _listener: session.close())
     # If `to_message` panics or the listener is killed, the receiver must not keep waiting.
     listener.add_link(receiver)
-    receiver.link(listener)
+    try:
+        receiver.link(listener)
+    except Panic:
+        # A key rejects a listener that it has not started.
+        listener.interrupt(KILLED)
+        raise
     return Ok(listener)
 
 

@@ -38,6 +38,10 @@ def test_a_program_receives_typed_messages(postgres: str) -> None:
     assert printed("notifications", postgres) == 'jobs: [é]\nOdd "name"; --: []\n'
 
 
+def test_a_key_is_linked_with_its_listener(postgres: str) -> None:
+    assert printed("key_notifications", postgres) == "true\nOk((jobs, one))\ntrue\n"
+
+
 def test_notifications_arrive_in_order_and_before_the_disconnect_error(
     in_process: InProcess, postgres: str, control: Any
 ) -> None:

@@ -12,7 +12,15 @@ import msgpack
 import pytest
 
 from meshrt.cluster.terms import codec as terms
-from meshrt.cluster.terms.codec import ATOM, MAX_ARRAY, PID, TermCodec, UnknownType, Unsendable
+from meshrt.cluster.terms.codec import (
+    ATOM,
+    KEY_PID,
+    MAX_ARRAY,
+    PID,
+    TermCodec,
+    UnknownType,
+    Unsendable,
+)
 from meshrt.cluster.terms.digest import content_digest, is_same_content
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.terms.stored import (
@@ -82,9 +90,10 @@ def test_fields_are_not_interpreted(build: Build) -> None:
     assert Atom.find("only_in_an_unknown_field") is None
 
 
-def test_pid_is_forwarded_but_not_stored(build: Build) -> None:
+@pytest.mark.parametrize("pid", [{PID: ["a@b:1", 1, 2]}, {KEY_PID: ["Main.Room", "red", 2]}])
+def test_pid_is_forwarded_but_not_stored(build: Build, pid: object) -> None:
     value = build(OLD)
-    data = with_entries(value, {"owner#abcdef": [{-3: [{PID: ["a@b:1", 1, 2]}]}], KEY: PID})
+    data = with_entries(value, {"owner#abcdef": [{-3: [pid]}], KEY: PID})
     received = codec().decode(data)
     assert raw(codec().pack(received)) == raw(data)
     assert encode_state(received) == with_entries(value, {KEY: PID})
