@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import signal
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -19,11 +20,12 @@ ROOMS = 32
 class RoomNode(Program):
     """The node `name`, which connects to `peers`."""
 
-    def __init__(self, name: str, *peers: RoomNode, **environment: str) -> None:
+    def __init__(self, name: str, *peers: RoomNode | str, **environment: str) -> None:
         path = Path(__file__).parent / "programs" / "observed_rooms.mpl"
         # A stalled round must last until the test has seen it.
         environment |= {"MESH_NET_TICKTIME_MS": "600000", "MESH_SHUTDOWN_TIMEOUT_MS": "600000"}
-        super().__init__(path, name, COOKIE, *(peer.name for peer in peers), **environment)
+        names = (peer if isinstance(peer, str) else peer.name for peer in peers)
+        super().__init__(path, name, COOKIE, *names, **environment)
         self.name = name
         self.expect("ready")
 
@@ -52,6 +54,23 @@ class RoomNode(Program):
             return bool(in_transit and values["settled"] and values["level_ratio"] == 1)
 
         wait_until(is_expecting, "the rooms are in transit")
+
+
+def older_node(name: str, cookie: str = COOKIE) -> Program:
+    """Start a node whose `ROOMS` rooms have a state that the other builds cannot read."""
+    node = Program(Path(__file__).parent / "programs" / "older_rooms.mpl", name, cookie)
+    node.expect("ready")
+    return node
+
+
+def block_rooms(older: Program, name: str, cookie: str = COOKIE) -> None:
+    """Stop the `older_node` once the node `name` has rejected its rooms, which blocks them."""
+
+    def has_rejected() -> bool:
+        return "cannot read" in query_snapshot(name, cookie, TIMEOUT)["not_ready"]
+
+    wait_until(has_rejected, "the new node has failed to read a state")
+    older.end(signal.SIGTERM)
 
 
 @contextmanager

@@ -4,16 +4,24 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import signal
+import sys
 from contextlib import closing
 from pathlib import Path
 
 import pytest
 
-from meshc.tools.dashboard.observe_client import query_processes
-from tests.cluster.mesh_programs import COOKIE, TIMEOUT
-from tests.cluster.observed_rooms import ROOMS, RoomNode, node_names
+from meshc.tools.dashboard.observe_client import (
+    NoSuchProcess,
+    query_process,
+    query_processes,
+    query_snapshot,
+)
+from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program
+from tests.cluster.observed_rooms import ROOMS, RoomNode, block_rooms, node_names, older_node
 from tests.cluster.store_cluster import wait_until
+from tests.support import forking
 from tests.support.forking import meshc
 from tests.support.trace_collector import Collector, attributes, outline
 
@@ -40,14 +48,111 @@ end
 """
 
 
+LINKED = """\
+fn linked_dice() = Process.register("dice", Process.spawn_link(fn -> Timer.sleep(600000) end))
+
+@sharded service Game do
+  fn init(_name :: String) = linked_dice()
+  fn resume(_status) = linked_dice()
+
+  call Status() :: Int do |status|
+    (status, status)
+  end
+end
+
+fn main() do
+  let _ = Node.start(Env.args().get(0), Env.args().get(1))
+  Game.status("a")
+  println("ready")
+end
+"""
+
+
+def repl(node: str, text: str, directory: Path) -> str:
+    """Return the output of a REPL session on `node` whose input is `text`."""
+    command = [sys.executable, "-m", "meshc", "repl", "--node", node, "--cookie", COOKIE]
+    done = forking.run(
+        command, input=text, cwd=directory, capture_output=True, text=True, timeout=60, check=False
+    )
+    return str(done.stdout + done.stderr)
+
+
 def test_process_info_logs_and_crash_reports_name_the_key(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text(PROGRAM)
-    done = meshc(["run", "main.mpl"], tmp_path, {**os.environ, "MESH_LOG_FORMAT": "json"})
+    environment = {**os.environ, "MESH_CRASH": "stack"}
+    done = meshc(["run", "main.mpl"], tmp_path, {**environment, "MESH_LOG_FORMAT": "json"})
     assert done.stdout.splitlines() == ['Room("red")', 'Room("blue")'], done.stderr
     line, crash = map(json.loads, done.stderr.splitlines())
     assert (line["process"], line["process_key"], crash["process_key"]) == ("Room", "red", "red")
-    done = meshc(["run", "main.mpl"], tmp_path, {**os.environ, "MESH_CRASH": "stack"})
-    assert 'service Room("red")' in done.stderr
+    assert line["pid"] == crash["pid"] and line["pid"].startswith('<Room("red").')
+    assert crash["outcome"] == "the key continues with its previous state"
+    done = meshc(["run", "main.mpl"], tmp_path, environment)
+    assert re.search(r'process: <Room\("red"\)\.\d+>, service Room\("red"\)', done.stderr)
+    assert "  outcome: the key continues with its previous state" in done.stderr
+
+
+def test_crash_report_of_init_does_not_say_that_the_key_continues(tmp_path: Path) -> None:
+    (tmp_path / "main.mpl").write_text(PROGRAM.replace("String) = 0", "String) = 1 / [].length()"))
+    errors = meshc(["run", "main.mpl"], tmp_path, {**os.environ, "MESH_CRASH": "stack"}).stderr
+    assert 'service Room("red")' in errors and "continues" not in errors
+
+
+def test_observe_finds_a_key_that_has_arrived_without_a_process() -> None:
+    with node_names() as names:
+        a = RoomNode(names[0])
+        a.perform("join")
+        pids = {
+            row["names"][0]: row["pid"]
+            for row in query_processes("mailbox", 200, a.name, COOKIE, TIMEOUT)["processes"]
+            if row["definition"] == "Main.Room"
+        }
+        b = RoomNode(names[1], a)
+        wait_until(lambda: b.metrics().get("mesh_ready") == 1, "the new node has its share")
+        assert b.metrics()["keys Main.Room"] > b.metrics().get("mesh_processes Main.Room", 0)
+        assert a.metrics()["move_estimate_seconds"] > 0
+        listing = query_processes("mailbox", 200, b.name, COOKIE, TIMEOUT)
+        rows = [row for row in listing["processes"] if row["definition"] == "Main.Room"]
+        assert len(rows) == b.metrics()["keys Main.Room"]
+        assert listing["total"] == len(listing["processes"])
+        assert len(query_processes("mailbox", 3, b.name, COOKIE, TIMEOUT)["processes"]) == 3
+        for row, text in (rows[0], rows[0]["pid"]), (rows[1], rows[1]["names"][0]):
+            (label,) = row["names"]
+            found = query_process(text, a.name, COOKIE, TIMEOUT)
+            assert (found["node"], found["process"]["label"]) == (b.name, label)
+            assert found["process"]["pid"] == row["pid"] == pids[label]
+        earlier_pid = rows[0]["pid"].replace(">", "0>")
+        for text in earlier_pid, 'Room("absent")', "Room(1)", 'Hall("room 1")':
+            with pytest.raises(NoSuchProcess):
+                query_process(text, b.name, COOKIE, TIMEOUT)
+
+
+def test_metrics_observe_and_the_repl_show_blocked_keys(tmp_path: Path) -> None:
+    with node_names() as names:
+        older = older_node(names[0])
+        b = RoomNode(names[1], names[0], MESH_REPL="allow")
+        block_rooms(older, b.name)
+        wait_until(lambda: b.metrics()["blocked_keys Main.Room"] == ROOMS, "the rooms are blocked")
+        assert "cannot read" in query_snapshot(b.name, COOKIE, TIMEOUT)["not_ready"]
+        listing = query_processes("mailbox", 200, b.name, COOKIE, TIMEOUT)["processes"]
+        assert [row["status"] for row in listing].count("blocked") == ROOMS
+        found = query_process('Room("room 1")', b.name, COOKIE, TIMEOUT)
+        assert (found["process"]["status"], found["messages"]) == ("blocked", None)
+
+        output = repl(b.name, ':ps\n:links Room("room 1")\n:kill Room("room 1")\n', tmp_path)
+        assert output.count(" blocked ") == ROOMS
+        assert 'Room("room 1") is blocked, so it has no process' in output
+        assert f"Killed {found['process']['pid']}" in output
+        assert b.metrics()["blocked_keys Main.Room"] == ROOMS - 1
+
+
+def test_repl_traces_a_key_and_its_linked_process_by_their_pids(tmp_path: Path) -> None:
+    (tmp_path / "main.mpl").write_text(LINKED)
+    with node_names() as names:
+        Program(tmp_path / "main.mpl", names[0], COOKIE, MESH_REPL="allow").expect("ready")
+        lines = (":links dice", ':trace Game("a")', ":kill dice", "Timer.sleep(1)")
+        output = repl(names[0], "\n".join(lines) + "\n", tmp_path)
+    assert len(re.findall(r'<Game\("a"\)\.\d+>( is traced\.)?$', output, re.MULTILINE)) == 2, output
+    assert "> received (the runtime's request to resume)" in output
 
 
 def test_metrics_follow_a_move(tmp_path: Path) -> None:
@@ -140,3 +245,29 @@ def test_trace_follows_requests_that_move_with_their_keys(tmp_path: Path) -> Non
         spans = [attributes(span) for _, span in collector.spans if span.name.startswith("Room.")]
         assert {span["mesh.key"] for span in spans} == {f"room {n}" for n in range(ROOMS)}
         assert sum("mesh.requeued" in span for span in spans) == 2 * moved
+
+
+@pytest.mark.slow
+def test_spans_of_later_replies_and_of_panics_are_finished() -> None:
+    with closing(Collector()) as collector, node_names() as names:
+        environment = {
+            "OTEL_EXPORTER_OTLP_ENDPOINT": collector.url,
+            "OTEL_BSP_SCHEDULE_DELAY": "50",
+        }
+        a = RoomNode(names[0], OTEL_SERVICE_NAME="a", **environment)
+        a.perform("crash", trace_id=1)
+        collector.trace(1, 5)
+        failed = [span.name for _, span in collector.spans if span.status.message]
+        assert sorted(failed) == ["Desk.wait"] * 2 + ["Room.split"] * 2
+
+        a.perform("queue", trace_id=2)
+        a.perform("queued")
+        b = RoomNode(names[1], a, OTEL_SERVICE_NAME="b", **environment)
+        wait_until(lambda: b.metrics().get("mesh_ready") == 1, "the new node has its share")
+        a.perform("serve")
+        call = ["  Job INTERNAL a", "    Desk.wait CLIENT a", "      Desk.wait SERVER a"]
+        assert outline(collector.trace(2, 1 + 3 * ROOMS))[1:] == call * ROOMS
+        waits = [span for _, span in collector.spans if span.name == "Desk.wait"][2:]
+        assert not any(span.status.message for span in waits)
+        moved = sum("mesh.requeued" in attributes(span) for span in waits)
+        assert moved == b.metrics()["keys Main.Desk"] > 0

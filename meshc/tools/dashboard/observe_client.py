@@ -54,7 +54,7 @@ _PROCESSES = {
 _PROCESS = {
     "process": {str: str},
     "stack": [{"function": str, "file": str, "line": int}],
-    "memory": _MEMORY,
+    "memory": (_MEMORY,),
     "shows_messages": bool,
 }
 _METRIC = {"name": str, "kind": str, "help": str, "labels": [str], "buckets": [float]}
@@ -165,10 +165,10 @@ def query_processes(
 
 
 def query_process(pid_or_name: str, target: str, cookie: str, timeout: float) -> dict[str, Any]:
-    """Return the details of the process with the pid, local name or global name `pid_or_name`.
+    """Return the details of the process with the pid, key or name `pid_or_name`.
 
-    A global name can lead to another `node`. `messages` is None unless that node shows them.
-    Raises `NoSuchProcess` if the process does not exist.
+    A key or a global name can lead to another `node`. `messages` is None unless that node shows
+    them. Raises `NoSuchProcess` if the process does not exist.
     """
 
     def query_node(subject: str, key: str, limit: int, node: str) -> dict[str, Any]:
@@ -194,13 +194,14 @@ def query_process(pid_or_name: str, target: str, cookie: str, timeout: float) ->
 def query_snapshot(target: str, cookie: str, timeout: float) -> dict[str, Any]:
     """Return the `metrics`, `crashes`, `leases` and `clients` of the node `target`.
 
+    `not_ready` is the reason why the node has not taken its share of the keys, if there is one.
     Each series has `labels` by name, and a `value`, which is None if it is not finite. That of a
     histogram is its count, next to its `sum` and the cumulative `counts` of its buckets.
     The node may wait for a slow store, so `REFRESH_TIMEOUT` is added to the timeout.
     """
     reply = query_subject("snapshot", "", 1, target, cookie, timeout + REFRESH_TIMEOUT)
     shape = {"metrics": [_metric], "crashes": [_CRASH], "leases": _LEASES, "clients": _CLIENTS}
-    return _validate_reply(reply, shape, target)
+    return _validate_reply(reply, {**shape, "not_ready": (str,)}, target)
 
 
 def query_clients(limit: int, target: str, cookie: str, timeout: float) -> dict[str, Any]:

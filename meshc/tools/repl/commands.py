@@ -37,7 +37,7 @@ Mesh REPL: type an expression to see its value, or a definition to use it later.
   :ps            list the processes with their mailbox sizes and locations
   :inbox         show the messages in this session's mailbox
   :flush         discard the messages in this session's mailbox
-  :links PID     list the links of a process; PID can also be a registered name or a variable
+  :links PID     list the links of a process; PID can also be a name, a key or a variable
   :trace PID     start or stop printing the messages that a process receives
   :kill PID      kill a process
   :connect NODE  evaluate inputs on a node (name@host:port); omit NODE to switch back

@@ -15,8 +15,10 @@ from operator import attrgetter
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.process.behaviours.definitions import key_title
+from meshrt.process.core.key_pid import KEY_ROUTER, KeyPid
 from meshrt.process.core.process import NAMES, PROCESSES, Process
 from meshrt.process.observe.collection import collect
+from meshrt.process.observe.health import join_status
 from meshrt.process.observe.memory import Meter
 from meshrt.process.observe.metrics import Metric
 from meshrt.process.observe.overview import ORDERS, definitions, processes
@@ -39,6 +41,9 @@ _SNAPSHOT_LEASES: Final = 100
 _SNAPSHOT_CLIENTS: Final = 100
 
 _PID: Final = re.compile(r"<0\.([0-9]{1,19})>|([0-9]{1,19})")
+
+# A key such as `Room("red")` or `Seat(7)`, or its pid.
+_KEY: Final = re.compile(r'<?([^()<>"]+)\((?:"(.*)"|(-?[0-9]{1,19}))\)(?:\.[0-9]+>)?', re.DOTALL)
 
 
 async def handle_query(
@@ -78,6 +83,9 @@ async def handle_query(
             process = find_process(cluster, name_or_pid)
             if isinstance(process, str):
                 return json.dumps({"home": process})
+            if isinstance(process, KeyPid):
+                blocked = {"process": dict(information(process)), "stack": [], "memory": None}
+                return json.dumps({**blocked, "shows_messages": False})
             details = {
                 "process": dict(information(process), names=", ".join(names(process))),
                 "stack": stack(process, depth),
@@ -87,8 +95,11 @@ async def handle_query(
     raise ValueError("invalid query from meshc observe")
 
 
-def find_process(cluster: Cluster, name_or_pid: str) -> Process | str:
-    """Return the process with this name or pid, or the name of its node if that is another one."""
+def find_process(cluster: Cluster, name_or_pid: str) -> Process | KeyPid | str:
+    """Return the process with this name, key or pid, or the name of its node if that is another.
+
+    A blocked key has no process, so its pid is returned. Raises ValueError.
+    """
     number = _PID.fullmatch(name_or_pid)
     # A name that looks like a pid must not hide that process. A bare number can be a name.
     is_pid = number is not None and not name_or_pid.isdigit()
@@ -103,9 +114,28 @@ def find_process(cluster: Cluster, name_or_pid: str) -> Process | str:
         process = PROCESSES.get(pid.number)
     if process is None and number:
         process = PROCESSES.get(int(number[1] or number[2]))
+    if process is None and (key := _find_key(name_or_pid)) is not None:
+        return key
     if process is None or not process.alive:
         raise ValueError(f"no such process {name_or_pid}")
     return process
+
+
+def _find_key(text: str) -> Process | KeyPid | str | None:
+    if KEY_ROUTER.value is None or (parts := _KEY.fullmatch(text)) is None:
+        return None
+    name, string, number = parts.groups()
+    is_pid = text.startswith("<")
+    if string is not None and not is_pid:
+        # Unlike a pid, a label has the escapes of a string literal.
+        with suppress(ValueError):
+            string = json.loads(f'"{string}"')
+    found = KEY_ROUTER.value.find(name, int(number) if string is None else string)
+    if not isinstance(found, KeyPid):
+        return found
+    if is_pid and str(found) != text:
+        return None
+    return KEY_ROUTER.value.process_of(found) or found
 
 
 def _full_name(cluster: Cluster, text: str) -> str:
@@ -140,6 +170,7 @@ async def _snapshot(clients: ClientServer, shows_values: bool) -> dict[str, Any]
     leases = list_leases(_SNAPSHOT_LEASES) if list_leases else {"total": 0, "entries": []}
     return {
         "metrics": metrics,
+        "not_ready": status.reason if (status := join_status()) else "",
         "crashes": crashes,
         "leases": leases,
         "clients": _list_clients(clients, _SNAPSHOT_CLIENTS),

@@ -6,6 +6,7 @@ from meshrt.cluster.admin.observe_queries import find_process
 from meshrt.cluster.node.api import program_node
 from meshrt.cluster.repl.tracing import Tracer
 from meshrt.process.core.entry_points import code_of
+from meshrt.process.core.key_pid import KeyPid, passive_keys
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.system_messages import content_of
@@ -30,22 +31,33 @@ def run_command(session: Process, tracer: Tracer, command: str, argument: str) -
     if command == "running":
         return str(_running(argument.split()))
     try:
-        process = process_of(argument)
+        process = _find(argument) if command == "kill" else process_of(argument)
     except ValueError as error:
         return f"Error: {error}; `:ps` lists the processes of this node\n"
+    if isinstance(process, KeyPid):
+        process.exit(session, KILLED, linked=False)
+        return f"Killed {process}\n"
     if command == "links":
-        return "".join(f"{pid}\n" for pid in sorted(map(str, process.links))) or "No links.\n"
+        links = sorted(str(pid.key_pid or pid) for pid in process.links)
+        return "".join(f"{pid}\n" for pid in links) or "No links.\n"
     if command == "trace":
         traced = tracer.toggle(process)
-        return f"{process} is {'traced' if traced else 'no longer traced'}.\n"
+        return f"{process.key_pid or process} is {'traced' if traced else 'no longer traced'}.\n"
     if process is session:
         return "Error: cannot kill the session's own process; use :quit to exit\n"
     process.interrupt(KILLED)
-    return f"Killed {process}\n"
+    return f"Killed {process.key_pid or process}\n"
 
 
 def process_of(text: str) -> Process:
-    """Return this node's process with a pid, number, local or global name. Raises ValueError."""
+    """Return this node's process with a pid, number, key or name. Raises ValueError."""
+    process = _find(text)
+    if isinstance(process, KeyPid):
+        raise ValueError(f"{text} is blocked, so it has no process")
+    return process
+
+
+def _find(text: str) -> Process | KeyPid:
     process = find_process(program_node().cluster, text)
     if isinstance(process, str):
         raise ValueError(f"{text} runs on the node {process}")
@@ -61,7 +73,11 @@ def _processes(session: Process) -> str:
         )
         status = "this session" if process is session else details["status"]
         names = safe_line(details["names"] or details["label"])
-        rows.append((details["pid"], names, status, details["mailbox"], safe_line(place)))
+        rows.append(
+            (safe_line(details["pid"]), names, status, details["mailbox"], safe_line(place))
+        )
+    for key in passive_keys():
+        rows.append((safe_line(str(key.pid)), safe_line(key.title), key.status, "0", ""))
     widths = [max(len(row[at]) for row in rows) for at in range(len(rows[0]))]
     lines = ("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
     return "".join(f"{line}\n" for line in lines)

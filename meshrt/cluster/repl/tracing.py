@@ -27,7 +27,7 @@ class Tracer:
             return False
 
         def on_message(message: object) -> None:
-            self.print_line(f"{process} received {safe_line(_text(message))}\n")
+            self.print_line(f"{_name(process)} received {safe_line(_text(message))}\n")
 
         self.processes[process] = on_message
         listen(process, on_message)
@@ -46,8 +46,12 @@ class Tracer:
         if process in self.processes:
             reason = process.exit_reason
             text = "normal" if reason is None else safe_line(reason.text)
-            self.print_line(f"{process} exited: {text}\n")
+            self.print_line(f"{_name(process)} exited: {text}\n")
             self._drop(process)
+
+
+def _name(process: Process) -> str:
+    return safe_line(str(process.key_pid or process))
 
 
 def _text(message: object) -> str:

@@ -18,6 +18,7 @@ from meshrt.cluster.sharding.protocol.slots import Saved, Snapshot, Stopped
 from meshrt.cluster.sharding.router import Router
 from meshrt.cluster.sharding.services import Sharded
 from meshrt.cluster.sharding.trial import Trial
+from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.reason import Reason
 from meshrt.process.core.scheduler import scheduler
 
@@ -72,7 +73,10 @@ def stopped(instance: Instance, mailbox: list[Entry]) -> Stopped:
 
 
 class _Passive:
-    """An instance without a process, which continues the key that `saved` describes."""
+    """An instance without a process, which continues the key that `saved` describes.
+
+    Each subclass is a `PassiveKey`.
+    """
 
     __slots__ = ("born", "host", "id", "is_closing", "is_used", "key", "shard", "side", "watchers")
 
@@ -87,11 +91,25 @@ class _Passive:
         self.is_used = True
         self.watchers: dict[Watcher, None] | None = None
 
+    @property
+    def pid(self) -> KeyPid:
+        return KeyPid(self.host.sharded.service.stored_name, self.key, self.id)
+
+    @property
+    def definition(self) -> str:
+        return self.host.sharded.service.name
+
+    @property
+    def title(self) -> str:
+        return self.host.sharded.title(self.key)
+
 
 class Dormant(_Passive):
     """A key that has its decoded `image`, but no process yet."""
 
     __slots__ = ("_timer", "image")
+
+    status = "receiving"
 
     def __init__(self, host: KeyHost, key: Key, shard: int, saved: Saved, image: Image) -> None:
         _Passive.__init__(self, host, key, shard, saved)
@@ -135,6 +153,8 @@ class Blocked(_Passive):
     """A key whose serialized state `data` this build cannot read, for the reason `problem`."""
 
     __slots__ = ("data", "is_failing", "problem")
+
+    status = "blocked"
 
     def __init__(self, host: KeyHost, key: Key, shard: int, saved: Saved, problem: str) -> None:
         super().__init__(host, key, shard, saved)

@@ -62,6 +62,7 @@ class ControlHandler(Handler):
     """The handler of a control request, which a key's role puts into its own mailbox."""
 
     __slots__ = ()
+    is_control = True
 
     def __init__(self, service: Service, name: str, function: Callable[..., Any]) -> None:
         super().__init__(service, name, function, "", False, True)

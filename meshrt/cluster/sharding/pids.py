@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterator, Mapping
+from collections.abc import Generator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from meshrt.cluster.remote.remote_pid import text_to_wire
@@ -20,7 +20,7 @@ from meshrt.process.behaviours.ask import ASK
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import STOP
 from meshrt.process.core.dead_letters import record_dead_letter
-from meshrt.process.core.key_pid import KeyPid
+from meshrt.process.core.key_pid import KeyPid, PassiveKey
 from meshrt.process.core.message_types import TypedMessage, portable, without_type
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
@@ -80,12 +80,21 @@ class KeyPids:
         region = self._hosts[pid.service].region
         return "ended" if shard in region.table.open and pid.key not in region.slots else "remote"
 
-    def without_process(self) -> Iterator[KeyPid]:
-        """Yield the pids of this node's keys that have no process at the moment."""
-        for host in self._hosts.values():
-            for instance in host.region.running.values():
-                if not isinstance(instance, KeyServer):
-                    yield host.pid_of(instance.key, instance.id)
+    def without_process(self) -> list[PassiveKey]:
+        """Return this node's keys that have no process at the moment, the blocked ones first."""
+        instances = [item for host in self._hosts.values() for item in host.region.running.values()]
+        blocked = [item for item in instances if isinstance(item, Blocked)]
+        return [*blocked, *(item for item in instances if isinstance(item, Dormant))]
+
+    def find(self, name: str, key: str | int) -> KeyPid | str | None:
+        """Return the pid of a key of this node, or the name of another node that would have it."""
+        for stored_name, host in self._hosts.items():
+            if name in (host.sharded.name, stored_name.removeprefix("Main.")):
+                if (instance := host.region.running.get(key)) is not None:
+                    return host.pid_of(key, instance.id)
+                owner = self.node_of(host.pid_of(key, 0))
+                return owner if owner in self._router.connections else None
+        return None
 
     def prepare_to_terminate(self) -> None:
         """Create the processes of the keys that have a `terminate` block."""

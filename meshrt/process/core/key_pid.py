@@ -18,7 +18,26 @@ from meshrt.process.core.run_state import RunLocal
 from meshrt.values.panic import Panic
 
 if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable
+    from collections.abc import Generator, Sequence
+
+
+class PassiveKey(Protocol):
+    """A key of this node that has no process, because it is idle or blocked."""
+
+    @property
+    def pid(self) -> KeyPid: ...
+
+    @property
+    def definition(self) -> str:
+        """The qualified name of the service."""
+
+    @property
+    def title(self) -> str:
+        """The service with the key, such as `Room("red")`."""
+
+    @property
+    def status(self) -> str:
+        """`blocked`, or `receiving` like the process of an idle key."""
 
 
 class KeyRouter(Protocol):
@@ -33,8 +52,14 @@ class KeyRouter(Protocol):
     def status_of(self, pid: KeyPid, /) -> str:
         """Return `local`, `blocked`, `ended`, or `remote` for a key that may be on another node."""
 
-    def without_process(self) -> Iterable[KeyPid]:
-        """Return the pids of this node's keys that have no process at the moment."""
+    def without_process(self) -> Sequence[PassiveKey]:
+        """Return this node's keys that have no process at the moment, the blocked ones first."""
+
+    def find(self, name: str, key: str | int, /) -> KeyPid | str | None:
+        """Return the pid of a key of this node, or the name of another node that would have it.
+
+        `name` is the service's name in the source or its stored name, without `Main.`.
+        """
 
     def prepare_to_terminate(self) -> None:
         """Create the processes of the keys that have a `terminate` block."""
@@ -165,6 +190,11 @@ class KeyPid(Pid):
         if KEY_ROUTER.value is None:
             return None, NOPROC.text
         return (yield from KEY_ROUTER.value.call(me, self, handler, arguments, ms))
+
+
+def passive_keys() -> Sequence[PassiveKey]:
+    """Return the result of `KeyRouter.without_process`, also in a program without keys."""
+    return () if KEY_ROUTER.value is None else KEY_ROUTER.value.without_process()
 
 
 def reject_key(pid: Pid, function: str) -> None:

@@ -20,6 +20,7 @@ from meshrt.process.observe.providers import PROVIDERS
 from meshrt.process.observe.value_preview import UNAVAILABLE, message_name, preview, type_name
 from meshrt.process.scheduling.preemption import call_bounded
 from meshrt.system.crash.report import Context, mesh_steps, node_name, title, traceback_steps
+from meshrt.system.redaction import redact_url
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 # The timeout for the preview of one value, in ticks of 5 ms.
@@ -40,7 +41,7 @@ class _Activity(NamedTuple):
     handler: str = ""
     message: Sequence[Any] = ()
     state: Sequence[tuple[str, Any]] = ()
-    sender: object = None
+    sender: Process | None = None
 
 
 @preemptible_in_callback
@@ -50,20 +51,28 @@ def describe(failure: BaseException, with_values: bool) -> tuple[Context, Contex
     The second context has values if `with_values` is set, which may run the program's `Debug`.
     """
     process = scheduler.running if isinstance(scheduler.running, Process) else None
-    activity = _entity_turn(failure) or _service(failure) or _actor(failure)
+    handling = _service(failure)
+    activity = _entity_turn(failure) or handling or _actor(failure)
     work = f"service {key}" if (key := key_title(process)) else PROVIDERS.title_of(process)
     process_labels, supervisor = [work or activity.definition], ""
     if process is not None:
         names = ", ".join(NAMES.of(process))
-        process_labels.insert(0, f"{process} ({names})" if names else str(process))
+        process_labels.insert(0, f"{process} ({names})" if names else _pid_text(process))
         supervisor = _supervisor(process)
     process_labels.append(f"on {node}" if (node := node_name()) else "")
     waiting = process.unread if process is not None else 0
     base = Context(
         ", ".join(filter(None, process_labels)), activity.definition, "", "", supervisor, waiting
     )
+    if key and handling and not getattr(failure, "by_shutdown", False):
+        base = base._replace(outcome="the key continues with its previous state")
     named = _with_activity(base, activity, None)
     return named, _with_activity(base, activity, Previews().show) if with_values else named
+
+
+def _pid_text(process: Process) -> str:
+    # The pid of a key contains the key, which may be a URL with a password.
+    return redact_url(str(process.key_pid or process))
 
 
 class Previews:
@@ -95,7 +104,7 @@ def _with_activity(
     if activity.handler:
         message = f"{activity.handler}({message})"
     if activity.sender is not None:
-        message += f", from {activity.sender}"
+        message += f", from {_pid_text(activity.sender)}"
     state = []
     for prefix, value in activity.state:
         state.append(prefix + (show([value]) if show else type_name(value)))

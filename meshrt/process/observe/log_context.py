@@ -28,7 +28,8 @@ def _running_process() -> dict[str, str]:
     if _last.value is None or _last.value[0] != process.number or not _last.value[1]:
         _last.value = process.number, definition(process)[1]
     name = "main" if process is scheduler.main else _last.value[1]
-    fields = {"pid": str(process), "process": name} if name else {"pid": str(process)}
+    pid = str(process.key_pid or process)
+    fields = {"pid": pid, "process": name} if name else {"pid": pid}
     if isinstance(role := process.role, Server) and role.key is not None:
         fields["process_key"] = str(role.key)
     return fields

@@ -18,6 +18,7 @@ from trio.lowlevel import checkpoint
 from meshrt.process.behaviours.definitions import qualified_definition
 from meshrt.process.behaviours.restart_policy import Child
 from meshrt.process.behaviours.supervisor import SupervisorState, supervisor_state
+from meshrt.process.core.key_pid import PassiveKey, passive_keys
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.scheduler import QUEUE, scheduler
@@ -40,7 +41,7 @@ async def processes(
     `time` is a fraction of a CPU core, or None if it has not been measured yet. `memory` is None
     unless it is the order. `unmeasured` counts the newest processes, for whose memory there was no
     time. `entities` has the memory of each entity type, and is empty for the other orders. `names`
-    returns the names of a process.
+    returns the names of a process. The keys that have no process follow the processes.
     """
     meter = Meter()
     measure_entities = PROVIDERS.measure_entities if order == "memory" else None
@@ -64,7 +65,7 @@ async def processes(
         _, file, line = position(process)
         listed.append(
             {
-                "pid": str(process),
+                "pid": str(process.key_pid or process),
                 "names": names(process),
                 "definition": qualified_definition(process),
                 "label": getattr(process, "label", ""),
@@ -77,13 +78,31 @@ async def processes(
                 "line": line,
             }
         )
+    passive = passive_keys()
+    listed += [_key_row(key, used is not None) for key in passive[: limit - len(listed)]]
     return {
-        "total": len(PROCESSES),
+        "total": len(PROCESSES) + len(passive),
         "runnable": len(QUEUE) + len(scheduler.background),
         "unmeasured": unmeasured,
         "processes": listed,
         "entities": entities,
         "supervisors": _trees(supervisors, restarts, limit),
+    }
+
+
+def _key_row(key: PassiveKey, has_times: bool) -> dict[str, Any]:
+    return {
+        "pid": str(key.pid),
+        "names": [key.title],
+        "definition": key.definition,
+        "label": "",
+        "status": key.status,
+        "mailbox": 0,
+        "time": 0.0 if has_times else None,
+        "restarts": 0,
+        "memory": None,
+        "file": "",
+        "line": 0,
     }
 
 
@@ -102,6 +121,12 @@ async def definitions() -> dict[str, dict[str, int]]:
             counters["live"] += 1
             counters["mailbox"] = max(counters["mailbox"], process.unread)
             counters["restarts"] += restarts.get(process, 0)
+    async for keys in _batches([*passive_keys()]):
+        for key in keys:
+            counters = statistics.setdefault(
+                key.definition, {"live": 0, "mailbox": 0, "restarts": 0}
+            )
+            counters["live"] += 1
     return statistics
 
 

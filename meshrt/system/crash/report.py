@@ -113,7 +113,7 @@ class Context(NamedTuple):
     """The description of a crashed process.
 
     `process` includes the pid, the node and the `definition`, such as `service Till`. `waiting` is
-    the length of the mailbox.
+    the length of the mailbox. `outcome` is empty unless the process survives.
     """
 
     process: str = ""
@@ -122,6 +122,7 @@ class Context(NamedTuple):
     state: str = ""
     supervisor: str = ""
     waiting: int = 0
+    outcome: str = ""
 
 
 class Hooks:
@@ -227,6 +228,7 @@ def _report(failure: BaseException, summary: str, file: str, line: int) -> None:
         "last_message": full_context.message,
         "state": full_context.state,
         "supervisor": full_context.supervisor,
+        "outcome": full_context.outcome,
     }
     fields["process"] = full_context.definition.split(" ", 1)[-1]
     _write(summary, details, fields, error=_copy(failure))
@@ -246,6 +248,7 @@ def _details(context: Context, stack: list[str], cause: str) -> list[str]:
         *labelled_lines("state", context.state),
         *labelled_lines("supervisor", context.supervisor),
         *labelled_lines("mailbox", f"{context.waiting:,} waiting" if context.waiting else ""),
+        *labelled_lines("outcome", context.outcome),
     ]
 
 

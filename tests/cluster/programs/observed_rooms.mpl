@@ -12,11 +12,35 @@
     count - 1
   end
 
+  call Split(by :: Int) :: Int do |count|
+    (count, count / by)
+  end
+
   cast Hold(path :: String) do |count|
     while not File.exists(path) do
       Timer.sleep(50)
     end
     count
+  end
+end
+
+@sharded service Desk do
+  fn init(_name :: String) -> List<Pid<Int>> = []
+
+  call Wait(divisor :: Int) :: Int do |waiting, reply|
+    let _ = 1 / divisor
+    waiting.append(reply)
+  end
+
+  call Waiting() :: Int do |waiting|
+    (waiting, waiting.length())
+  end
+
+  cast Serve() do |waiting|
+    for reply in waiting do
+      send(reply, 1)
+    end
+    []
   end
 end
 
@@ -51,6 +75,20 @@ fn read_gauges(count :: Int) do
   ()
 end
 
+fn queue_at(desk :: String) = Job.async(fn -> Desk.wait(desk, 1, timeout: 60000) end)
+
+fn await_queue(desk :: String) do
+  while Desk.waiting(desk) == 0 do
+    Timer.sleep(1)
+  end
+end
+
+fn crash() do
+  let _ = Service.attempt(fn -> Room.split("room 0", 0) end)
+  let _ = Service.attempt(fn -> Desk.wait("room 0", 0) end)
+  ()
+end
+
 fn perform(command :: String, argument :: String) do
   let count = String.to_int(argument).unwrap_or(32)
   case command do
@@ -58,6 +96,10 @@ fn perform(command :: String, argument :: String) do
     "hold" -> each_room(count, fn room -> Room.hold(room, argument) end)
     "leave" -> each_room(count, fn room -> Room.leave(room) end)
     "wait" -> each_room(count, fn room -> Job.async(fn -> Room.join(room, timeout: 60000) end) end)
+    "queue" -> each_room(count, queue_at)
+    "queued" -> each_room(count, await_queue)
+    "serve" -> each_room(count, fn desk -> Desk.serve(desk) end)
+    "crash" -> crash()
     "gauge" -> read_gauges(count)
     _ -> Match.score(1)
   end
