@@ -20,6 +20,7 @@ import pytest
 import meshc.importer
 from meshc.cli import main
 from meshrt.cluster.remote.sharding_interface import SHARDING
+from meshrt.cluster.terms.codec import KEY_PID
 from meshrt.cluster.wire import statuses
 from meshrt.python import (
     CallInDoubt,
@@ -35,6 +36,7 @@ from meshrt.python import (
 from tests.clients.bank_nodes import COOKIE
 from tests.clients.token_fuzzer import pack, replies, request, token_for
 from tests.cluster.mesh_programs import Program, killing_programs
+from tests.cluster.observed_rooms import block_rooms, older_node
 from tests.support import forking
 from tests.support.free_ports import reserved_ports
 from tests.support.proxy import Proxy
@@ -43,6 +45,7 @@ from tests.support.python_host import python_host
 ROOMS: Final = Path(__file__).with_name("rooms")
 PATIENCE: Final = 60_000
 ADD: Final = ("Main.Room", "add", "(Int) -> Int")
+IS: Final = "(Pid<Int>) -> Bool"
 
 
 class RoomNode(Program):
@@ -178,6 +181,61 @@ def test_invalid_requests_start_no_key(rooms: Any, nodes: list[RoomNode], has_to
 def test_token_cannot_send_an_ill_typed_argument(nodes: list[RoomNode]) -> None:
     sent = request(0, "service.call", "typed", ADD, pack(["one"]))
     assert replies(nodes[0].address, token_for("Room"), sent)[0].status == statuses.FORBIDDEN
+
+
+def test_client_compares_uses_and_returns_the_pids_of_keys(
+    rooms: Any, nodes: list[RoomNode]
+) -> None:
+    keys = [f"pid-{n}" for n in range(12)]
+    pids = [rooms.Room.address(key) for key in keys]
+    assert {rooms.Room.host(key) for key in keys} == {node.name for node in nodes}
+    assert len(set(pids)) == len(keys) and set(pids) <= set(rooms.members())
+    for key, pid in zip(keys, pids, strict=True):
+        assert pid == rooms.Room.address(key) and repr(pid).startswith(f'<Room("{key}").')
+        assert rooms.Room.is_(key, pid) and not rooms.Room.is_("pid-other", pid)
+        pid.send(7)
+        assert rooms.Room.read(key) == [7] and rooms.is_alive(pid)
+        rooms.close(pid)
+        pid.send(8)
+        assert not rooms.is_alive(pid) and key not in rooms.Room.keys()  # noqa: SIM118
+        assert rooms.Room.address(key) != pid
+
+
+def test_python_program_sends_to_the_pid_of_its_own_key(package: Any) -> None:
+    with running():
+        pid = package.Room.address("red")
+        pid.send(1)
+        assert package.Room.is_("red", pid) and package.members() == [pid]
+        assert package.Room.read("red") == [1]
+
+
+def test_token_cannot_use_or_pass_the_pid_of_a_key(rooms: Any, nodes: list[RoomNode]) -> None:
+    pid = rooms.Room.address("forged").pid.target
+    term = {KEY_PID: [pid.service, pid.key, pid.id]}
+    sent = [
+        request(0, "service.cast", pack(term), None, pack([1])),
+        request(0, "service.call", pack(term), ("Service", "stop", ""), pack([])),
+        request(0, "service.cast", pack(term), ADD, pack([1])),
+        request(0, "service.call", "forged", ("Main.Room", "is", IS), pack([term])),
+        request(0, "service.call", "forged", ADD, pack([term])),
+    ]
+    received = replies(nodes[0].address, token_for("Room"), *sent)
+    assert [reply.status for reply in received] == [statuses.FORBIDDEN] * len(sent)
+    assert rooms.Room.read("forged") == []
+    assert replies(nodes[0].address, COOKIE, sent[0], sent[3])[1].status == statuses.OK
+    assert rooms.Room.read("forged") == [1]
+
+
+def test_blocked_key_is_unavailable_but_alive(package: Any) -> None:
+    with reserved_ports(2) as (first, second), killing_programs():
+        older = older_node(f"n{first}@127.0.0.1:{first}", COOKIE)
+        node = RoomNode(second, [first])
+        block_rooms(older, node.name, COOKIE)
+        connect(node.address, cookie=COOKIE, timeout=PATIENCE)
+        for attempt in package.Room.add, package.Room.put:
+            with pytest.raises(CallUnavailable, match=r'Room\("room 1"\) is blocked.* its state$'):
+                attempt("room 1", 1, timeout=PATIENCE)
+        assert package.is_alive(package.members()[0])
 
 
 def test_call_command_takes_the_key_first(

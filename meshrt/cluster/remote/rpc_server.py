@@ -227,7 +227,7 @@ class Caller:
     def fail(self, text: str, status: CallStatus = CallStatus.FAILED) -> None:
         """Reply with the error `text`, and with its crash site if it has one.
 
-        A `Refusal` has the status `INCOMPATIBLE`.
+        A `Refusal` determines the status.
         """
         reply = failure_reply(self._request, text, status)
         self._host.handle_call(self._connection, reply, self.number)

@@ -17,7 +17,7 @@ from meshrt.cluster.remote.remote_pid import RemotePid
 from meshrt.cluster.wire.messages import CallReply, CallStatus, Request, TracedRequest
 from meshrt.cluster.wire.statuses import INCOMPATIBLE
 from meshrt.process.behaviours.ask import ASK, refusal_of
-from meshrt.process.behaviours.call_failure import OVERLOADED, CallFailed, Refusal
+from meshrt.process.behaviours.call_failure import OVERLOADED, BlockedRefusal, CallFailed, Refusal
 from meshrt.process.behaviours.service import (
     CALL_TIMEOUT,
     STOP,
@@ -223,6 +223,9 @@ def _missing(name: str) -> str:
 
 
 def _failure(reason: str) -> CallFailed:
+    if isinstance(reason, BlockedRefusal):
+        # The caller is not at fault, and the same call succeeds once the nodes have been repaired.
+        return CallFailed(f"{NOPROC.text}: {reason.removeprefix('refused: ')}")
     if isinstance(reason, Refusal):
         return incompatible(reason.removeprefix("refused: "))
     return CallFailed(reason)

@@ -25,7 +25,7 @@ from meshrt.cluster.sharding.services import Sharded
 from meshrt.cluster.sharding.trial import Trial
 from meshrt.cluster.terms.codec import Unsendable
 from meshrt.cluster.wire.peer_log import Reporter
-from meshrt.process.behaviours.call_failure import CallFailed, Refusal
+from meshrt.process.behaviours.call_failure import BlockedRefusal, CallFailed
 from meshrt.process.behaviours.service import STOP, DeferredRequest, accept
 from meshrt.process.core.dead_letters import DEAD_LETTERS
 from meshrt.process.core.key_pid import KeyPid
@@ -327,12 +327,16 @@ class Instances:
                 effect = by_request(Reason(kind, text), False)  # type: ignore[arg-type]
                 if isinstance(effect, Reason):
                     self._stop_blocked(blocked, effect)
+            case ops.Delivery(_, ()):
+                # This is the query of `Process.alive`.
+                self._confirm(entry, None)
             case operation:
                 blocked.is_used |= operation.starts_key
                 title = self.sharded.title(blocked.key)
                 text = f"{title} is blocked, because this build cannot read its state"
                 has_run = isinstance(operation, ops.OpenCall)
-                self.refuse(entry, f"exit: {text}" if has_run else Refusal(f"refused: {text}"))
+                reason = f"exit: {text}" if has_run else BlockedRefusal(f"refused: {text}")
+                self.refuse(entry, reason)
 
     def _stop_blocked(self, blocked: Blocked, reason: Reason) -> None:
         self.state_lost(blocked.key, "incompatible", "the blocked key has been stopped")

@@ -14,12 +14,18 @@ _MAX_LENGTH: Final = 4096
 
 def with_key_pids(codec: TermCodec) -> TermCodec:
     """Let `codec` encode and decode the pids of keys, and return it."""
-    codec.register_encoder(KeyPid, lambda pid: {KEY_PID: [pid.service, pid.key, pid.id]})
-    codec.register_decoder(KEY_PID, _decode)
+    codec.register_encoder(KeyPid, encode_key_pid)
+    codec.register_decoder(KEY_PID, decode_key_pid)
     return codec
 
 
-def _decode(pairs: list[tuple[Any, Any]]) -> KeyPid:
+def encode_key_pid(pid: KeyPid) -> dict[int, Any]:
+    """Return the map that represents `pid`."""
+    return {KEY_PID: [pid.service, pid.key, pid.id]}
+
+
+def decode_key_pid(pairs: list[tuple[Any, Any]]) -> KeyPid:
+    """Return the pid that the entries of a received map represent. Raises `ProtocolError`."""
     match pairs:
         case [(_, (str(service), str() | int() as key, int(id_)))] if id_ > 0:
             if max(len(service), len(str(key))) <= _MAX_LENGTH:

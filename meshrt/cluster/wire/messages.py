@@ -474,6 +474,9 @@ class CallStatus(Enum):
     INTERRUPTED = 5
     """The function has begun, and its node has stopped before the function returned."""
 
+    BLOCKED = 6
+    """The call has not run, because the receiver's build cannot read the state of its key."""
+
     # Only the caller's own node reports the negative statuses. They are invalid on the wire.
 
     TIMEOUT = -1
@@ -485,7 +488,12 @@ class CallStatus(Enum):
     @property
     def is_refusal(self) -> bool:
         """Whether the receiver has refused the call before running it."""
-        return self in (CallStatus.INCOMPATIBLE, CallStatus.BAD_ARGUMENT, CallStatus.STOPPING)
+        return self in (
+            CallStatus.INCOMPATIBLE,
+            CallStatus.BAD_ARGUMENT,
+            CallStatus.STOPPING,
+            CallStatus.BLOCKED,
+        )
 
     @property
     def is_loss(self) -> bool:

@@ -55,6 +55,12 @@ class Refusal(str):
     __slots__ = ()
 
 
+class BlockedRefusal(Refusal):
+    """The reason of a call that has not run, because its key is blocked."""
+
+    __slots__ = ()
+
+
 def with_crash_site(reason: str, site: object) -> str:
     """Attach `site` to `reason` if it is a valid crash site. It may come from another node."""
     if not isinstance(site, str) or not 0 < len(site) <= _MAX_SITE:

@@ -1,3 +1,5 @@
+pub fn rooms() -> Group<Int> = Group.of("rooms")
+
 @sharded service Room do
   fn init(_name :: String) -> List<Int> = []
 
@@ -27,8 +29,21 @@
     (numbers, key)
   end
 
+  call Address() :: Pid<Int> do |numbers|
+    Group.join(rooms(), self())
+    (numbers, self())
+  end
+
+  call Is(pid :: Pid<Int>) :: Bool do |numbers|
+    (numbers, pid == self())
+  end
+
   call Scale() :: Fun(Int) -> Int do |numbers|
     (numbers, fn number -> number * List.length(numbers) end)
+  end
+
+  receive do |numbers|
+    number -> List.append(numbers, number)
   end
 end
 
@@ -47,6 +62,12 @@ end
     total + count
   end
 end
+
+pub fn members() -> List<Pid<Int>> = Group.members(rooms())
+
+pub fn is_alive(pid :: Pid<Int>) -> Bool = Process.alive(pid)
+
+pub fn close(pid :: Pid<Int>) = Service.stop(pid)
 
 fn main() do
   Node.start_from_env().unwrap()

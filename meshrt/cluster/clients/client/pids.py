@@ -17,12 +17,14 @@ from meshrt.cluster.clients.client.requests import Delivery, Outcome, Request
 from meshrt.cluster.remote import service_requests
 from meshrt.cluster.remote.sending import unsendable_message
 from meshrt.cluster.remote.service_requests import HandlerName
-from meshrt.cluster.terms.codec import CodecPool, TermCodec, UnknownType
+from meshrt.cluster.terms.codec import KEY_PID, CodecPool, TermCodec, UnknownType
+from meshrt.cluster.terms.key_pids import decode_key_pid, encode_key_pid
 from meshrt.cluster.terms.primitives import PidTriple, ProtocolError
 from meshrt.cluster.wire import statuses
 from meshrt.cluster.wire.peer_log import printable
 from meshrt.process.behaviours.call_failure import OVERLOADED, CallFailed
 from meshrt.process.behaviours.service import CALL_TIMEOUT, timeout_reason
+from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.message_types import TypedMessage, portable, without_type
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, current
@@ -47,7 +49,7 @@ class RoutedPid(Pid):
 
     is_routed = True
 
-    def __init__(self, target: PidTriple | str, key: str | int | None = None) -> None:
+    def __init__(self, target: PidTriple | KeyPid | str, key: str | int | None = None) -> None:
         self.target = target
         self.key = key
 
@@ -55,12 +57,14 @@ class RoutedPid(Pid):
         target = self.target
         if isinstance(target, str):
             return f"<{target}>"
+        if isinstance(target, KeyPid):
+            return str(target)
         return f"<{target.node}.{target.number}.{target.creation}>"
 
     __repr__ = __str__
 
     def __eq__(self, other: object) -> bool:
-        return other.__class__ is RoutedPid and other.target == self.target
+        return isinstance(other, RoutedPid) and other.target == self.target
 
     def __hash__(self) -> int:
         return hash(self.target)
@@ -176,6 +180,12 @@ class RoutedPid(Pid):
         raise Panic(f"a client cannot {action} {self}. Do that in a service on a node")
 
 
+class _RoutedKeyPid(RoutedPid):
+    """A `RoutedPid` whose target is a `KeyPid`. The codec selects its encoder by the class."""
+
+    __slots__ = ()
+
+
 # Requests.
 
 
@@ -244,10 +254,11 @@ def _to_triple(value: object) -> PidTriple | None:
     if isinstance(value, RoutedPid):
         if isinstance(value.target, str):
             raise Panic(f"cannot send the name {value} as a pid. Send the name as a string")
+        assert isinstance(value.target, PidTriple)
         return value.target
-    if not isinstance(value, Process):
+    if not isinstance(value, Process | KeyPid):
         return None
-    if value.number:
+    if isinstance(value, KeyPid) or value.number:
         raise Panic(
             f"cannot send {value} to the cluster, because a client hosts no processes. Use a call "
             "for a reply, or join a `Group` for messages"
@@ -255,9 +266,14 @@ def _to_triple(value: object) -> PidTriple | None:
     return PidTriple("", 0, 0)
 
 
-_CODECS = CodecPool(
-    lambda: TermCodec(_to_triple, lambda triple: RoutedPid(triple) if triple.number else NULL_PID)
-)
+def _new_codec() -> TermCodec:
+    codec = TermCodec(_to_triple, lambda triple: RoutedPid(triple) if triple.number else NULL_PID)
+    codec.register_encoder(_RoutedKeyPid, lambda pid: encode_key_pid(pid.target))
+    codec.register_decoder(KEY_PID, lambda pairs: _RoutedKeyPid(decode_key_pid(pairs)))
+    return codec
+
+
+_CODECS = CodecPool(_new_codec)
 
 
 def encode(value: object) -> bytes:
