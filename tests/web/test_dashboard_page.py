@@ -21,7 +21,7 @@ from meshc.tools.dashboard.server import Server
 from meshrt.process.observe import runtime_metrics as metrics
 from meshrt.process.observe.metrics import Metric
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
-from tests.cluster.observed_rooms import ROOMS, RoomNode, node_names
+from tests.cluster.observed_rooms import ROOMS, RoomNode, block_rooms, node_names, older_node
 from tests.cluster.store_cluster import wait_until
 from tests.support.free_ports import reserved_ports
 from tests.web.browser import Browser, Page, running_browser
@@ -540,6 +540,24 @@ def test_page_shows_keys_their_moves_and_a_stalled_round(browser: Browser, tmp_p
             wait_for_text(page, "#banner", " for c.")
             wait_for_text(page, ".keys .badge.leaving", "leaving 0%")
             wait_for_text(page, ".keys .badge.down", "down")
+
+
+@pytest.mark.external
+def test_page_shows_blocked_keys_with_the_reason_and_the_remedy(browser: Browser) -> None:
+    with node_names() as names:
+        older = older_node(names[0])
+        b = RoomNode(names[1], names[0])
+        block_rooms(older, b.name)
+        with running_dashboard(b.name) as (_, url):
+            page = browser.open(f"{url}&view=keys")
+            wait_for_text(page, "#banner", f"{ROOMS} blocked keys of Room")
+            wait_for_text(page, "#banner", "Roll back, or deploy a build with upgrade.")
+            wait_for_text(page, "#banner", "this build cannot read the state of Room(")
+            wait_for_text(page, ".keys .badge.down", f"{ROOMS}")
+            wait_for_text(page, "th", "Time to move all keys")
+            click(page, "nav a", "Processes")
+            click(page, "a.pid", '<Room("room 1").')
+            wait_for_text(page, "aside", "This key has no process")
 
 
 @pytest.mark.external

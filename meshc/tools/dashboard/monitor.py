@@ -239,6 +239,7 @@ def _describe_node(name: str, node: Node, since: float) -> dict[str, Any]:
         "metrics": [],
         "entities": [],
         "readiness": _readiness([]),
+        "not_ready": None,
         "crashes": [],
         "leases": {"total": 0, "entries": []},
         "clients": {"total": 0, "entries": []},

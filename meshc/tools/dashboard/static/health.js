@@ -34,12 +34,13 @@ export function awaitedNodes(node) {
 }
 
 /** Return the reason why a running node is not ready, or "". */
-export function unreadyReason({state, readiness: {status, failing}}) {
+export function unreadyReason({state, readiness: {status, failing}, not_ready: reason}) {
   if (state !== "up") return ""
   if (status === "stopping") return "shutting down"
   // A program whose `main` never returns is `starting` forever, so that status raises no alarm.
   if (status === "starting") return ""
-  return list(failing.map(name => CHECKS.has(name) ? `${CHECKS.get(name)} (${name})` : `the check ${name} fails`))
+  return list(failing.map(name => name === "sharded_services" && reason ? printable(reason, 1000).replace(/\.$/, "")
+    : CHECKS.has(name) ? `${CHECKS.get(name)} (${name})` : `the check ${name} fails`))
 }
 
 export const isHealthy = node => node.state === "up" && !unreadyReason(node) && !lacksStore(node)
@@ -71,6 +72,7 @@ export function banner({nodes, leases}) {
   const waiting = sum(entities.filter(row => old.some(({type}) => type === row.type)).map(row => row.backlog))
   const aside = entities.filter(row => row.set_aside > 0), asideCount = sum(aside.map(row => row.set_aside))
   const blocked = series(nodes, "mesh_workflow_unfinished_runs").filter(({labels, value}) => labels.state === "blocked" && value > 0)
+  const blockedKeys = series(running, "mesh_sharded_blocked_keys").filter(({value}) => value > 0)
   const vacant = leases.entries.filter(lease => lease.state === "vacant" && lease.seconds >= VACANT_LEASE_SECONDS)
   const stalled = running.filter(node => awaitedNodes(node).length)
   const awaited = [...new Set(stalled.flatMap(awaitedNodes))].map(name => nodes.find(node => node.name === name)?.label ?? printable(name, 80))
@@ -83,6 +85,9 @@ export function banner({nodes, leases}) {
       : notice("bad", "entities", `The store is unavailable to ${labels(silent)}`, `No commit for ${silence}.`)),
     [...Map.groupBy(running.filter(unreadyReason), unreadyReason)].map(([reason, group]) =>
       notice("bad", "overview", `${labels(group)} ${group.length > 1 ? "are" : "is"} not ready`, `Reason: ${reason}.`)),
+    blockedKeys.length > 0 && notice("bad", "keys",
+      `${plural(sum(blockedKeys.map(({value}) => value)), "blocked key")} of ${types(blockedKeys.map(({labels}) => ({type: labels.definition})))}`,
+      "The running build cannot read the state, which is kept. Roll back, or deploy a build with ", html("code", "upgrade"), "."),
     failing.length > 0 && notice("warning", "entities", `Store operations fail on ${labels(failing)}`,
       "A row or a table may be locked. The log of the node has the error."),
     stalled.length > 0 && notice("warning", "keys", "Keys cannot move",

@@ -1,10 +1,10 @@
-// The view of sharded services: the keys on each node, and the moves in progress. It reads only metrics.
+// The view of sharded services: the keys on each node, and the moves in progress.
 
 import {chart} from "./charts.js"
 import {nodeName} from "./cluster_views.js"
 import {card, empty, html, svg, table} from "./dom.js"
 import {FIGURES, series, sum} from "./figures.js"
-import {number, percent, plural, printable, shortName} from "./format.js"
+import {number, percent, plural, printable, seconds, shortName} from "./format.js"
 import {awaitedNodes} from "./health.js"
 import {state} from "./state.js"
 
@@ -23,6 +23,7 @@ const rowsOf = node => series([node], "mesh_sharded_node_state").map(({labels: {
     node, definition, role,
     level: total(series([node], "mesh_sharded_level_ratio")),
     keys: total(read("keys")),
+    blocked: total(read("blocked_keys")),
     waiting: total(read("waiting_requests")),
     movedIn: moved("in"),
     movedOut: moved("out"),
@@ -59,6 +60,7 @@ function service([definition, rows]) {
       ["Node", row => nodeName(row.node)],
       ["State", stateBadge],
       ["Keys", row => number(row.keys), "number"],
+      ["Blocked", row => html(`span.${row.blocked > 0 ? "badge.down" : ""}`, number(row.blocked)), "number"],
       ["Waiting", row => html(`span.${row.waiting > 0 ? "badge.one-sided" : ""}`, number(row.waiting)), "number"],
       ["Moved in", row => number(row.movedIn), "number.wide"],
       ["Moved out", row => number(row.movedOut), "number.wide"],
@@ -78,6 +80,16 @@ function moves(rows) {
     ], entries, ({definition, from, to}) => `${definition} ${from} ${to.name}`) : html("p.muted", "No key is on its way to a running node."))
 }
 
+function hosts() {
+  const estimate = node => series([node], "mesh_sharded_move_estimate_seconds")
+  const nodes = state.nodes.filter(node => estimate(node).length)
+  return nodes.length > 0 && card("Nodes", "A stop loses the keys that have not moved within the shutdown timeout", table([
+    ["Node", nodeName],
+    ["Time to move all keys", node => seconds(total(estimate(node))), "number"],
+    ["Not ready, because", node => printable(node.not_ready || "", 1000), "wrap"],
+  ], nodes, node => node.name))
+}
+
 function stalledRound() {
   const stalled = state.nodes.filter(node => awaitedNodes(node).length)
   return stalled.length > 0 && card("Stalled round", "No key moves until the nodes agree", table([
@@ -91,7 +103,7 @@ export function keys() {
   if (!rows.length) return empty("No sharded services", "No running node has a service marked ", html("code", "@sharded"), ".")
   return [
     html("div.grid.entities.keys", [...Map.groupBy(rows, row => row.definition)].map(service)),
-    html("div.grid", moves(rows), stalledRound()),
+    html("div.grid", moves(rows), hosts(), stalledRound()),
     html("div.grid", [FIGURES.keys, FIGURES.keyMoves, FIGURES.keyRequests].map(figure => chart(figure, state.nodes, state.time, 60))),
   ]
 }

@@ -8,7 +8,7 @@ import {link, route, selectedNode, state, viewLink} from "./state.js"
 export const order = () => route().by || "mailbox"
 
 const processLink = (pid, node = route().node) =>
-  html("a.pid", {href: link({node, process: pid}), "aria-current": pid === route().process}, pid)
+  html("a.pid", {href: link({node, process: pid}), "aria-current": pid === route().process}, printable(pid, 80))
 const position = ({file, line}) => file && html("span", {title: file}, `${shortPath(file)}:${line}`)
 
 /** Lay out a view: the node picker, then `content(data)` once the node has replied, and the details. */
@@ -29,7 +29,7 @@ function nodeView(tools, content) {
 export function processes() {
   const by = order(), measured = by === "memory"
   const tools = html("form", {role: "search"},
-    html("input", {type: "search", value: state.filter, placeholder: "Filter, pid or name",
+    html("input", {type: "search", value: state.filter, placeholder: "Filter, pid, name or key",
       "aria-label": "Filter the processes, or enter a pid or name to open it"}),
     measured ? html("button.button", {type: "button", "data-reload": "listing"}, state.listing.pending ? "Measuring…" : "Measure again")
       : html("a.button", {href: link({by: "memory"})}, "Measure memory"))
@@ -59,7 +59,7 @@ export function processes() {
       ] : [],
       ["Location", position, "muted.wide"],
     ], rows, ({pid}) => pid),
-    !rows.length && html("p.muted", "No listed process matches. Press Enter to look up a pid or a name on the node."))]
+    !rows.length && html("p.muted", "No listed process matches. Press Enter to look up a pid, a name or a key on the node."))]
   })
 }
 
@@ -86,13 +86,13 @@ function details() {
   const {data, error, pending} = state.details
   const missing = error?.status === 404
   const field = (name, value) => value && [html("dt", name), html("dd", value)]
-  // A monitor's target can also be a key, such as `Room("red")`.
-  const pids = list => list && list.split(/(<[^<>\s]+>)/).map((part, at) => at % 2 ? processLink(part, data.node) : printable(part, 1000))
+  // A monitor's target can also be a key, such as `Room("red")`, and the pid of a key can contain spaces.
+  const pids = list => list && list.split(/(<[^<>\s]+>|<[^<>\s"]+\(".*?"\)\.\d+>)/).map((part, at) => at % 2 ? processLink(part, data.node) : printable(part, 1000))
   const content = ({process, memory, stack, messages}) => [
     html("dl.fields",
       // A global name can lead to another node.
       field("Node", data.node !== route().node && data.node),
-      field("Pid", process.pid), field("Names", printable(process.names, 1000)), field("Status", process.status),
+      field("Pid", printable(process.pid ?? "", 1000)), field("Names", printable(process.names ?? "", 1000)), field("Status", process.status),
       field("Mailbox", process.mailbox && plural(+process.mailbox, "message")),
       field("Mailbox limit", process.limit !== "none" && process.limit),
       field("Dropped", process.dropped !== "0" && process.dropped),
@@ -100,6 +100,9 @@ function details() {
       field("Mailbox size", memory && `about ${bytes(memory.mailbox)}`),
       field("Links", pids(process.links)), field("Monitors", pids(process.monitors)),
       field("Monitored by", pids(process.watchers))),
+    process.status === "blocked" ? html("p.muted", "This key has no process, because the running build cannot read its state.") : activity(stack, messages),
+  ]
+  const activity = (stack, messages) => [
     html("h3", "Stack trace"),
     stack.length ? html("ol.frames", stack.map(frame => html("li", html("b", frame.function), position(frame))))
       : html("p.muted", "The process is not inside a Mesh function."),
