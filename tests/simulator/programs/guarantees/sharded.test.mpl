@@ -39,13 +39,13 @@ fn start_cluster() do
   keys().partition(fn key -> on_c.contains(key) end)
 end
 
-test("the requests behind a panic go to a new process") do
+test("a panic drops its request, and the key keeps its state") do
   Sim.run(fn ->
     Sim.allow_panic("broken")
     Tally.push(0, 1)
     Tally.fail(0)
     Tally.push(0, 2)
-    assert_eq(Tally.add(0, 3), [2, 3])
+    assert_eq(Tally.add(0, 3), [1, 2, 3])
   end)
 end
 

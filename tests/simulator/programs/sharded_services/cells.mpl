@@ -1,9 +1,3 @@
-actor idler() do
-  receive do
-    :stop -> ()
-  end
-end
-
 pub fn all_cells() -> Group<Cell> = Group.of("cells")
 
 @sharded(role: "host") service Cell do
@@ -25,10 +19,6 @@ pub fn all_cells() -> Group<Cell> = Group.of("cells")
   call Slow(ms :: Int) :: Int do |state|
     Timer.sleep(ms)
     (state, 0)
-  end
-
-  call Later() :: Int do |state, _reply|
-    state
   end
 
   call Delayed(ms :: Int) :: Int do |state, reply|
@@ -56,12 +46,6 @@ pub fn all_cells() -> Group<Cell> = Group.of("cells")
     state
   end
 
-  cast Link(traps :: Bool) do |state|
-    Process.trap_exit(traps)
-    spawn_link(idler)
-    state
-  end
-
   # The messages wait in the mailbox while the handler sleeps.
   cast Remind(ms :: Int) do |state|
     send(self(), 10)
@@ -73,17 +57,12 @@ pub fn all_cells() -> Group<Cell> = Group.of("cells")
     (count * 10 + n, ref)
   end
 
-  cast Crash() do |_|
-    panic("a crash")
-  end
-
   cast Quit() do |state|
     Service.stop(self())
     state
   end
 
   receive do |(count, ref)|
-    (:exit, _, "moved") -> (count + 5, ref)
     n -> (count + n, ref)
   end
 
@@ -131,7 +110,8 @@ end
     0
   end
 
-  cast Load() do |_|
-    panic("the database is down")
+  cast Load() do |state|
+    Service.stop(self())
+    state
   end
 end

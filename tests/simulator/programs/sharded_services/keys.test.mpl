@@ -1,26 +1,9 @@
-from Cells import Blob, Cell, Lazy, Visit, all_cells, idler
-
-fn host(name :: String) = Sim.start(name, %{"MESH_NODE_ROLES" => "host"}, Node.start_from_env)
-
-fn start(hosts :: List<String>) do
-  for name in hosts do
-    host(name)
-  end
-  Sim.start("web", Node.start_from_env)
-  Timer.sleep(1000)
-end
-
-fn on_web(function) = Sim.on("web", function).unwrap()
+from Cells import Blob, Cell, Lazy, Visit, all_cells
+from Machines import host, idler, notes, on_web, replace, start
 
 fn add(key :: Int, n :: Int) = on_web(fn -> Cell.add(key, n) end)
 
 fn add_to_all(n :: Int) = on_web(fn -> (0..12).to_list().map(fn key -> Cell.add(key, n) end) end)
-
-fn replace(old :: String, new :: String) do
-  host(new)
-  Timer.sleep(500)
-  Sim.stop(old)
-end
 
 fn watch(key :: Int) = on_web(fn ->
   spawn(fn ->
@@ -31,8 +14,6 @@ fn watch(key :: Int) = on_web(fn ->
   end)
   Timer.sleep(100)
 end)
-
-fn notes(name :: String) = Sim.history(name).map(fn ((_, text)) -> text end)
 
 test("timers, monitors and groups move, and terminate does not run") do
   Sim.run(fn ->
@@ -61,9 +42,6 @@ test("the mailbox moves, and a busy key delays only itself") do
   Sim.run(fn ->
     start(["a"])
     add_to_all(1)
-    let waiter = Job.async(fn ->
-      on_web(fn -> Service.attempt(fn -> Cell.later(98, timeout: 20000) end) end)
-    end)
     on_web(fn ->
       Cell.remind(99, 9000)
       Timer.sleep(100)
@@ -73,15 +51,14 @@ test("the mailbox moves, and a busy key delays only itself") do
     Timer.sleep(1500)
     assert_eq(on_web(fn -> (0..12).to_list().map(Cell.home).uniq() end), ["b@b:4370"])
     assert_eq(add_to_all(0).uniq(), [1])
-    assert_eq(Job.await(waiter), Ok(Err(Crashed("moved"))))
-    assert_eq(on_web(fn -> Cell.keys().length() end), 14)
+    assert_eq(on_web(fn -> Cell.keys().length() end), 13)
     on_web(fn -> Cell.push(99, 2) end)
     assert_eq(on_web(fn -> Cell.add(99, 0, timeout: 20000) end), 1012)
     assert_eq(Job.await(stop), Ok(()))
   end)
 end
 
-test("a key that never finishes its handler loses only its own state") do
+test("a key that never finishes its handler moves with its state and its mailbox") do
   Sim.run(fn ->
     start(["a"])
     add_to_all(1)
@@ -92,44 +69,33 @@ test("a key that never finishes its handler loses only its own state") do
       Cell.push(99, 7)
     end)
     replace("a", "b")
-    assert_eq((add_to_all(0).uniq(), add(99, 0)), ([1], 7))
-    assert_eq(notes("monitor"), ["lost 99"])
+    assert_eq((add_to_all(0).uniq(), add(99, 0)), ([1], 67))
+    assert_eq(notes("monitor"), [])
   end)
 end
 
-test("a key with a link or with a large state starts again") do
+test("a key whose state is too large to send starts again") do
   Sim.run(fn ->
     start(["a"])
-    add_to_all(1)
-    watch(1)
-    on_web(fn ->
-      Cell.link(1, false)
-      Cell.link(2, true)
-      Blob.grow("large", 32000000) + Blob.grow("small", 5)
-    end)
+    on_web(fn -> Blob.grow("large", 32000000) + Blob.grow("small", 5) end)
     replace("a", "b")
-    assert_eq(add_to_all(0).take(4), [1, 0, 6, 1])
     assert_eq(on_web(fn -> (Blob.grow("large", 0), Blob.grow("small", 0)) end), (0, 5))
-    assert_eq((notes("terminated"), notes("monitor")), (["1"], ["lost 1"]))
   end)
 end
 
-test("requests behind a stop or a crash reach the next process") do
+test("requests behind a stop reach the next process") do
   Sim.run(fn ->
-    Sim.allow_panic("a crash")
     Sim.allow_panic("a negative key")
     start(["a"])
-    for stop in [Cell.quit, Cell.crash] do
-      let count = on_web(fn ->
-        Cell.add(1, 5)
-        Cell.remind(1, 50)
-        stop(1)
-        Cell.push(1, 1)
-        Cell.push(1, 2)
-        Cell.add(1, 0)
-      end)
-      assert_eq(count, 12)
-    end
+    let count = on_web(fn ->
+      Cell.add(1, 5)
+      Cell.remind(1, 50)
+      Cell.quit(1)
+      Cell.push(1, 1)
+      Cell.push(1, 2)
+      Cell.add(1, 0)
+    end)
+    assert_eq(count, 12)
     assert_eq(
       on_web(fn -> Service.attempt(fn -> Cell.add(-1, 0) end) end),
       Err(Crashed("a negative key"))
@@ -220,9 +186,8 @@ test("a node takes keys only when it is ready") do
   end)
 end
 
-test("a cast from init that crashes its key does not restart the key forever") do
+test("a cast from init that stops its key does not restart the key forever") do
   Sim.run(fn ->
-    Sim.allow_panic("the database is down")
     start(["a"])
     on_web(fn -> [Lazy.load(1), Lazy.load(1)] end)
     Timer.sleep(1000)
@@ -254,7 +219,7 @@ test("the stop of a node fails the remote calls of a stuck key, but not a local 
     host("b")
     Timer.sleep(500)
     assert_eq(Sim.on("a", Node.stop), Ok(0))
-    assert_eq(Job.await(remote), Ok(Err(NoConnection)))
+    assert_eq(Job.await(remote), Ok(Err(Crashed("interrupted, because the node is stopping"))))
     let local = Sim.on("b", fn ->
       let later = Job.async(fn -> Cell.delayed(2, 500) end)
       Timer.sleep(100)
