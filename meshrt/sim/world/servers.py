@@ -82,3 +82,9 @@ def _observe_routes(_module: object) -> None:
         cast(HttpSocket, connection.socket).route = route_of(head)
 
     ON_HEAD.append(observe)
+
+
+@patches.each_copy("meshrt.process.observe.prometheus")
+def _omit_process_metrics(module: Any) -> None:
+    """Export only Mesh's metrics. The default registry describes the simulator's OS process."""
+    patches.replace(module, "REGISTRY", type(module.REGISTRY)())
