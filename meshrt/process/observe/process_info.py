@@ -61,7 +61,9 @@ def status(process: Process) -> str:
     if process.exit_reason is not None:
         return "ending"
     if process.start is not None:
-        return "starting"
+        # A key that has moved gets its process only on demand, which a program must not notice.
+        is_woken = process.key_pid is not None and process.role.has_state and not process.unread
+        return "receiving" if is_woken else "starting"
     if process.waiting:
         return "receiving"
     if process.awaiting is not None:
