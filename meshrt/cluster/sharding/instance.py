@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Protocol
 from meshrt.cluster.sharding.callers import Watcher
 from meshrt.cluster.sharding.images import Image, MailboxLimit, OwnTimer, TrapExit
 from meshrt.cluster.sharding.memberships import Memberships
+from meshrt.cluster.sharding.protocol.agreement import Agreement
 from meshrt.cluster.sharding.protocol.entries import Entry
 from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.protocol.region import Instance, Region
@@ -48,6 +49,7 @@ class KeyHost(Protocol):
     """The host of a region, as its instances see it."""
 
     node: Node
+    agreement: Agreement
     router: Router
     trial: Trial
     sharded: Sharded

@@ -74,6 +74,7 @@ class Instances:
         on_change: Callable[[], None],
     ) -> None:
         self.node = node
+        self.agreement = agreement
         self.router = router
         self.trial = trial
         self.sharded = sharded

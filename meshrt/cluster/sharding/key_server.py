@@ -154,6 +154,11 @@ class KeyServer(Server):
         return self.has_state and not (self.is_closing or self.requests or has_casts)
 
     @property
+    def can_move(self) -> bool:
+        """Whether another node would take the key if this one stopped."""
+        return self.host.agreement.has_successor(self.host.sharded.identity)
+
+    @property
     def is_simple(self) -> bool:
         """Whether the key waits for a message, and nothing else refers to its process."""
         process = self.process

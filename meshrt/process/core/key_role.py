@@ -32,6 +32,10 @@ The processes are identified by their numbers.
 class KeyRole(Protocol):
     """The role of a key's process."""
 
+    @property
+    def can_move(self) -> bool:
+        """Whether another node would take the key if this one stopped."""
+
     def check_link(self, other: Pid, /) -> None:
         """Panic unless the key has started `other`."""
 

@@ -28,6 +28,7 @@ from websockets.trio.client import ClientConnection, connect
 from websockets.typing import Subprotocol
 from websockets.uri import parse_uri
 
+from meshrt.process.core.key_role import key_role
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
@@ -225,7 +226,9 @@ class OutboundConnection:
     def depart(self) -> None:
         """Send `Close` to the owner because the program is shutting down."""
         assert self._session is not None
-        self._session.end(failure(shutdown.AWAY, "").text)
+        # A key closes its sockets when it moves, so that it can connect again on the next node.
+        if (key := key_role(self._owner)) is None or not key.can_move:
+            self._session.end(failure(shutdown.AWAY, "").text)
 
     def disconnect(self, code: int, reason: str) -> None:
         """Close the connection after the pending messages."""
