@@ -1,36 +1,112 @@
-"""The resources that move with a key, and the ways in which a key loses its state.
+"""The rules for the keys of sharded services: panics, pids, processes, groups, builds and costs.
 
 The assertions are in `programs/sharded_services`. This module adds those about log lines.
 """
 
 from __future__ import annotations
 
+import shutil
+from pathlib import Path
+
 import pytest
 
-from tests.simulator.running import outcomes, traces
+from tests.simulator.running import outcomes, project, traces
 
-KEYS = "sharded_services/keys.test.mpl"
+REQUIRED_FIELD = [
+    ("  points :: Int\n", "  points :: Int\n  level :: Int\n"),
+    ("Score { points: 0 }", "Score { points: 0, level: 1 }"),
+]
+UPGRADE = """
+  fn upgrade(old :: Score) do
+    if old.points == 13 do
+      panic("unlucky")
+    end
+    Sim.note("upgrade", "")
+    Rank { points: old.points }
+  end
+"""
+
+# The builds of builds.test.mpl, each as its replacements in rooms.mpl.
+BUILDS = {
+    ".unreadable": REQUIRED_FIELD,
+    ".upgraded": [
+        ("pub type Event", "pub struct Rank do\n  points :: Int\nend\n\npub type Event"),
+        ("Room do\n  fn init(_id :: Int) = new_score()\n", "Room do\n  INIT\n" + UPGRADE),
+        ("INIT", "fn init(_id :: Int) = Rank { points: 0 }"),
+        ("Int) = 0\n", 'Int) = "0"\n\n  fn upgrade(old :: Int) = "${old} upgraded"\n'),
+        ("(turns + 1, turns + 1)", '(turns, turns.split(" ").head().to_int().unwrap() + 1)'),
+    ],
+    ".extended": [
+        ("  Bonus(Int)\n", "  Penalty\n  Bonus(Int)\n"),
+        ("    Bonus(n) ->", "    Penalty -> score\n    Bonus(n) ->"),
+        ("  call Play()", "  receive do |turns|\n    n -> turns + n\n  end\n\n  call Play()"),
+    ],
+    ".failing": [("    connect(turns)\n", '    connect(turns)\n    panic("no connection")\n')],
+}
+
+# For each file, a part of a test's name and the lines that the test must log.
+LOGS: dict[str, dict[str, list[str]]] = {
+    "single_node": {},
+    "panics": {
+        "a panic in a call": ["broken call", "broken cast", "broken arm"],
+        "interrupts handlers": ["Room(2): a handler is interrupted, because the node is stopping"],
+    },
+    "pids": {},
+    "processes": {
+        "until 80 %": ["did not finish within the shutdown timeout: thinker ("],
+        "without resume": ["Boss(1) continues without its linked process"],
+    },
+    "groups": {"cannot own the socket": ["is a key, which cannot own the socket of a server"]},
+    "costs": {"exports and warns": ["which is over half of MESH_SHUTDOWN_TIMEOUT_MS"]},
+    "builds": {
+        "a hung key": ["whose handlers have delayed their move for 10 s"],
+        "returns all keys": ["this node returns its keys, and will not become ready"],
+        "a rollback recovers it": ["is blocked until a build can read its state"],
+        "returns none": ["this node keeps its keys, because it has upgraded some"],
+        "unreadable discard": ["loses its state, because this build cannot read it"],
+    },
+}
 
 
-def trace_of(name: str) -> str:
-    """Run the test whose name contains `name`, and return its trace on one line."""
-    (trace,) = traces(KEYS, "--sim-seed", "0", "-k", name).values()
-    return " ".join(trace.split())
+def write_builds(root: Path) -> None:
+    """Create the directories of `BUILDS` in the project `root`."""
+    for name, replacements in BUILDS.items():
+        text = (root / "rooms.mpl").read_text()
+        for old, new in replacements:
+            assert text.count(old) == 1, old
+            text = text.replace(old, new)
+        (root / name).mkdir(exist_ok=True)
+        (root / name / "rooms.mpl").write_text(text)
+        for file in ("mesh.toml", "main.mpl"):
+            shutil.copy(root / file, root / name)
 
 
-def test_resources_move_with_a_key() -> None:
-    assert "loses its state" not in trace_of("timers, monitors and groups move")
+def run(subject: str, *options: str) -> dict[str, str]:
+    """Assert that the tests of a file pass, and return the trace of each on one line."""
+    file = f"sharded_services/{subject}.test.mpl"
+    if subject == "builds":
+        write_builds(project(file))
+    return {name: " ".join(trace.split()) for name, trace in traces(file, *options).items()}
+
+
+@pytest.mark.parametrize("subject", LOGS)
+def test_rules_hold_and_are_logged(subject: str) -> None:
+    found = run(subject, "--sim-seed", "0")
+    for part, lines in LOGS[subject].items():
+        (trace,) = (trace for name, trace in found.items() if part in name)
+        assert [line for line in lines if line not in trace] == [], part
 
 
 @pytest.mark.slow
-def test_each_lost_state_is_logged_with_its_reason() -> None:
-    trace = trace_of("too large to send")
+@pytest.mark.parametrize("subject", [*LOGS, "keys"])
+def test_rules_hold_with_other_seeds(subject: str) -> None:
+    run(subject, "--sim-seeds", "4")
+
+
+@pytest.mark.slow
+def test_lost_state_is_logged_with_its_reason() -> None:
+    (trace,) = run("keys", "--sim-seed", "0", "-k", "too large to send").values()
     assert 'Blob("large") loses its state, because it cannot be sent' in trace
-
-
-@pytest.mark.slow
-def test_keys_move_stop_and_restart() -> None:
-    traces(KEYS, "--sim-seeds", "2")
 
 
 @pytest.mark.slow

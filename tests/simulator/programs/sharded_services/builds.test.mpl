@@ -1,0 +1,300 @@
+# Deployments of other builds, and the readiness of a new node. The builds are in the driver.
+
+from Machines import admin, begin, duration, host, host_settings, is_ready, metric
+from Machines import notes, observe, on_web, outcome, start
+from Rooms import Cache, Game, Room, Visit, all_rooms
+
+fn ids() = (0..12).to_list()
+
+fn add_to_all(n :: Int) = on_web(fn ->
+  ids().map(fn id -> Service.attempt(fn -> Room.add(id, n) end) end).uniq()
+end)
+
+fn set_all(n :: Int) = assert_eq(add_to_all(n), [Ok(n)])
+
+fn deploy(name :: String, build) = Sim.start(name, host_settings(), build)
+
+fn await_ready(name :: String) = Sim.eventually("${name} is ready", 30000, fn -> is_ready(name) end)
+
+fn await_reason(name :: String, text :: String) do
+  Sim.eventually("${name} reports: ${text}", 30000, fn -> admin(name, "readyz").contains(text) end)
+end
+
+fn rooms_on(name :: String) = metric(name, "mesh_sharded_keys{definition=\"Rooms.Room\"")
+
+fn blocked_on(name :: String) = metric(name, "mesh_sharded_blocked_keys{")
+
+# Replace the host `old` although the new one is not ready, so that it must keep the keys.
+fn force(old :: String, new :: String, build) do
+  deploy(new, build)
+  Timer.sleep(500)
+  Sim.stop(old)
+end
+
+fn is_blocked(result) = "${result}".contains("is blocked, because this build cannot read its state")
+
+test("a new node is ready only when it has its share") do
+  Sim.run(fn ->
+    start(["a"])
+    set_all(1)
+    on_web(fn -> ids().map(fn id -> Room.sleep(id, 3000) end) end)
+    host("b")
+    await_reason("b", "it is taking its share of the keys")
+    assert(duration(fn -> await_ready("b") end) > 2000)
+    assert(rooms_on("b") > 0.0)
+    assert_eq(rooms_on("a") + rooms_on("b"), 12.0)
+  end)
+end
+
+test("a hung key delays the readiness of a new node by only 10 s, and moves later") do
+  Sim.run(fn ->
+    start(["a"])
+    set_all(1)
+    on_web(fn -> ids().map(fn id -> Room.sleep(id, 13000) end) end)
+    host("b")
+    assert_eq((duration(fn -> await_ready("b") end) / 2000, rooms_on("b")), (5, 0.0))
+    Timer.sleep(3000)
+    assert_eq((rooms_on("b") > 0.0, add_to_all(0)), (true, [Ok(1)]))
+  end)
+end
+
+test("a node that cannot read a state returns all keys, and never becomes ready") do
+  Sim.run(fn ->
+    start(["a"])
+    set_all(1)
+    on_web(fn -> ids().map(Game.play) end)
+    deploy("b", Sim.build(".unreadable"))
+    for n in 2..12 do
+      assert_eq(add_to_all(1), [Ok(n)])
+    end
+    await_reason("b", "Roll back, or add `fn upgrade")
+    Timer.sleep(1000)
+    assert_eq((is_ready("b"), metric("b", "mesh_sharded_keys{")), (false, 0.0))
+    Sim.crash("b")
+    assert_eq((add_to_all(0), on_web(fn -> ids().map(Game.play).uniq() end)), ([Ok(11)], [2]))
+  end)
+end
+
+test("a blocked key fails its calls and drops its casts, and a rollback recovers it") do
+  Sim.run(fn ->
+    start(["a"])
+    set_all(1)
+    let pid = on_web(fn -> Room.join(1) end)
+    observe(pid)
+    on_web(fn -> Room.remind(2, 2000) end)
+    let open = begin(fn -> Room.wait(3, timeout: 60000) end)
+    force("a", "b", Sim.build(".unreadable"))
+    assert(is_blocked(outcome(open)))
+    assert_eq(add_to_all(1).map(is_blocked).uniq(), [true])
+    on_web(fn ->
+      Room.push(1, 10)
+      send(pid, Bonus(10))
+      assert_eq(Group.members(all_rooms()), [pid])
+      assert_eq(Room.keys(), ids())
+    end)
+    assert_eq(Sim.on("b", fn -> Process.info(pid).get("status") end), Ok("blocked"))
+    assert_eq((blocked_on("b"), metric("b", "mesh_dead_letters_total{")), (12.0, 2.0))
+    host("c")
+    await_ready("c")
+    Sim.stop("b")
+    on_web(fn -> Group.publish(all_rooms(), Bonus(1000)) end)
+    Timer.sleep(2000)
+    assert_eq(add_to_all(0), [Ok(1), Ok(1001), Ok(101)])
+    assert_eq((blocked_on("c"), notes("down")), (0.0, []))
+  end)
+end
+
+test("a key that was already blocked does not keep a new node from becoming ready") do
+  Sim.run(fn ->
+    start(["a"])
+    set_all(1)
+    force("a", "b", Sim.build(".unreadable"))
+    deploy("c", Sim.build(".unreadable"))
+    await_ready("c")
+    assert_eq((blocked_on("c") > 0.0, blocked_on("b") + blocked_on("c")), (true, 12.0))
+  end)
+end
+
+test("a blocked key stops after idle or on request, and refused calls count as requests") do
+  Sim.run(fn ->
+    start(["a"])
+    let (stopped, killed) = on_web(fn -> (Room.join(1), Room.join(2)) end)
+    observe(stopped)
+    observe(killed)
+    on_web(fn -> [Visit.next(1), Visit.next(2)] end)
+    force("a", "b", Sim.build(".unreadable"))
+    on_web(fn ->
+      Service.stop(stopped)
+      Process.exit(killed, "banned")
+      for _ in 0..4 do
+        assert(is_blocked(Service.attempt(fn -> Visit.next(1) end)))
+        Timer.sleep(2000)
+      end
+      assert_eq((Visit.keys(), Room.keys(), Group.members(all_rooms())), ([1], [], []))
+      assert_eq((Visit.next(2), Room.add(1, 1)), (1, 1))
+    end)
+    assert_eq((notes("down"), blocked_on("b")), (["normal", "banned"], 1.0))
+  end)
+end
+
+test("upgrade converts each state before the node is ready, and resume runs after it") do
+  Sim.run(fn ->
+    start(["a"])
+    set_all(1)
+    let pid = on_web(fn -> Room.join(1) end)
+    on_web(fn -> (Room.remind(2, 2000), Game.play(1)) end)
+    deploy("b", Sim.build(".upgraded"))
+    await_ready("b")
+    assert_eq(notes("upgrade").length().to_float(), rooms_on("b"))
+    Sim.stop("a")
+    on_web(fn -> send(pid, Bonus(10)) end)
+    Timer.sleep(2000)
+    assert_eq((add_to_all(0), notes("upgrade").length()), ([Ok(1), Ok(11), Ok(101)], 12))
+    assert_eq((notes("resume"), on_web(fn -> Game.play(1) end)), (["1 upgraded"], 2))
+  end)
+end
+
+test("a state whose upgrade panics is unreadable, and returns unchanged") do
+  Sim.run(fn ->
+    Sim.allow_panic("unlucky")
+    start(["a"])
+    set_all(13)
+    deploy("b", Sim.build(".upgraded"))
+    await_reason("b", "its `upgrade` has panicked: unlucky")
+    Timer.sleep(1000)
+    assert_eq((add_to_all(0), rooms_on("b")), ([Ok(13)], 0.0))
+  end)
+end
+
+test("a node that has upgraded a key returns none, blocks the unreadable ones, and is not ready") do
+  Sim.run(fn ->
+    Sim.allow_panic("unlucky")
+    start(["a"])
+    on_web(fn ->
+      for id in ids() do
+        Room.add(id, 1)
+      end
+      # These keys move last.
+      for id in 20..32 do
+        Room.add(id, 13)
+        Room.sleep(id, 2000)
+      end
+    end)
+    deploy("b", Sim.build(".upgraded"))
+    await_reason("b", "its `upgrade` has panicked: unlucky")
+    Timer.sleep(1000)
+    assert_eq((add_to_all(0), is_ready("b"), blocked_on("a")), ([Ok(1)], false, 0.0))
+    assert(blocked_on("b") > 0.0)
+    assert_eq(rooms_on("b") - blocked_on("b"), notes("upgrade").length().to_float())
+  end)
+end
+
+test("an old node that gets an upgraded key back blocks it, and stays ready") do
+  Sim.run(fn ->
+    start(["a"])
+    set_all(1)
+    deploy("b", Sim.build(".upgraded"))
+    await_ready("b")
+    Sim.stop("b")
+    assert_eq((is_ready("a"), blocked_on("a")), (true, notes("upgrade").length().to_float()))
+    deploy("c", Sim.build(".upgraded"))
+    await_ready("c")
+    Sim.stop("a")
+    assert_eq(add_to_all(0), [Ok(1)])
+  end)
+end
+
+test("with unreadable discard, a key starts again from init, and the node becomes ready") do
+  Sim.run(fn ->
+    start(["a"])
+    let pid = on_web(fn -> Cache.join(1) end)
+    observe(pid)
+    on_web(fn -> ids().map(Cache.next) end)
+    deploy("b", Sim.build(".unreadable"))
+    await_ready("b")
+    Sim.stop("a")
+    assert_eq(
+      on_web(fn -> (ids().map(Cache.next).uniq(), Group.members(all_rooms())) end),
+      ([1], [])
+    )
+    assert_eq((notes("down").length(), metric("b", "mesh_sharded_lost_states_total{")), (1, 12.0))
+  end)
+end
+
+test("a build can add a first receive block, and a variant of the messages") do
+  Sim.run(fn ->
+    start(["a"])
+    set_all(1)
+    on_web(fn -> (Room.remind(1, 2000), Game.play(1)) end)
+    deploy("b", Sim.build(".extended"))
+    await_ready("b")
+    Sim.stop("a")
+    Timer.sleep(2000)
+    assert_eq((add_to_all(0), on_web(fn -> Game.play(1) end)), ([Ok(1), Ok(101)], 2))
+  end)
+end
+
+test("a node whose resume panics is not ready, and a corrected build repairs its keys") do
+  Sim.run(fn ->
+    Sim.allow_panic("no connection")
+    start(["a"])
+    on_web(fn -> ids().map(Game.play) end)
+    deploy("b", Sim.build(".failing"))
+    await_reason("b", "has panicked: no connection")
+    Sim.stop("a")
+    let waiting = begin(fn -> Game.play(1, timeout: 60000) end)
+    # These keys were failing already, so they do not count.
+    deploy("c", Sim.build(".failing"))
+    await_ready("c")
+    host("d")
+    await_ready("d")
+    Sim.stop("b")
+    Sim.stop("c")
+    assert_eq(outcome(waiting), Ok(2))
+  end)
+end
+
+test("a new node is not ready until resume has returned") do
+  Sim.run(fn ->
+    start(["a"])
+    on_web(fn -> ids().map(Game.play) end)
+    File.write(Sim.shared("slow"), "").unwrap()
+    host("b")
+    await_reason("b", "the `upgrade` or `resume` of its keys is running")
+    await_ready("b")
+    assert_eq(notes("resume").length().to_float(), metric("b", "mesh_sharded_keys{"))
+  end)
+end
+
+test("a new node that cannot reach every member is not ready, and delays no move") do
+  Sim.run(fn ->
+    start(["a", "b"])
+    set_all(1)
+    host("c")
+    Sim.cut("c", "b")
+    Sim.cut("b", "c")
+    await_reason("c", "it is not connected to b@b:4370")
+    assert(duration(fn -> Sim.stop("a") end) < 1000)
+    assert_eq((add_to_all(0), rooms_on("c"), is_ready("c")), ([Ok(1)], 0.0, false))
+    Sim.heal()
+    await_ready("c")
+    assert_eq((add_to_all(0), rooms_on("c") > 0.0), ([Ok(1)], true))
+  end)
+end
+
+test("a node without peers is not ready while a live node rejects it") do
+  Sim.run(fn ->
+    host("a")
+    await_ready("a")
+    Sim.start(
+      "b",
+      host_settings().put("MESH_CLUSTER_COOKIE", "another cookie of enough length"),
+      Node.start_from_env
+    )
+    await_reason("b", "cookie")
+    Timer.sleep(2000)
+    assert_eq((is_ready("a"), is_ready("b")), (true, false))
+    Sim.stop("a")
+    await_ready("b")
+  end)
+end

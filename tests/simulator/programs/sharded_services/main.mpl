@@ -1,0 +1,3 @@
+import Rooms
+
+fn main() = Node.start_from_env().unwrap()
