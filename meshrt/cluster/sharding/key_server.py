@@ -176,6 +176,11 @@ class KeyServer(Server):
         process.at_exit(self.on_exit)
         if image is not None:
             self._image, self.clock_offset = image, image.clock_offset
+            if image.resources:
+                migration.restore_trap_exit(process, image.resources)
+                if saved is None:
+                    # After a move, the limit must wait until the key has its old mailbox back.
+                    migration.restore_limit(process, image.resources)
             if image.upgrade is None:
                 self._set_state(image.state)
         if saved is not None and self.host.sharded.resume is not None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterable, Mapping
+from collections.abc import Generator, Iterable, Mapping, Sequence
 from functools import partial
 from math import inf
 from time import monotonic
@@ -98,23 +98,32 @@ def leave_behind(me: Process) -> None:
             target.monitor(ref, me.key_pid)
 
 
+def restore_trap_exit(process: Process, resources: Iterable[images.Resource]) -> None:
+    """Let a new process trap exits if its key did. A signal may arrive before the process runs."""
+    process.trap_exit = any(isinstance(item, images.TrapExit) for item in resources)
+
+
+def restore_limit(process: Process, resources: Iterable[images.Resource]) -> None:
+    """Give a process the mailbox limit of its key, if that had one."""
+    for resource in resources:
+        if isinstance(resource, images.MailboxLimit):
+            set_limit(process, resource.messages)
+
+
 def restore(
     node: Node,
     router: Router,
     me: Process,
-    resources: Iterable[images.Resource],
+    resources: Sequence[images.Resource],
     exits: Mapping[int, Reason],
 ) -> None:
-    """Create `resources` in the running process `me`.
+    """Create `resources` in the running process `me`, after `restore_trap_exit`.
 
     `exits` has the reasons of the monitors whose targets have exited during the move.
     """
+    restore_limit(me, resources)
     for resource in resources:
         match resource:
-            case images.TrapExit():
-                me.trap_exit = True
-            case images.MailboxLimit(messages):
-                set_limit(me, messages)
             case images.OwnTimer():
                 _start_timer(resource, me, resource.message)
             case images.OutgoingTimer():
