@@ -234,6 +234,45 @@ test("a build can add a first receive block, and a variant of the messages") do
   end)
 end
 
+test("a call that the new build refuses fails at once, also if it has moved with its key") do
+  Sim.run(fn ->
+    start(["a"])
+    set_all(1)
+    on_web(fn -> Room.sleep(1, 2000) end)
+    let queued = [
+      begin(fn -> Room.wait(1, timeout: 60000) end),
+      begin(fn -> Room.rate(1, Stars(5), timeout: 60000) end),
+      begin(fn -> Room.add(1, 1, timeout: 60000) end)
+    ]
+    force("a", "b", Sim.build(".reduced"))
+    let direct = [begin(fn -> Room.wait(2) end), begin(fn -> Room.rate(2, Stars(5)) end)]
+    let refusals = [
+      Err(Crashed("refused: unknown call handler wait() -> Int")),
+      Err(Crashed("refused: unknown type Rooms.Rating.Stars in an argument"))
+    ]
+    assert_eq((queued.map(outcome), direct.map(outcome)), (refusals.append(Ok(2)), refusals))
+  end)
+end
+
+test("a key that first started on a node that returns its keys is blocked on the old build") do
+  Sim.run(fn ->
+    start(["a"])
+    set_all(1)
+    # The new node fails only when these keys arrive.
+    on_web(fn -> ids().map(fn id -> Room.sleep(id, 2000) end) end)
+    deploy("b", Sim.build(".unreadable"))
+    Timer.sleep(1000)
+    on_web(fn -> (20..32).to_list().map(fn id -> Room.add(id, 1) end) end)
+    let started = rooms_on("b")
+    await_reason("b", "cannot read the state")
+    Timer.sleep(500)
+    assert_eq(
+      (started > 0.0, blocked_on("a"), rooms_on("b"), add_to_all(0)),
+      (true, started, 0.0, [Ok(1)])
+    )
+  end)
+end
+
 test("a node whose resume panics is not ready, and a corrected build repairs its keys") do
   Sim.run(fn ->
     Sim.allow_panic("no connection")

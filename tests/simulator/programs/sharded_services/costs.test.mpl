@@ -57,6 +57,31 @@ end
   end
 end
 
+@sharded(role: "host") service Guard do
+  fn init(_id :: Int) -> List<String> do
+    Process.trap_exit(true)
+    Process.limit(self(), 2)
+    []
+  end
+
+  call Me() :: Pid do |log|
+    (log, self())
+  end
+
+  call Read() :: List<String> do |log|
+    (log, log)
+  end
+
+  cast Sleep(ms :: Int) do |log|
+    Timer.sleep(ms)
+    log
+  end
+
+  receive do |log|
+    (:exit, _, reason) -> log.append(reason)
+  end
+end
+
 fn add_to_all(n :: Int) = on_web(fn ->
   (0..40).to_list().map(fn id -> Room.add(id, n) end).uniq()
 end)
@@ -115,6 +140,20 @@ test("Process.list and Process.info include a key without a process") do
     replace("a", "b")
     assert_eq([Sim.on("b", describe), Sim.on("b", describe)], [before, before])
     assert_eq(on_web(fn -> Process.info(pid).get("status") end), "remote")
+  end)
+end
+
+test("a key traps exits and limits its mailbox from the moment at which it arrives") do
+  Sim.run(fn ->
+    start(["a"])
+    let pids = on_web(fn -> [0, 1, 2].map(Guard.me) end)
+    on_web(fn -> Guard.sleep(0, 1500) end)
+    let stop = Job.async(fn -> replace("a", "b") end)
+    Timer.sleep(1000)
+    on_web(fn -> [Process.exit(pids[0], "moving"), Process.exit(pids[1], "idle")] end)
+    Job.await(stop).unwrap()
+    assert_eq(on_web(fn -> [0, 1].map(Guard.read) end), [["moving"], ["idle"]])
+    assert_eq(Sim.on("b", fn -> Process.info(pids[2]).get("limit") end), Ok("2"))
   end)
 end
 

@@ -1,6 +1,6 @@
 # The groups, subscriptions and sockets of a key.
 
-from Machines import duration, host, notes, on_web, outcome, replace, start
+from Machines import await_notes, duration, host, notes, observer, on_web, outcome, replace, start
 
 type Event do
   Step(Int, Int)
@@ -194,6 +194,30 @@ test("a key that has moved is listed only by its new node, and leaves its groups
     on_web(fn -> pids.map(Service.stop) end)
     Timer.sleep(100)
     assert_eq(notes("event").frequencies(), %{"came" => 8, "went" => 8})
+  end)
+end
+
+test("a key that loses after a partition fires its monitors, and leaves its groups") do
+  Sim.run(fn ->
+    for name in ["a", "b", "c"] do
+      Sim.start(
+        name,
+        %{"MESH_NODE_ROLES" => "host", "MESH_NET_TICKTIME_MS" => "1000"},
+        Node.start_from_env
+      )
+    end
+    Timer.sleep(1000)
+    Sim.partition(["c"])
+    Timer.sleep(4000)
+    let winner = Sim.on("a", fn -> Player.me(1) end)
+    Sim.on("c", fn ->
+      spawn(observer, Player.me(1))
+      Timer.sleep(10)
+    end).unwrap()
+    Sim.heal()
+    await_notes("down", ["conflict"])
+    Timer.sleep(500)
+    assert_eq(Sim.on("c", fn -> Group.members(players()) end), winner.map(fn pid -> [pid] end))
   end)
 end
 

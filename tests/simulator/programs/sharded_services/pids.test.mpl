@@ -1,11 +1,12 @@
 # The pid of a key, its timers, and the calls that await a later reply.
 
-from Machines import await_notes, begin, host, notes, observe, on_web, outcome, replace, start
+from Machines import await_notes, begin, host, notes, observe, observer, on_web, outcome, replace, start
 
 type Event do
   Log(String)
   Question(Pid<Int>)
   Gone(String)
+  Later(Pid<String>)
 end
 
 struct Room do
@@ -99,6 +100,7 @@ end
   receive do |room|
     Log(text) -> %{room | log: room.log.append(text)}
     Gone(text) -> %{room | log: room.log.append("${text} gone")}
+    Later(reply) -> %{room | waiting: room.waiting.append(reply)}
     Question(reply) ->
       send(reply, room.log.length())
       room
@@ -310,6 +312,70 @@ test("a call that awaits a later reply stays open through two moves") do
     on_web(fn -> Lobby.answer(1, "paired") end)
     assert_eq((outcome(waiting), outcome(polling)), (Ok("paired"), Ok("late")))
     assert_eq(on_web(fn -> Lobby.alive(1) end), [false])
+  end)
+end
+
+test("an ask stays open when its key moves, and fails when the key stops or at its timeout") do
+  Sim.run(fn ->
+    start(["a"])
+    let pids = [0, 1, 2].map(pid_of)
+    let asks = [(0, 60000), (1, 60000), (2, 2000)].map(fn ((id, ms)) ->
+      begin(fn -> Process.ask(pids[id], Later, timeout: ms) end)
+    end)
+    replace("a", "b")
+    on_web(fn ->
+      Lobby.answer(0, "paired")
+      Service.stop(pids[1])
+    end)
+    assert_eq(asks.map(outcome), [Ok("paired"), Err(Crashed("normal")), Err(Timeout)])
+  end)
+end
+
+test("a caller and a monitor on the node that a key leaves follow the key") do
+  Sim.run(fn ->
+    start(["a"])
+    let ids = (0..6).to_list()
+    let calls = Job.async(fn ->
+      Sim.on("a", fn ->
+        for id in ids do
+          spawn(observer, Lobby.me(id))
+        end
+        Job.map(ids, fn id -> Lobby.wait(id, timeout: 60000) end).uniq()
+      end)
+    end)
+    Timer.sleep(100)
+    host("b")
+    Timer.sleep(1000)
+    assert_eq(
+      (Sim.on("b", fn -> ids.map(Lobby.me).map(Node.of).uniq().length() end), notes("down")),
+      (Ok(2), [])
+    )
+    on_web(fn ->
+      for id in ids do
+        Lobby.answer(id, "paired")
+        Service.stop(Lobby.me(id))
+      end
+    end)
+    assert_eq(outcome(calls), Ok([Ok("paired")]))
+    await_notes("down", ids.map(fn _ -> "normal" end))
+  end)
+end
+
+test("a call that a full mailbox refuses fails at once, and the key can still move") do
+  Sim.run(fn ->
+    start(["a"])
+    let pid = pid_of(1)
+    let refused = on_web(fn ->
+      Lobby.limit(1, 1)
+      Lobby.read(1)
+      Lobby.sleep(1, 1500)
+      Timer.sleep(50)
+      send(pid, Log("queued"))
+      Service.attempt(fn -> Lobby.read(1, timeout: 100) end)
+    end)
+    assert_eq(refused, Err(Overloaded))
+    replace("a", "b")
+    assert_eq(read(1), ["queued"])
   end)
 end
 

@@ -112,6 +112,10 @@ end
     (log, self())
   end
 
+  call LinkOn(node :: String) :: Pid do |log|
+    (log, Node.spawn_link(node, idler))
+  end
+
   cast Sleep(ms :: Int) do |log|
     Timer.sleep(ms)
     log
@@ -271,6 +275,23 @@ test("a linked process stops when its key moves or stops, and the key gets no ex
       end
       assert_eq(linked.map(Process.alive).uniq(), [false])
     end)
+  end)
+end
+
+test("on another node, a key can be linked only with a process that it has spawned with a link") do
+  Sim.run(fn ->
+    Sim.allow_panic("Use `Process.monitor`")
+    start(["a"])
+    let pid = on_web(fn -> Boss.me(1) end)
+    assert("${Sim.on("web", fn -> Process.link(pid) end)}".contains("Use `Process.monitor`"))
+    on_web(fn ->
+      Process.exit(Boss.link_on(1, Node.self()), "broken")
+      spawn(observer, Boss.link_on(1, Node.self()))
+      Timer.sleep(10)
+    end)
+    replace("a", "b")
+    assert_eq(on_web(fn -> (Boss.me(1), Boss.read(1)) end), (pid, []))
+    assert_eq(notes("down"), ["shutdown"])
   end)
 end
 

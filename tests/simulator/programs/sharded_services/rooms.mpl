@@ -8,6 +8,11 @@ pub type Event do
   Bonus(Int)
 end
 
+pub type Rating do
+  Stars(Int)
+  Unrated
+end
+
 pub fn all_rooms() -> Group<Event> = Group.of("rooms")
 
 fn new_score() = Score { points: 0 }
@@ -26,6 +31,10 @@ fn new_score() = Score { points: 0 }
   call Join() :: Pid<Event> do |score|
     Group.join(all_rooms(), self())
     (score, self())
+  end
+
+  call Rate(_rating :: Rating) :: Int do |score|
+    (score, 0)
   end
 
   call Wait() :: Int do |score, _reply|
