@@ -4,7 +4,7 @@ Only the faults, the connections between the nodes and the notes of `program/key
 runtime's own events about keys do not, so that the model does not rely on what it checks.
 
 A *life* is the state that one run of `init` creates. It has a unique name, and a version that
-each message increases by one. These are the notes:
+each message increases by one, unless its handler panics. These are the notes:
 
     init = LIFE KEY                             `init` has run.
     run = LIFE VERSION PID SENDER NUMBER        The handler of a request has begun.
@@ -77,6 +77,10 @@ class Turn:
     request: Request | None = None
     set_in_version: int = -1
 
+    @property
+    def action(self) -> str:
+        return self.request.action if self.request else ""
+
 
 @dataclass(eq=False)
 class Life:
@@ -88,6 +92,11 @@ class Life:
     started: float
     turns: list[Turn] = field(default_factory=list)
     terminations: list[float] = field(default_factory=list)
+
+    @property
+    def commits(self) -> list[Turn]:
+        """The turns that have changed the state. The index of each should be its version."""
+        return [turn for turn in self.turns if turn.action != "panic"]
 
     def __str__(self) -> str:
         return f"{self.name} of {self.key} (started on {self.node.name} at {self.started})"

@@ -15,7 +15,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator
-from itertools import pairwise
+from itertools import accumulate, pairwise
 from math import inf
 
 from tests.sharding_model.history import History, Life, Node, Phase, Request, Stall, Turn
@@ -59,8 +59,8 @@ def coverage(history: History) -> Counter[str]:
         for old, new in pairwise(life.turns):
             counts["moves"] += old.node is not new.node
             counts["moves between builds"] += old.node.build != new.node.build
-            if 0 <= new.set_in_version < len(life.turns):
-                counts["timers that moved"] += life.turns[new.set_in_version].node is not new.node
+            if 0 <= new.set_in_version < len(life.commits):
+                counts["timers that moved"] += life.commits[new.set_in_version].node is not new.node
     counts["fired monitors"] = sum(watch.fired < inf for watch in history.watches.values())
     counts["failed calls"] = sum(bool(request.error) for request in history.requests.values())
     rules = None
@@ -91,23 +91,24 @@ def _check_emissions(history: History) -> Iterator[str]:
 
 
 def _check_life(life: Life) -> Iterator[str]:
-    if [turn.version for turn in life.turns] != [*range(len(life.turns))]:
+    versions = accumulate((turn.action != "panic" for turn in life.turns), initial=0)
+    if [turn.version for turn in life.turns] != [*versions][:-1]:
         yield f"continuity: {life} skipped or repeated a version"
         return
     yield from _check_order(life.turns)
     if life.key.startswith("desk") and any(t.node.build != life.node.build for t in life.turns):
         yield f"continuity: {life} moved to a build with another state type"
-    if any(_is_final(turn) for turn in life.turns[:-1]):
-        yield f"stop: {life} continued after its stop or its crash"
+    if any(turn.action == "stop" for turn in life.turns[:-1]):
+        yield f"stop: {life} continued after its stop"
     rings = [turn for turn in life.turns if turn.kind == "ring"]
     if len({ring.set_in_version for ring in rings}) < len(rings):
         yield f"timer: one of {life} fired twice"
     for ring in rings:
-        cause = life.turns[ring.set_in_version] if ring.set_in_version < ring.version else ring
-        if _action(cause) not in ("alarm", "guard"):
+        cause = life.commits[ring.set_in_version] if ring.set_in_version < ring.version else ring
+        if cause.action not in ("alarm", "guard"):
             yield f"timer: {life} got the timer of another life at {ring.time}"
         elif (
-            _action(cause) == "alarm"
+            cause.action == "alarm"
             and ring.time < cause.time + cause.request.ms / 1000 - _PRECISION
         ):
             yield f"timer: one of {life} fired early, at {ring.time}"
@@ -141,16 +142,8 @@ def _check_order(turns: list[Turn]) -> Iterator[str]:
         last[request.sender, request.key] = request.number
 
 
-def _action(turn: Turn) -> str:
-    return turn.request.action if turn.request else ""
-
-
-def _is_final(turn: Turn) -> bool:
-    return _action(turn) in ("stop", "panic")
-
-
 def _has_quit(life: Life, by: float = inf) -> bool:
-    return any(_is_final(turn) and turn.time <= by for turn in life.turns)
+    return any(turn.action == "stop" and turn.time <= by for turn in life.turns)
 
 
 class _PhaseRules:
@@ -225,7 +218,7 @@ class _PhaseRules:
         busy = {
             turn.life.key
             for turn in self._turns
-            if _action(turn) == "slow" and turn.time + turn.request.ms / 1000 > self._phase.census
+            if turn.action == "slow" and turn.time + turn.request.ms / 1000 > self._phase.census
         }
         listed = sorted(self._phase.listed)
         if sorted([*members, *(busy & {*listed} - {*members})]) != listed:
@@ -377,12 +370,12 @@ class _PhaseRules:
         """Check that the timers and monitors of keys fire, and that their messages arrive."""
         arrived = {(each.life, each.version) for each in self._history.emissions}
         for turn in self._turns:
-            if _action(turn) in ("alarm", "guard") and turn.life in self.survivors:
+            if turn.action in ("alarm", "guard") and turn.life in self.survivors:
                 rings = (ring for ring in turn.life.turns if ring.set_in_version == turn.version)
                 is_due = turn.time + turn.request.ms / 1000 < self._phase.census - 0.2
                 if is_due and not any(ring.time in self._phase for ring in rings):
                     yield f"timer: the one that {turn.life} set at {turn.time} did not fire"
-            elif _action(turn) == "emit" and self._is_calm:
+            elif turn.action == "emit" and self._is_calm:
                 has_receiver = turn.request.node.exited > self._phase.end
                 if has_receiver and (turn.life, turn.version) not in arrived:
                     yield f"lost message: the one that {turn.life} sent after {turn.time}"

@@ -19,7 +19,7 @@ class Request:
         relay, forward: The handler sleeps, and then calls the next room, or casts to it.
         emit: The handler sleeps, and then sends a message to a process on the sender's node.
         alarm, guard: The handler sets a timer, or monitors a process that exits later.
-        stop, panic: The handler sleeps, and then stops the key, or panics.
+        stop, panic: The handler sleeps, and then stops the key, or panics and keeps it.
         watch: The sender starts a process that monitors the key.
     """
 
