@@ -24,7 +24,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="./scripts/check sharding", description=__doc__)
     parser.add_argument("--runs", type=positive, default=2000, help="the number of seeds")
     parser.add_argument("--seed", type=int, default=0, help="the first seed")
-    parser.add_argument("--large", action="store_true", help="run 40 nodes with five services")
+    parser.add_argument("--large", action="store_true", help="run 40 nodes with six services")
     parser.add_argument("--cores", type=positive, default=usable_cores(), help="the parallelism")
     parser.add_argument("--traces", type=Path, help="a directory for the traces of failed seeds")
     parser.add_argument("--full", action="store_true", help="keep all messages in the traces")

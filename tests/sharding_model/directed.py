@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from tests.sharding_model.model import TAKEOVER_TIME
+from tests.sharding_model.facts import TAKEOVER_TIME
 from tests.sharding_model.scripts import Request, Script
 
 _ROOMS = range(10)

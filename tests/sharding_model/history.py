@@ -6,16 +6,22 @@ runtime's own events about keys do not, so that the model does not rely on what 
 A *life* is the state that one run of `init` creates. It has a unique name, and a version that
 each message increases by one, unless its handler panics. These are the notes:
 
-    init = LIFE KEY                             `init` has run.
+    init = LIFE KEY PID                         `init` has run.
     run = LIFE VERSION PID SENDER NUMBER        The handler of a request has begun.
     ring = LIFE VERSION PID SET_IN_VERSION      A timer or a monitor of the key has fired.
+    done = LIFE VERSION PID SET_IN_VERSION      The key's monitor of its worker has fired.
     member = LIFE VERSION PID                   The key has answered a census of its group.
     terminate = LIFE                            `terminate` has run.
-    issue = SENDER NUMBER KEY IS_CALL ACTION MS A request is about to be sent.
+    child = LIFE PID, child_exit = PID          A linked process has started, or is exiting.
+    issue = SENDER NUMBER TO IS_CALL ACTION MS  A request for a key, a pid or `rooms` is sent next.
     reply = SENDER NUMBER LIFE VERSION          A call has returned.
     failure = SENDER NUMBER ERROR               A call has failed.
     emitted = LIFE VERSION                      A plain process has received a key's message.
     watch = SENDER, down = SENDER               `Room.monitor` has returned, or has fired.
+    watch = SENDER PID                          `Process.monitor` is called next.
+    joined = PID [LIFE], left = PID [LIFE]      The subscriber of a node, or a key, has an event.
+    members = PID...                            `Group.members` has returned.
+    health = IS_READY                           The readiness of a node in a census.
     up = ROLE, ready                            A node has joined, or its `main` has returned.
     census, keys = KEY..., counted              A census, with the result of `Room.keys`.
 """
@@ -23,6 +29,7 @@ each message increases by one, unless its handler panics. These are the notes:
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from dataclasses import dataclass, field
 from math import inf
 
@@ -31,21 +38,35 @@ _LINE = re.compile(r"^ *([\d.]+)  (\S*) +(note|fault|peer|start|exit) +(.*)$", r
 
 @dataclass(eq=False)
 class Node:
-    """One run of the program on a machine. All times in this module are virtual seconds."""
+    """One run of the program on a machine. All times in this module are virtual seconds.
+
+    Attributes:
+        ready: The time at which its `main` has returned.
+        passed: The time of the first census that has found it ready.
+        unready: The time of the last census that has found it not ready.
+    """
 
     name: str
     build: str
     started: float
     is_host: bool = False
     ready: float = inf
+    passed: float = inf
+    unready: float = -inf
     stopped: float = inf
     crashed: float = inf
     exited: float = inf
 
+    def __str__(self) -> str:
+        return f"node {self.name} (started at {self.started})"
+
 
 @dataclass(eq=False)
 class Request:
-    """A call or a cast. A sender numbers its requests in ascending order."""
+    """A call, a cast, a message to the pid of `target`, or a publication to the key `rooms`.
+
+    A sender numbers its requests in ascending order.
+    """
 
     sender: str
     number: int
@@ -59,6 +80,11 @@ class Request:
     reply: tuple[str, int] | None = None
     error: str = ""
     finished: float = inf
+    target: Life | None = None
+
+    @property
+    def is_publication(self) -> bool:
+        return self.key == "rooms"
 
     def __str__(self) -> str:
         return f"request {self.sender} {self.number} to {self.key} (issued at {self.time})"
@@ -66,7 +92,7 @@ class Request:
 
 @dataclass(eq=False)
 class Turn:
-    """The handling of one message. `kind` is `run`, `ring` or `member`."""
+    """The handling of one message. `kind` is `run`, `ring`, `done` or `member`."""
 
     kind: str
     life: Life
@@ -88,10 +114,15 @@ class Life:
 
     name: str
     key: str
+    pid: str
     node: Node
     started: float
     turns: list[Turn] = field(default_factory=list)
     terminations: list[float] = field(default_factory=list)
+
+    def has_quit(self, by: float = inf) -> bool:
+        """Return whether a handler that stops the key has begun by the time `by`."""
+        return any(turn.action == "stop" and turn.time <= by for turn in self.turns)
 
     @property
     def commits(self) -> list[Turn]:
@@ -114,11 +145,41 @@ class Stall:
 
 @dataclass
 class Watch:
-    """A call of `Room.monitor`, with the calls of its key just before and after it."""
+    """A monitor that a process on `node` has set on `life`, if that is known."""
 
-    before: Request
-    after: Request
+    life: Life | None
+    node: Node
+    time: float
     fired: float = inf
+
+
+@dataclass
+class Child:
+    """A linked process of `life`. `exited` is infinite if it has not noted its exit."""
+
+    life: Life
+    node: Node
+    started: float
+    exited: float = inf
+
+
+@dataclass
+class GroupEvent:
+    """A subscriber's event for the member `life`, which it has got on `node`."""
+
+    life: Life
+    has_joined: bool
+    node: Node
+    time: float
+
+
+@dataclass
+class Listing:
+    """A result of `Group.members`."""
+
+    lives: list[Life]
+    node: Node
+    time: float
 
 
 @dataclass
@@ -163,7 +224,11 @@ class History:
         self.turns: list[Turn] = []
         self.watches: dict[str, Watch] = {}
         self.emissions: list[Emission] = []
+        self.children: dict[tuple[Node, str], Child] = {}
+        self.events: defaultdict[Node | Life, list[GroupEvent]] = defaultdict(list)
+        self.listings: list[Listing] = []
         self.phases: list[Phase] = []
+        self._by_pid: dict[str, Life] = {}
         self._phase = Phase(-inf)
         self._running: dict[str, Node] = {}
         for rounded, machine, kind, text in _LINE.findall(trace[: trace.rfind("counted =") + 9]):
@@ -206,23 +271,30 @@ class History:
                 node.is_host = "host" in roles
             case "ready", []:
                 node.ready = time
-            case "init", [life, key]:
-                self.lives[life] = Life(life, key, node, time)
-            case "run" | "ring" | "member", [life, version, pid, *rest]:
+            case "init", [life, key, pid]:
+                self.lives[life] = self._by_pid[pid] = Life(life, key, pid, node, time)
+            case "run" | "ring" | "done" | "member", [life, version, pid, *rest]:
                 turn = Turn(name, self.lives[life], int(version), node, pid, time)
                 if name == "run":
                     turn.request = self.requests[rest[0], int(rest[1])]
                     turn.request.runs.append(turn)
-                elif name == "ring":
+                elif name != "member":
                     turn.set_in_version = int(rest[0])
                 turn.life.turns.append(turn)
                 self.turns.append(turn)
             case "terminate", [life]:
                 self.lives[life].terminations.append(time)
+            case "child", [life, pid]:
+                self.children[node, pid] = Child(self.lives[life], node, time)
+            case "child_exit", [pid]:
+                self.children[node, pid].exited = time
             case "issue", [sender, number, key, is_call, action, ms]:
-                self.requests[sender, int(number)] = Request(
+                request = self.requests[sender, int(number)] = Request(
                     sender, int(number), key, is_call == "true", action, int(ms), node, time
                 )
+                if key in self._by_pid:
+                    request.target = self._by_pid[key]
+                    request.key = request.target.key
             case "reply", [sender, number, life, version]:
                 request = self.requests[sender, int(number)]
                 request.reply = life, int(version)
@@ -234,7 +306,21 @@ class History:
             case "emitted", [life, version]:
                 self.emissions.append(Emission(self.lives[life], int(version), node))
             case "watch", [sender]:
-                self.watches[sender] = Watch(self.requests[sender, 0], self.requests[sender, 1])
+                # The calls before and after `Room.monitor` show which life it has reached.
+                before, after = self.requests[sender, 0].reply, self.requests[sender, 1].reply
+                is_known = before and after and before[0] == after[0]
+                self.watches[sender] = Watch(self.lives[after[0]] if is_known else None, node, time)
+            case "watch", [sender, pid]:
+                self.watches[sender] = Watch(self._by_pid[pid], node, time)
+            case "joined" | "left", [pid, *subscriber]:
+                event = GroupEvent(self._by_pid[pid], name == "joined", node, time)
+                self.events[self.lives[subscriber[0]] if subscriber else node].append(event)
+            case "members", pids:
+                self.listings.append(Listing([self._by_pid[pid] for pid in pids], node, time))
+            case "health", ["true"]:
+                node.passed = min(node.passed, time)
+            case "health", ["false"]:
+                node.unready = time
             case "down", [sender]:
                 self.watches[sender].fired = time
             case "census", []:

@@ -32,10 +32,16 @@ _CASE = '"{kind}" -> {name}.ask(request.key, request, timeout: 20000)\n'
 
 _SECOND_BUILD = {
     "# The second build adds an optional field here.": "extra :: Int = 0",
-    '(new_state("desk", key), 0)': '(new_state("desk", key), "")',
     "# Some builds add services here.": _SERVICE.format(name="Annex", kind="annex"),
 }
-# Each service makes every round slower, so only the large run has five.
+_THIRD_BUILD = {'(new_state("desk", key), 0)': '(new_state("desk", key), "")'}
+_UPGRADE = """fn upgrade(old :: (State, Int)) do
+    let (state, _) = old
+    (state, "")
+  end"""
+_FOURTH_BUILD = {**_THIRD_BUILD, "# The fourth build adds `upgrade` here.": _UPGRADE}
+_BUILDS = {".second": _SECOND_BUILD, ".third": _THIRD_BUILD, ".fourth": _FOURTH_BUILD}
+# Each service makes every round slower, so only the large run has six.
 _LARGE_BUILD = {
     marker: "".join(text.format(name=name, kind=name.lower()) for name in ("Hall", "Yard"))
     for marker, text in [
@@ -86,14 +92,15 @@ def run(
 
 def _write_project(directory: Path, scripts: Mapping[int, Script]) -> None:
     shutil.copytree(_PROGRAM, directory, dirs_exist_ok=True)
-    second = directory / ".second"
-    second.mkdir()
-    shutil.copy(_PROGRAM / "main.mpl", second)
-    _write_build(second, _SECOND_BUILD)
+    for name, edits in _BUILDS.items():
+        (directory / name).mkdir()
+        for file in "main.mpl", "knobs.py":
+            shutil.copy(_PROGRAM / file, directory / name)
+        _write_build(directory / name, edits)
     if any("hall" in script.kinds for script in scripts.values()):
         _write_build(directory, _LARGE_BUILD)
-    for project in directory, second:
-        (project / "mesh.toml").write_text(_MANIFEST)
+    for name in ".", *_BUILDS:
+        (directory / name / "mesh.toml").write_text(_MANIFEST)
     (directory / "scripts").mkdir()
     for seed, script in scripts.items():
         (directory / "scripts" / f"{seed}.json").write_text(script.to_json())

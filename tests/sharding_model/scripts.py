@@ -6,19 +6,25 @@ import json
 from collections.abc import Iterable
 from dataclasses import asdict, dataclass, field
 
-from tests.sharding_model.model import TICK_TIME
+from tests.sharding_model.facts import TICK_TIME
 
 
 @dataclass(frozen=True)
 class Request:
     """A request that its sender issues `delay` ms after the previous one has been sent or answered.
 
-    Only rooms have other actions than `plain`. `argument` is the duration of the action in ms:
+    `via` is `key`, `pid` for a message to the pid that the sender's node has last seen for a room,
+    or `group` for a publication to all rooms. Only rooms have other actions than `plain` and
+    `kill`. `argument` is the duration of the action in ms:
 
         slow: The handler sleeps.
         relay, forward: The handler sleeps, and then calls the next room, or casts to it.
         emit: The handler sleeps, and then sends a message to a process on the sender's node.
         alarm, guard: The handler sets a timer, or monitors a process that exits later.
+        work: The handler starts and monitors an unlinked process, which sends a result later.
+        later, park: A timer answers the call, directly or through a message to the key.
+        kill: The linked child of a den crashes.
+        list: The sender starts a process that lists the members of the group.
         stop, panic: The handler sleeps, and then stops the key, or panics and keeps it.
         watch: The sender starts a process that monitors the key.
     """
@@ -29,6 +35,7 @@ class Request:
     is_call: bool = False
     delay: int = 0
     kind: str = "room"
+    via: str = "key"
 
 
 @dataclass(frozen=True)

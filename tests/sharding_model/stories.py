@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from dataclasses import replace
 
-from tests.sharding_model.model import TAKEOVER_TIME
+from tests.sharding_model.facts import TAKEOVER_TIME
 from tests.sharding_model.scripts import Request, Script
 
 _ROOMS = 8
@@ -17,15 +17,21 @@ _ACTIONS = {
     "emit": 3,
     "alarm": 1,
     "guard": 1,
+    "work": 1.5,
+    "later": 1,
+    "park": 1,
     "watch": 1,
     "stop": 0.7,
-    "panic": 0.5,
+    "panic": 1,
 }
 
 
 def random_script(seed: int) -> Script:
     """Return the script of a seed."""
     story = _Story(random.Random(seed))
+    if seed % 10 == 5:
+        story.other_builds()
+        return story.script
     story.populate()
     phases = {
         story.restarts: 5,
@@ -46,7 +52,7 @@ def large_script(hosts: int = 37, callers: int = 2) -> Script:
     """Return a script in which one node joins many others, one stops, and one crashes."""
     generator = random.Random(0)
     script = Script([f"h{n}" for n in range(hosts)], [f"c{n}" for n in range(callers)])
-    kinds = ("room", "desk", "booth", "hall", "yard")
+    kinds = ("room", "desk", "den", "booth", "hall", "yard")
 
     def load(keys: range) -> None:
         for kind in kinds:
@@ -76,6 +82,7 @@ class _Story:
         self.script = Script(hosts, callers, step=generator.choice([2, 4, 1000]))
         self._new_names = iter("efghijkl")
         self._builds = [1, 2] if generator.random() < 0.3 else [1]
+        self._desks = 2
         # A few busy keys meet more races than many keys with one request each.
         self._busy = generator.sample(range(_ROOMS), 3)
 
@@ -83,15 +90,24 @@ class _Story:
         generator = self.random
         delay = generator.choice([0, generator.randint(1, 2 * pace)])
         is_call = generator.random() < 0.2
-        kind = generator.choices(["room", "desk", "booth"], [12, 1, 1])[0]
+        (kind,) = generator.choices(["room", "desk", "den", "booth"], [12, self._desks / 2, 1, 1])
         if kind != "room":
-            return Request(generator.randrange(2), is_call=is_call, delay=delay, kind=kind)
+            key = generator.randrange(self._desks if kind == "desk" else 2)
+            action = "kill" if kind == "den" and generator.random() < 0.2 else "plain"
+            return Request(key, action, 0, is_call, delay, kind)
+        if generator.random() < 0.12:
+            action = "list" if generator.random() < 0.25 else "plain"
+            return Request(0, action, delay=delay, via="group")
         if generator.random() < 0.01:
             return Request(-1, is_call=True, delay=delay)
         key = generator.choice(self._busy if generator.random() < 0.7 else range(_ROOMS))
         (action,) = generator.choices([*_ACTIONS], [*_ACTIONS.values()])
-        longest = 300 if action in ("alarm", "guard") else generator.choice([0, 10, 60])
-        return Request(key, action, generator.randint(0, longest), is_call, delay)
+        is_timed = action in ("alarm", "guard", "work", "later", "park")
+        ms = generator.randint(0, 300 if is_timed else generator.choice([0, 10, 60]))
+        if action in ("later", "park"):
+            return Request(key, action, ms, True, delay)
+        via = "pid" if not is_call and generator.random() < 0.3 else "key"
+        return Request(key, action, ms, is_call, delay, via=via)
 
     def _burst(self, count: int = 14, pace: int = 12, names: list[str] | None = None) -> None:
         name = self.random.choice(names or self.script.nodes)
@@ -132,9 +148,8 @@ class _Story:
         keys = [key for key in range(_ROOMS) if self.random.random() < 0.85]
         requests = [Request(key) for key in keys]
         requests += [Request(key, "watch") for key in self.random.sample(keys, 1)]
-        self.script.send(
-            self.random.choice(self.script.nodes), [*requests, Request(0, kind="desk")]
-        )
+        requests += [Request(key, kind="desk") for key in range(self._desks - 1)]
+        self.script.send(self.random.choice(self.script.nodes), [*requests, Request(0, kind="den")])
         self.script.census()
 
     def finish(self) -> None:
@@ -143,6 +158,42 @@ class _Story:
         self.script.await_members()
         self._burst(3, pace=3)
         self.script.census()
+
+    def other_builds(self) -> None:
+        """Add a host with another type for desks, and then roll back, or force and repair it."""
+        script, generator = self.script, self.random
+        self._desks = 5
+        self.populate()
+        old = [*script.hosts]
+        self._builds = [generator.choice([3, 3, 4])]
+        self._burst(10)
+        new = self._join()
+        self._burst(5)
+        self._disturb([*old[1:], *script.callers])
+        self.finish()
+        self._burst(10)
+        if generator.random() < 0.5:
+            for name in old:
+                script.remove("stop", name)
+                self._wait()
+            self._burst(5)
+            self.finish()
+        self._builds = [generator.choice([1, 4])]
+        self._join()
+        self._burst(5)
+        self._wait(600)
+        script.remove("stop", new)
+        self._stall()
+        self.finish()
+
+    def _disturb(self, victims: list[str]) -> None:
+        """Stall a link or a node, or restart one of `victims`, or do nothing."""
+        match self.random.choice(["none", "stall", "restart"]):
+            case "stall":
+                self._stall()
+            case "restart":
+                self._wait(100)
+                self.script.do("restart", self.random.choice(victims))
 
     def restarts(self) -> None:
         """Restart all hosts but one, or fewer, so that their stops and their joins overlap."""

@@ -5,6 +5,7 @@ pub struct Request do
   kind :: String
   key :: Int
   is_call :: Bool
+  via :: String
   action :: String
   argument :: Int
   delay :: Int
@@ -18,18 +19,23 @@ struct State do
 end
 
 type Signal do
+  Perform(Request, Pid)
   Ring(Int)
+  Done(Int)
+  Answer(Pid<String>, String)
+  Joined(Pid<Signal>)
+  Left(Pid<Signal>)
   Report
 end
 
-fn rooms() -> Group<Room> = Group.of("rooms")
+fn rooms() -> Group<Signal> = Group.of("rooms")
 
 fn new_state(kind :: String, key :: Int) do
   if key < 0 do
     panic("planned panic in init")
   end
   let life = "L${Random.int(0..1000000000)}"
-  Sim.note("init", "${life} ${kind}${key}")
+  Sim.note("init", "${life} ${kind}${key} ${Process.self()}")
   State {
     life: life,
     version: 0
@@ -57,6 +63,7 @@ fn onward(state :: State, key :: Int, is_call :: Bool) = Request {
   kind: "room",
   key: key,
   is_call: is_call,
+  via: "key",
   action: "plain",
   argument: 0,
   delay: 0
@@ -66,8 +73,13 @@ actor sleeper(ms :: Int) do
   Timer.sleep(ms)
 end
 
+actor worker(room :: Pid<Signal>, ms :: Int, version :: Int) do
+  Timer.sleep(ms)
+  send(room, Ring(version))
+end
+
 # A room calls only rooms with higher keys, so these calls cannot deadlock.
-fn act(me :: Pid<Room>, state :: State, request :: Request, sink :: Pid) -> State do
+fn act(me :: Pid<Signal>, state :: State, request :: Request, sink :: Pid) -> State do
   let next = run(state, request)
   case request.action do
     "slow" -> Timer.sleep(request.argument)
@@ -84,6 +96,9 @@ fn act(me :: Pid<Room>, state :: State, request :: Request, sink :: Pid) -> Stat
     "guard" ->
       Process.monitor(spawn(sleeper, request.argument), Ring(state.version))
       ()
+    "work" ->
+      Process.monitor(spawn(worker, me, request.argument, state.version), Done(state.version))
+      ()
     "stop" ->
       Timer.sleep(request.argument)
       Service.stop(me)
@@ -97,8 +112,11 @@ end
 
 @sharded(role: "host") service Room do
   fn init(key :: Int) do
-    Group.join(rooms(), self())
     let state = new_state("room", key)
+    Group.join(rooms(), self())
+    if key % 4 == 1 do
+      Group.subscribe(rooms(), Joined, Left)
+    end
     # Some moves and conflicts must find a key in `init`.
     if key % 4 == 3 do
       Timer.sleep(15)
@@ -110,12 +128,33 @@ end
     (act(self(), state, request, sink), "${state.life} ${state.version}")
   end
 
+  call Await(request :: Request) :: String do |state, reply|
+    let text = "${state.life} ${state.version}"
+    if request.action == "park" do
+      Timer.send_after(self(), request.argument, Answer(reply, text))
+    else
+      Timer.send_after(reply, request.argument, text)
+    end
+    run(state, request)
+  end
+
   cast Tell(request :: Request, sink :: Pid) do |state|
     act(self(), state, request, sink)
   end
 
   receive do |state|
     Ring(version) -> advance(state, "ring", "${version}")
+    Done(version) -> advance(state, "done", "${version}")
+    Perform(request, sink) -> act(self(), state, request, sink)
+    Answer(reply, text) ->
+      send(reply, text)
+      state
+    Joined(room) ->
+      Sim.note("joined", "${room} ${state.life}")
+      state
+    Left(room) ->
+      Sim.note("left", "${room} ${state.life}")
+      state
     Report -> advance(state, "member", "")
   end
 
@@ -124,9 +163,11 @@ end
   end
 end
 
-# The second build cannot read the state of a desk.
+# The third and the fourth build have another type for the mark.
 @sharded(role: "host") service Desk do
   fn init(key :: Int) = (new_state("desk", key), 0)
+
+  # The fourth build adds `upgrade` here.
 
   call Ask(request :: Request) :: String do |(state, mark)|
     let (next, reply) = answer(state, request)
@@ -135,6 +176,73 @@ end
 
   cast Tell(request :: Request) do |(state, mark)|
     (run(state, request), mark)
+  end
+end
+
+service Child do
+  fn init() = ()
+
+  cast Crash() do |_|
+    panic("planned panic in a child")
+  end
+
+  # A move that did not wait for this would start the next child too early.
+  terminate do |_|
+    Timer.sleep(40)
+    Sim.note("child_exit", "${Process.self()}")
+  end
+end
+
+fn linked_child(state :: State) do
+  let child = Child.start()
+  Process.link(child)
+  Sim.note("child", "${state.life} ${child}")
+  (state, child)
+end
+
+fn visit(state :: State, child, request :: Request) do
+  if request.action == "kill" do
+    Child.crash(child)
+  end
+  (run(state, request), child)
+end
+
+@sharded(role: "host") service Den do
+  fn init(key :: Int) = linked_child(new_state("den", key))
+
+  fn resume(den) do
+    let (state, _) = den
+    linked_child(state)
+  end
+
+  call Ask(request :: Request) :: String do |(state, child)|
+    (visit(state, child, request), "${state.life} ${state.version}")
+  end
+
+  cast Tell(request :: Request) do |(state, child)|
+    visit(state, child, request)
+  end
+end
+
+# Subscribes to the rooms on each node, and keeps the latest pid of each, even after its exit.
+service Observer do
+  fn init() -> List<Pid<Signal>> do
+    Group.subscribe(rooms(), Joined, Left)
+    []
+  end
+
+  call Find(key :: Int) :: Option<Pid<Signal>> do |seen|
+    (seen, seen.reverse().find(fn room -> "${room}".contains("(${key})") end))
+  end
+
+  receive do |seen|
+    Joined(room) ->
+      Sim.note("joined", "${room}")
+      seen.append(room)
+    Left(room) ->
+      Sim.note("left", "${room}")
+      seen
+    _ -> seen
   end
 end
 
@@ -156,6 +264,9 @@ end
 
 # Some builds add services here.
 fn ask(request :: Request) -> String = case request.kind do
+  "room" when ["park", "later"].contains(request.action) ->
+    Room.await(request.key, request, timeout: 20000)
+  "den" -> Den.ask(request.key, request, timeout: 20000)
   "room" -> Room.ask(request.key, request, Process.whereis("sink"), timeout: 20000)
   "desk" -> Desk.ask(request.key, request, timeout: 20000)
   # The large build adds cases here.
@@ -164,14 +275,19 @@ end
 
 fn tell(request :: Request) -> () = case request.kind do
   "room" -> Room.tell(request.key, request, Process.whereis("sink"))
+  "den" -> Den.tell(request.key, request)
   "desk" -> Desk.tell(request.key, request)
   _ -> Booth.tell(request.key, request)
 end
 
+fn note_issue(request :: Request, target :: String) do
+  let details = "${request.is_call} ${request.action} ${request.argument}"
+  Sim.note("issue", "${request.sender} ${request.number} ${target} ${details}")
+end
+
 fn issue(request :: Request) -> () do
   let id = "${request.sender} ${request.number}"
-  let target = "${request.kind}${request.key}"
-  Sim.note("issue", "${id} ${target} ${request.is_call} ${request.action} ${request.argument}")
+  note_issue(request, "${request.kind}${request.key}")
   if request.is_call do
     case Service.attempt(fn -> ask(request) end) do
       Ok(reply) -> Sim.note("reply", "${id} ${reply}")
@@ -194,16 +310,52 @@ actor watcher(request :: Request) do
   end
 end
 
+actor pid_watcher(request :: Request, room :: Pid<Signal>) do
+  let name = "${request.sender}.${request.number}"
+  Sim.note("watch", "${name} ${room}")
+  Process.monitor(room, :down)
+  receive do
+    :down -> Sim.note("down", name)
+  end
+end
+
+fn use_pid(request :: Request, room :: Pid<Signal>) -> () do
+  if request.action == "watch" do
+    spawn(pid_watcher, request, room)
+    ()
+  else
+    note_issue(request, "${room}")
+    send(room, Perform(request, Process.whereis("sink")))
+  end
+end
+
+actor lister() do
+  case Service.attempt(fn -> Group.members(rooms()) end) do
+    Ok(members) -> Sim.note("members", members.map(fn room -> "${room}" end).join(" "))
+    Err(_) -> ()
+  end
+end
+
 pub fn send_all(requests :: List<Request>) do
   for request in requests do
     if request.delay > 0 do
       Timer.sleep(request.delay)
     end
-    if request.action == "watch" do
-      spawn(watcher, request)
-      ()
-    else
-      issue(request)
+    case (request.via, request.action) do
+      ("pid", _) -> case Observer.find(Process.whereis("observer"), request.key) do
+        Some(room) -> use_pid(request, room)
+        None -> ()
+      end
+      ("group", "list") ->
+        spawn(lister)
+        ()
+      ("group", _) ->
+        note_issue(request, "rooms")
+        Group.publish(rooms(), Perform(request, Process.whereis("sink")))
+      (_, "watch") ->
+        spawn(watcher, request)
+        ()
+      _ -> issue(request)
     end
   end
   ()
@@ -216,7 +368,10 @@ actor sink() do
   sink()
 end
 
+@python("knobs.is_ready") fn is_ready() -> Bool
+
 pub fn report() do
+  Sim.note("health", "${is_ready()}")
   for room in Group.local(rooms()) do
     send(room, Report)
   end
@@ -226,6 +381,7 @@ pub fn note_keys() = Sim.note("keys", Room.keys().map(fn key -> "room${key}" end
 
 pub fn boot() do
   Process.register("sink", spawn(sink))
+  Process.register("observer", Observer.start())
   Node.start_from_env().unwrap()
   Sim.note("up", Env.get("MESH_NODE_ROLES", ""))
   Timer.sleep(Env.get_int("WARM_UP_MS", 0))

@@ -19,3 +19,10 @@ def trim_trace() -> None:
     """Remove the events that the model does not read, because saving them takes long."""
     trace = sys.modules["meshrt.sim.kernel"].sim.trace
     trace[:] = [each for each in trace if each.kind in ("note", "fault", "peer", "start", "exit")]
+
+
+def is_ready() -> bool:
+    """Return whether the running machine has taken its share of the keys, as `/readyz` does."""
+    from meshrt.process.observe.health import join_status
+
+    return join_status() is None

@@ -20,10 +20,11 @@ end deriving(Json)
 
 @python("knobs.trim_trace") fn trim_trace() -> ()
 
-fn build(number :: Int) = if number == 2 do
-  Sim.build(".second")
-else
-  Keys.boot
+fn build(number :: Int) = case number do
+  2 -> Sim.build(".second")
+  3 -> Sim.build(".third")
+  4 -> Sim.build(".fourth")
+  _ -> Keys.boot
 end
 
 fn live() = Sim.notes("up").keys()
