@@ -182,8 +182,8 @@ class _Story:
         self._join()
         self._burst(5)
         self._wait(600)
-        script.remove("stop", new)
         self._stall()
+        script.remove("stop", new)
         self.finish()
 
     def _disturb(self, victims: list[str]) -> None:
