@@ -24,9 +24,23 @@ def _each(action: str = "plain", ms: int = 0, *, after: int = 0) -> list[Request
     return [replace(first, delay=after), *others]
 
 
-def _cluster(hosts: str, callers: str = "", action: str = "plain") -> Script:
+def _to_pids(action: str = "plain", ms: int = 0, *, after: int = 0) -> list[Request]:
+    """Return one message for the pid of each room, as `_each` does."""
+    return [replace(request, via="pid") for request in _each(action, ms, after=after)]
+
+
+def _casts(kind: str, count: int, action: str = "plain", *, after: int = 0) -> list[Request]:
+    """Return one cast for each of the first keys of a service, as `_each` does."""
+    return [replace(request, kind=kind) for request in _each(action, after=after)[:count]]
+
+
+def _publications(count: int, pace: int) -> list[Request]:
+    return [Request(0, delay=pace, via="group")] * count
+
+
+def _cluster(hosts: str, callers: str = "", action: str = "plain", step: int = 1000) -> Script:
     """Return a script that has started all rooms."""
-    script = Script(hosts, callers)
+    script = Script(hosts, callers, step)
     script.send(script.nodes[-1], _each(action))
     script.census()
     return script
@@ -300,7 +314,144 @@ def brief_host_in_view_of_caller() -> Script:
     return script
 
 
+def publications_in_a_move() -> Script:
+    """A sender alternates between publications, casts and messages while a host stops in steps."""
+    script = _cluster("ab", "x", step=2)
+    mixed = []
+    for key in _ROOMS:
+        listing = Request(0, "list", via="group")
+        mixed += [*_publications(2, 6), Request(key), *_publications(1, 0), listing]
+        mixed += [Request(9 - key, via="pid"), Request(key * 3 % 10)]
+    script.send("x", mixed)
+    script.send("b", _publications(12, 9))
+    script.remove("stop", "a")
+    script.census()
+    return script
+
+
+def publications_behind_slow_handlers() -> Script:
+    """Busy keys collect entries on both hosts. A subscriber then hears late from the new one."""
+    script = _cluster("a", "xy")
+    script.send("x", _each("slow", 600))
+    script.start("b")
+    script.send("x", (_each(after=200) + _publications(1, 0) + _to_pids()) * 2)
+    script.sleep(590)
+    script.send("y", [Request(0, "list", delay=10, via="group")] * 8)
+    script.send("x", _publications(15, 4))
+    script.census()
+    return script
+
+
+def publisher_outside_the_view() -> Script:
+    """A new node that cannot reach one member publishes while the keys of a host move."""
+    script = _cluster("ab", "x", step=2)
+    script.start("y", is_host=False)
+    script.do("cut", "y", "x")
+    script.do("cut", "x", "y")
+    script.sleep(200)
+    script.send("y", _publications(25, 5), is_early=True)
+    script.send("x", _each(after=50))
+    script.remove("stop", "a")
+    script.sleep(1500)
+    script.do("heal")
+    script.census()
+    return script
+
+
+def open_calls_and_monitors_in_a_move() -> Script:
+    """Keys panic, and move with open calls and monitors. Some then stop, and some start again."""
+    script = _cluster("ab", "x")
+    panics = [*_each("panic", after=50), Request(0, "panic", is_call=True)]
+    script.send("x", _to_pids("watch") + panics)
+    for key in _ROOMS:
+        script.send("x", [Request(key, "later" if key % 2 else "park", 900, is_call=True)])
+    script.sleep(100)
+    script.remove("stop", "a")
+    script.send("x", _each("stop", after=300)[:6])
+    script.census()
+    script.send("x", _to_pids() + _to_pids("watch"))
+    script.census()
+    # The sender's node still has the pids of the stopped keys.
+    script.do("cut", "b", "x")
+    script.send("x", _each() + _to_pids(after=100))
+    script.sleep(200)
+    script.do("heal")
+    script.census()
+    return script
+
+
+def work_in_a_move() -> Script:
+    """Workers finish before their keys move, during the move, and long after it."""
+    script = _cluster("ab")
+    for ms in (15, 30, 45, 60, 400, 900):
+        script.send("b", _each("work", ms))
+    script.send("b", _each("slow", 500, after=5)[:5])
+    script.sleep(15)
+    script.remove("stop", "a")
+    script.census()
+    return script
+
+
+def children_in_a_move() -> Script:
+    """Linked children crash, and then their keys move."""
+    script = Script("ab")
+    script.send("b", _casts("den", 6) + _casts("den", 6, "kill"))
+    script.census()
+    script.remove("stop", "a")
+    script.send("b", _casts("den", 6, after=30))
+    script.census()
+    return script
+
+
+def stop_with_hung_handlers() -> Script:
+    """Handlers outlast the shutdown timeout of their host."""
+    script = _cluster("ab")
+    script.send("b", _each("panic", 27000) + _each())
+    script.sleep(100)
+    script.remove("stop", "a")
+    script.sleep(27000)
+    script.census()
+    return script
+
+
+def unreadable_states() -> Script:
+    """A host returns its keys. It gets them back as the last host, and another build saves them."""
+    script = Script("a", "x")
+    script.send("x", _casts("desk", 10) + _each()[:4])
+    script.census()
+    script.start("b", build=3)
+    script.send("x", _casts("desk", 10, after=40) * 3)
+    script.census()
+    script.remove("stop", "a")
+    script.census()
+    script.start("c")
+    script.census()
+    script.remove("stop", "b")
+    script.start("d", build=4)
+    script.census()
+    # The host has been ready, so it blocks the upgraded keys instead of returning them.
+    script.remove("stop", "d")
+    script.census()
+    script.start("e")
+    script.census()
+    script.start("f", build=4)
+    script.await_members()
+    for name in "ce":
+        script.remove("stop", name)
+    script.census()
+    return script
+
+
+# A build is compiled at its first use, which repeats the earlier scripts.
 SCRIPTS: list[Callable[[], Script]] = [
+    unreadable_states,
+    publications_in_a_move,
+    publications_behind_slow_handlers,
+    publisher_outside_the_view,
+    open_calls_and_monitors_in_a_move,
+    work_in_a_move,
+    children_in_a_move,
+    stop_with_hung_handlers,
     join_with_slow_sender,
     join_with_slow_receiver,
     stop_with_busy_keys,

@@ -402,9 +402,22 @@ class _PhaseRules(Facts):
             for node in self.nodes
         )
         limit = PROMPT + (2 if has_cut_join else 0)
-        for request in () if self.phase.stalls or self.phase.resets else self.requests:
+        # A node that cannot reach a member from its start on delays only its own requests.
+        outsiders = [
+            node
+            for node in self.nodes
+            if self.is_calm
+            and all(
+                node.name in stall.names and 0 <= stall.start - node.started < PRECISION
+                for stall in self.phase.stalls
+            )
+        ]
+        if self.phase.resets or (self.phase.stalls and not outsiders):
+            return
+        for request in self.requests:
             is_late = request.runs and request.runs[0].time > request.time + limit
-            if is_late and not self._is_behind_slow_handler(request):
+            is_excused = self.phase.stalls and request.node in outsiders
+            if is_late and not (is_excused or self._is_behind_slow_handler(request)):
                 yield f"delay: {request} ran only at {request.runs[0].time}"
 
     def _check_hang(self) -> Iterator[str]:

@@ -149,7 +149,8 @@ class _Story:
         requests = [Request(key) for key in keys]
         requests += [Request(key, "watch") for key in self.random.sample(keys, 1)]
         requests += [Request(key, kind="desk") for key in range(self._desks - 1)]
-        self.script.send(self.random.choice(self.script.nodes), [*requests, Request(0, kind="den")])
+        requests += [Request(0, kind="den"), Request(self._busy[0], "watch", delay=60, via="pid")]
+        self.script.send(self.random.choice(self.script.nodes), requests)
         self.script.census()
 
     def finish(self) -> None:
