@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from math import inf
 
-from tests.sharding_model.history import History, Life, Node, Phase, Request, Stall, Turn
+from tests.sharding_model.history import History, Life, Phase, Request, Stall, Turn
 
 TICK_TIME = 4.0
 """The tick time of all nodes, in seconds."""

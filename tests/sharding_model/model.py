@@ -129,8 +129,7 @@ def _check_life(life: Life) -> Iterator[str]:
         if cause.action not in _RINGING:
             yield f"timer: {life} got the timer of another life at {ring.time}"
         elif (
-            cause.action == "alarm"
-            and ring.time < cause.time + cause.request.ms / 1000 - PRECISION
+            cause.action == "alarm" and ring.time < cause.time + cause.request.ms / 1000 - PRECISION
         ):
             yield f"timer: one of {life} fired early, at {ring.time}"
 

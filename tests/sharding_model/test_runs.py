@@ -24,5 +24,7 @@ def test_random_faults_violate_no_guarantee() -> None:
     reached = sum((each.coverage for each in outcomes.values()), Counter[str]())
     assert {*reached} == {
         *("requests", "failed calls", "fired monitors", "conflicts"),
-        *("moves", "moves between builds", "timers that moved"),
+        *("moves", "moves between builds", "timers that moved", "moves after a panic"),
+        *("messages after a move", "publications after a move", "open calls that moved"),
+        *("moves with a child", "unready nodes", "blocked keys"),
     }
