@@ -3,12 +3,16 @@
 No round can finish while two nodes have different views. A new node that reaches only some members
 would therefore stall all moves, including those of a member that is stopping. So it withholds its
 first marker until it is connected to every node in the views of its peers.
+
+A peer without a marker has no sharded service, or is new as well and is about to send one. If no
+peer has a marker, the node therefore sends its own, and waits a moment before it starts any key.
 """
 
 from __future__ import annotations
 
+from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from meshrt.cluster.state.joins import abbreviate_nodes
 
@@ -16,6 +20,9 @@ if TYPE_CHECKING:
     from meshrt.cluster.node.driver import Node
     from meshrt.cluster.state.session import Session
     from meshrt.cluster.wire.connection import Connection
+
+# The seconds in which the marker of a peer that is new as well must arrive.
+_MARKER_TIMEOUT: Final = 1.0
 
 
 class Admission:
@@ -26,22 +33,27 @@ class Admission:
         self._held: dict[Connection, Session] = {}
         # The members that have disconnected from this node, with the time until which they count.
         self._lost: dict[str, float] = {}
+        self._marker_due = -inf
 
     def __contains__(self, connection: Connection) -> bool:
         return connection in self._held
 
     @property
     def is_waiting(self) -> bool:
-        """Whether the node knows of a cluster in whose rounds it takes no part yet."""
+        """Whether the node may be in a cluster in whose rounds it takes no part yet."""
+        now = monotonic()
         if self._lost:
-            now = monotonic()
             self._lost = {name: until for name, until in self._lost.items() if until > now}
-        return bool(self._held or self._lost)
+        return bool(self._held or self._lost) or now < self._marker_due
 
     def hold(self, session: Session) -> None:
         """Withhold the marker on a new session."""
         self._held[session.connection] = session
         self._lost.pop(session.name, None)
+
+    def on_marker(self) -> None:
+        """Note that a peer that has got this node's marker has sent one too."""
+        self._marker_due = -inf
 
     def on_closed(self, connection: Connection) -> None:
         """Remove a session. Unless its node has stopped, the cluster may still be there."""
@@ -75,4 +87,6 @@ class Admission:
         if not self._held or self.obstacle():
             return []
         sessions, self._held, self._lost = [*self._held.values()], {}, {}
+        if all(session.shard_view is None for session in sessions):
+            self._marker_due = monotonic() + _MARKER_TIMEOUT
         return sessions

@@ -263,6 +263,7 @@ class Driver:
                 session.shard_view = message
             else:
                 agreement.on_view(name, message)
+                self._admission.on_marker()
         elif name not in agreement.peers:
             raise ProtocolError(f"{message.__class__.__name__} before the first ShardView")
         elif isinstance(message, wire.ShardDone):
