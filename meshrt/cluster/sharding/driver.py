@@ -10,7 +10,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.cluster.remote.rpc_server import Caller
 from meshrt.cluster.sharding.admission import Admission
@@ -88,6 +88,13 @@ class _Peer:
     serial: int = 0
 
 
+class _LostFloor(NamedTuple):
+    """The last publication of a lost node outside the view. Others may get it until `expiry`."""
+
+    serial: int
+    expiry: float
+
+
 class Driver:
     """The sharded services of the running program.
 
@@ -108,6 +115,7 @@ class Driver:
         self._trial = Trial(node, agreement, self._schedule)
         self._departure = Departure(node, agreement, self.hosts, self._schedule)
         self._log = publications.PublicationLog()
+        self._lost_floors: dict[wire.Incarnation, _LostFloor] = {}
         self._timer: Timer | None = None
         self._is_posted = self._is_polling = self._is_too_slow = False
         self._warn_at = inf
@@ -188,6 +196,9 @@ class Driver:
         self.router.connections.pop(name, None)
         self._schedule()
         if name not in self.agreement.peers:
+            if peer.serial:
+                expiry = monotonic() + 2 * self._node.cluster.settings.ticktime
+                self._lost_floors[peer.incarnation] = _LostFloor(peer.serial, expiry)
             return
         lost_calls = self.router.lost_calls(name, has_stopped)
         self.agreement.on_lost(name, has_stopped, monotonic(), self.key_count)
@@ -319,6 +330,8 @@ class Driver:
         """Send `marker` on all connections."""
         SHARDED_ROUNDS.add()
         self.router.on_new_view()
+        now, lost = monotonic(), self._lost_floors
+        self._lost_floors = {node: floor for node, floor in lost.items() if floor.expiry > now}
         # A node that has stopped loses its peers one by one, and they need not follow its views.
         for connection in self.router.connections.values() if self._node.cluster.is_started else ():
             connection.send(marker)
@@ -418,10 +431,10 @@ class Driver:
         if not queues or not agreement.is_finished:
             return False
         handover = Handover.at(agreement.marker(0))
+        serials = {node: floor.serial for node, floor in self._lost_floors.items()}
+        serials |= {peer.incarnation: peer.serial for peer in self._peers.values()}
         floors: publications.Floors = {
-            peer.incarnation: peer.serial
-            for peer in self._peers.values()
-            if peer.serial and not handover.has_markers(peer.incarnation)
+            node: serial for node, serial in serials.items() if not handover.has_markers(node)
         }
         for host, owner, queue in queues:
             if self._peers[self.router.connections[owner]].sender.send(host, handover, floors):

@@ -10,7 +10,8 @@ treats a publication like any other entry. Suppose that node A sends the key's s
 
 A node that is not in the view, such as one that is still joining, sends no markers. For such a
 publisher, the key takes along a *floor*: the serial number of the last publication that A has
-received. B passes on only those above it.
+received. B passes on only those above it, and only if they have arrived in round S or later. That
+excludes all publications of a node that has left the view.
 """
 
 from __future__ import annotations
@@ -78,7 +79,8 @@ class PublicationLog:
     def __init__(self) -> None:
         # Each publication with the last round in which a slot can need it.
         self._items: deque[tuple[int, Published]] = deque()
-        self._by_group: dict[Group, deque[Published]] = {}
+        # Each publication with the round of this node in which it has arrived.
+        self._by_group: dict[Group, deque[tuple[int, Published]]] = {}
         # The last round of which a publication was dropped for lack of room.
         self._incomplete_round = 0
 
@@ -90,7 +92,7 @@ class PublicationLog:
         if len(self._items) >= MAX_LENGTH:
             self._incomplete_round = max(self._incomplete_round, self._drop_oldest())
         self._items.append((max(published.round, own_round), published))
-        self._by_group.setdefault(published.group, deque()).append(published)
+        self._by_group.setdefault(published.group, deque()).append((own_round, published))
 
     def trim(self, opened_round: int) -> None:
         """Drop what only the slots of the rounds before `opened_round` needed. All have arrived."""
@@ -115,9 +117,7 @@ class PublicationLog:
 
     def missed(self, group: Group, handover: Handover, floors: Floors) -> Iterator[Published]:
         """Yield the publications to `group` that the slot of an arriving member lacks."""
-        for published in self._by_group.get(group, ()):
-            is_late = published.round >= handover.round
-            if published.serial > floors.get(published.sender, 0) and (
-                is_late or not handover.has_markers(published.sender)
-            ):
+        for own_round, published in self._by_group.get(group, ()):
+            number = published.round if handover.has_markers(published.sender) else own_round
+            if number >= handover.round and published.serial > floors.get(published.sender, 0):
                 yield published

@@ -49,7 +49,11 @@ def test_slot_and_log_have_each_publication_of_a_member_once(
 def test_floor_divides_the_publications_of_a_node_outside_the_view() -> None:
     stream = [published(OUTSIDER, number, serial) for serial, number in enumerate([1, 9, 1, 9], 1)]
     assert not any(HANDOVER.is_left_out(item.entry(7)) for item in stream)
-    assert missed(log_of(*stream), {OUTSIDER: 2}) == [3, 4]
+    assert missed(log_of(*stream, own_round=5), {OUTSIDER: 2}) == [3, 4]
+
+
+def test_log_adds_no_publication_of_a_node_that_has_left_the_view() -> None:
+    assert missed(log_of(published(OUTSIDER, 5, 1), own_round=4)) == []
 
 
 def test_only_publications_are_left_out_of_a_slot() -> None:
