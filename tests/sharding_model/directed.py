@@ -333,7 +333,7 @@ def publications_behind_slow_handlers() -> Script:
     """Busy keys collect entries on both hosts. A subscriber then hears late from the new one."""
     script = _cluster("a", "xy")
     script.send("x", _each("slow", 600))
-    script.start("b")
+    script.start("b", subscribes=False)
     script.send("x", (_each(after=200) + _publications(1, 0) + _to_pids()) * 2)
     script.sleep(590)
     script.send("y", [Request(0, "list", delay=10, via="group")] * 8)
@@ -343,17 +343,65 @@ def publications_behind_slow_handlers() -> Script:
 
 
 def publisher_outside_the_view() -> Script:
-    """A new node that cannot reach one member publishes while the keys of a host move."""
+    """A new node that cannot reach one member publishes. The keys' new host hears of it late."""
     script = _cluster("ab", "x", step=2)
     script.start("y", is_host=False)
     script.do("cut", "y", "x")
     script.do("cut", "x", "y")
     script.sleep(200)
-    script.send("y", _publications(25, 5), is_early=True)
+    script.do("cut", "y", "b")
+    script.send("y", _publications(5, 25), is_early=True)
     script.send("x", _each(after=50))
     script.remove("stop", "a")
     script.sleep(1500)
     script.do("heal")
+    script.census()
+    return script
+
+
+def publishers_that_leave() -> Script:
+    """A member and a node outside the view publish and exit, just before the slots are sent."""
+    script = _cluster("ab", "xz")
+    script.start("y", is_host=False)
+    script.do("cut", "y", "x")
+    script.do("cut", "x", "y")
+    script.send("b", _each("slow", 500))
+    script.sleep(200)
+    script.remove("stop", "a")
+    script.sleep(250)
+    script.do("cut", "a", "x")
+    script.sleep(150)
+    for name, verb in ("z", "stop"), ("y", "crash"):
+        script.send(name, _publications(1, 0), is_early=True)
+        script.sleep(50)
+        script.remove(verb, name)
+        script.sleep(100)
+    # The slots arrive before their new host has finished the round.
+    script.do("heal")
+    script.do("cut", "x", "b")
+    script.sleep(200)
+    script.do("heal")
+    script.census()
+    return script
+
+
+def first_hosts_with_requests() -> Script:
+    """The only two hosts start together, and each has requests for all keys.
+
+    No fault can separate a marker from the handshake before it, so the script makes three attempts.
+    """
+    script = Script("")
+    for attempt in range(3):
+        for name in "ab":
+            if attempt:
+                script.do("restart", name)
+            else:
+                script.start(name)
+        script.sleep(2)
+        for name in "ab":
+            script.send(name, _each()[:3] + _each(after=200)[:3], is_early=True)
+        script.do("await_jobs")
+        script.sleep(100)
     script.census()
     return script
 
@@ -388,6 +436,12 @@ def work_in_a_move() -> Script:
     script.send("b", _each("slow", 500, after=5)[:5])
     script.sleep(15)
     script.remove("stop", "a")
+    script.census()
+    # Busy keys are about to return to their workers, whose node has the higher serial number.
+    script.send("b", _publications(1, 0) + _each("work", 900) + _each("slow", 800, after=400))
+    script.start("c", subscribes=False)
+    script.sleep(500)
+    script.remove("stop", "c")
     script.census()
     return script
 
@@ -448,6 +502,8 @@ SCRIPTS: list[Callable[[], Script]] = [
     publications_in_a_move,
     publications_behind_slow_handlers,
     publisher_outside_the_view,
+    publishers_that_leave,
+    first_hosts_with_requests,
     open_calls_and_monitors_in_a_move,
     work_in_a_move,
     children_in_a_move,

@@ -21,7 +21,7 @@ def violations(facts: Facts) -> Iterator[str]:
     for subscriber, events in facts.history.events.items():
         yield from _check_events(facts, rooms, subscriber, events)
     subscribers: list[Node | Life] = [life for life in rooms if int(life.key[4:]) % 4 == 1]
-    subscribers += [node for node in facts.nodes if node.exited > facts.phase.end]
+    subscribers += [n for n in facts.nodes if n.is_subscribed and n.exited > facts.phase.end]
     for subscriber in subscribers:
         yield from _check_knowledge(facts, rooms, subscriber)
 

@@ -20,6 +20,7 @@ each message increases by one, unless its handler panics. These are the notes:
     watch = SENDER, down = SENDER               `Room.monitor` has returned, or has fired.
     watch = SENDER PID                          `Process.monitor` is called next.
     joined = PID [LIFE], left = PID [LIFE]      The subscriber of a node, or a key, has an event.
+    unsubscribed                                A node has no subscriber.
     members = PID...                            `Group.members` has returned.
     health = IS_READY                           The readiness of a node in a census.
     up = ROLE, ready                            A node has joined, or its `main` has returned.
@@ -50,6 +51,7 @@ class Node:
     build: str
     started: float
     is_host: bool = False
+    is_subscribed: bool = True
     ready: float = inf
     passed: float = inf
     unready: float = -inf
@@ -315,6 +317,8 @@ class History:
             case "joined" | "left", [pid, *subscriber]:
                 event = GroupEvent(self._by_pid[pid], name == "joined", node, time)
                 self.events[self.lives[subscriber[0]] if subscriber else node].append(event)
+            case "unsubscribed", []:
+                node.is_subscribed = False
             case "members", pids:
                 self.listings.append(Listing([self._by_pid[pid] for pid in pids], node, time))
             case "health", ["true"]:

@@ -393,7 +393,10 @@ class _PhaseRules(Facts):
                 yield f"placement: {node.name} has no key at {self.phase.census}"
 
     def _check_delays(self) -> Iterator[str]:
-        """Check that a request waits only for its own key, if all nodes respond or are down."""
+        """Check that a request waits only for its own key, if all nodes respond or are down.
+
+        A stop then waits only for the handlers and the workers.
+        """
         # A node that loses a peer while it joins may not redial at once, and then waits for 2 s.
         has_cut_join = any(
             0 < crashed.crashed - node.started < PROMPT
@@ -418,6 +421,10 @@ class _PhaseRules(Facts):
             is_excused = self.phase.stalls and request.node in outsiders
             if is_late and not (is_excused or self._is_behind_slow_handler(request)):
                 yield f"delay: {request} ran only at {request.runs[0].time}"
+        if self.is_calm and not any(each.ms > 300 for each in self.requests):
+            for node in self.nodes:
+                if node.stopped in self.phase and node.exited > node.stopped + PROMPT:
+                    yield f"delay: {node} exited only at {node.exited}"
 
     def _check_hang(self) -> Iterator[str]:
         """Check that a paused node delays no key that neither is on it nor moves."""

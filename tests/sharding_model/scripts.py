@@ -94,12 +94,24 @@ class Script:
     def sleep(self, ms: int) -> None:
         self.do("sleep", number=ms)
 
-    def start(self, name: str, *, is_host: bool = True, build: int = 1, warm_up: int = 0) -> None:
-        """Start a new machine, which is ready `warm_up` ms after it has joined."""
+    def start(
+        self,
+        name: str,
+        *,
+        is_host: bool = True,
+        build: int = 1,
+        warm_up: int = 0,
+        subscribes: bool = True,
+    ) -> None:
+        """Start a new machine, which is ready `warm_up` ms after it has joined.
+
+        Unless it `subscribes`, it learns the members of the group only when a key needs them.
+        """
         environment = {
             "MESH_NODE_ROLES": "host" if is_host else "",
             "MESH_NET_TICKTIME_MS": str(int(self._tick_time * 1000)),
             "WARM_UP_MS": str(warm_up),
+            "SUBSCRIBES": str(int(subscribes)),
         }
         self._steps.append(Step("start", (name,), build, environment))
         (self.hosts if is_host else self.callers).append(name)

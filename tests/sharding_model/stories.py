@@ -135,7 +135,8 @@ class _Story:
     def _join(self, *, may_send_early: bool = True) -> str:
         name = next(self._new_names)
         warm_up = self.random.choice([0, 0, 50])
-        self.script.start(name, build=self.random.choice(self._builds), warm_up=warm_up)
+        build, subscribes = self.random.choice(self._builds), self.random.random() < 0.5
+        self.script.start(name, build=build, warm_up=warm_up, subscribes=subscribes)
         if may_send_early and self.random.random() < 0.3:
             self.script.sleep(2)
             self.script.send(name, [self._request(5) for _ in range(6)], is_early=True)
@@ -182,6 +183,7 @@ class _Story:
         self._builds = [generator.choice([1, 4])]
         self._join()
         self._burst(5)
+        script.await_members()
         self._wait(600)
         self._stall()
         script.remove("stop", new)

@@ -97,7 +97,7 @@ _ENTRIES = """
     2.5 b ready
     3 x watch v p1
     3 x issue s 0 room2 true panic 0; 3 a run L1 3 p1 s 0; 3 x failure s 0 Crashed planned panic
-    3 x issue t 0 room2 true park 900; 3 a run L1 3 p1 t 0
+    3 x issue t 0 room2 true park 300; 3 a run L1 3 p1 t 0
     3 x issue s 1 room2 false work 100; 3 a run L1 4 p1 s 1
     3 - fault stop a
     3.1 x issue s 2 p1 false plain 0
@@ -259,6 +259,7 @@ def test_correct_history_is_accepted(phase: str) -> None:
         ("entries", "3.9 x", "3.8 x issue s 4 rooms false plain 0; 3.9 x", "lost publication"),
         ("entries", "5 p1 s 2", "5 p1 s 3", "repeat"),
         ("entries", "s 2; 3.3 b run L1 6 p1 s 3", "s 3; 3.3 b run L1 6 p1 s 2", "order"),
+        ("entries", "3.2 a exit", "4.2 a exit", "delay"),
         ("entries", "members p1", "members", "members"),
         ("entries", "members p1", "members p1 p1", "members"),
         ("entries", "3.9 x", "3.8 x left p1; 3.8 x joined p1; 3.9 x", "event"),

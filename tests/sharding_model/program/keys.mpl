@@ -227,7 +227,11 @@ end
 # Subscribes to the rooms on each node, and keeps the latest pid of each, even after its exit.
 service Observer do
   fn init() -> List<Pid<Signal>> do
-    Group.subscribe(rooms(), Joined, Left)
+    if Env.get_int("SUBSCRIBES", 1) == 1 do
+      Group.subscribe(rooms(), Joined, Left)
+    else
+      Sim.note("unsubscribed", "")
+    end
     []
   end
 
