@@ -88,13 +88,16 @@ def _check_readiness(
     facts: Facts, node: Node, hosts: list[Node], desks: list[Life]
 ) -> Iterator[str]:
     phase = facts.phase
+    # The desks that were blocked at the last census do not count.
+    writers = [facts.inherited[life].node for life in desks if life in facts.inherited]
+    unreadable = sum(not _can_read(node, _has_new_type(writer)) for writer in writers)
+    changes = [other for other in facts.nodes if other.started in phase or other.stopped in phase]
+    is_sole_join = facts.is_calm and changes == [node]
+    can_read_all = is_sole_join and not (unreadable or any(d.started in phase for d in desks))
     if node.unready >= phase.census and node.exited > phase.end and node.ready < phase.census:
-        if not may_return_keys(facts, node):
+        if can_read_all or not may_return_keys(facts, node):
             yield f"readiness: {node.name} is not ready at {phase.census}"
         elif _anchors(facts) and any(turn.node is node for turn in facts.survivors.values()):
             yield f"readiness: {node.name} is not ready at {phase.census}, but keeps keys"
-    elif node.passed in phase and node.is_host and facts.is_calm:
-        readers = [facts.inherited[life].node for life in desks if life in facts.inherited]
-        unreadable = sum(not _can_read(node, _has_new_type(reader)) for reader in readers)
-        if unreadable >= KEYS_FOR_EACH_HOST * len(hosts):
-            yield f"readiness: {node.name} is ready, although it cannot read its share"
+    elif node.passed in phase and is_sole_join and unreadable >= KEYS_FOR_EACH_HOST * len(hosts):
+        yield f"readiness: {node.name} is ready, although it cannot read its share"

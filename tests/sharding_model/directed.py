@@ -388,10 +388,10 @@ def publishers_that_leave() -> Script:
 def first_hosts_with_requests() -> Script:
     """The only two hosts start together, and each has requests for all keys.
 
-    No fault can separate a marker from the handshake before it, so the script makes three attempts.
+    No fault can separate a marker from the handshake before it, so the script makes six attempts.
     """
     script = Script("")
-    for attempt in range(3):
+    for attempt in range(6):
         for name in "ab":
             if attempt:
                 script.do("restart", name)
@@ -399,7 +399,7 @@ def first_hosts_with_requests() -> Script:
                 script.start(name)
         script.sleep(2)
         for name in "ab":
-            script.send(name, _each()[:3] + _each(after=200)[:3], is_early=True)
+            script.send(name, _each()[:2] + _each(after=150)[:2], is_early=True)
         script.do("await_jobs")
         script.sleep(100)
     script.census()
