@@ -430,18 +430,23 @@ def open_calls_and_monitors_in_a_move() -> Script:
 
 def work_in_a_move() -> Script:
     """Workers finish before their keys move, during the move, and long after it."""
-    script = _cluster("ab")
+    script = _cluster("ab", "x")
     for ms in (15, 30, 45, 60, 400, 900):
         script.send("b", _each("work", ms))
     script.send("b", _each("slow", 500, after=5)[:5])
     script.sleep(15)
     script.remove("stop", "a")
     script.census()
-    # Busy keys are about to return to their workers, whose node has the higher serial number.
-    script.send("b", _publications(1, 0) + _each("work", 900) + _each("slow", 800, after=400))
+    # The results and the exits wait in closed shards. The workers' node has a higher serial number.
+    script.send("b", _publications(1, 0) + _each("work", 900))
     script.start("c", subscribes=False)
-    script.sleep(500)
-    script.remove("stop", "c")
+    script.sleep(400)
+    script.do("cut", "x", "c")
+    script.start("y", is_host=False)
+    script.sleep(2)
+    script.send("y", [Request(0)], is_early=True)
+    script.sleep(800)
+    script.do("heal")
     script.census()
     return script
 

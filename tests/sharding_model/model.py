@@ -405,26 +405,27 @@ class _PhaseRules(Facts):
         )
         limit = PROMPT + (2 if has_cut_join else 0)
         # A node that cannot reach a member from its start on delays only its own requests.
-        outsiders = [
-            node
-            for node in self.nodes
-            if self.is_calm
-            and all(
-                node.name in stall.names and 0 <= stall.start - node.started < PRECISION
-                for stall in self.phase.stalls
-            )
-        ]
+        outsiders = [node for node in self.nodes if self.is_calm and self._is_outsider(node)]
         if self.phase.resets or (self.phase.stalls and not outsiders):
             return
         for request in self.requests:
             is_late = request.runs and request.runs[0].time > request.time + limit
-            is_excused = self.phase.stalls and request.node in outsiders
+            is_excused = request.node in outsiders
             if is_late and not (is_excused or self._is_behind_slow_handler(request)):
                 yield f"delay: {request} ran only at {request.runs[0].time}"
         if self.is_calm and not any(each.ms > 300 for each in self.requests):
             for node in self.nodes:
                 if node.stopped in self.phase and node.exited > node.stopped + PROMPT:
                     yield f"delay: {node} exited only at {node.exited}"
+
+    def _is_outsider(self, node: Node) -> bool:
+        """Return whether all stalls concern `node`, and lie within one that began at its start."""
+        stalls = self.phase.stalls
+        return (
+            bool(stalls)
+            and 0 <= stalls[0].start - node.started < PRECISION
+            and all(node.name in each.names and each.end <= stalls[0].end for each in stalls)
+        )
 
     def _check_hang(self) -> Iterator[str]:
         """Check that a paused node delays no key that neither is on it nor moves."""
