@@ -304,12 +304,16 @@ def test_mesh_client_calls_keys_and_cannot_monitor_them(
       Room.put("mesh", 1)
       println("${Room.add("mesh", 2)} ${Room.add("mesh", 3, timeout: :infinity)}")
       println("${List.contains(Room.keys(), "mesh")}")
+      let pid = Room.address("mesh")
+      send(pid, 4)
+      println("${Process.alive(pid)} ${Room.is("mesh", pid)} ${members().contains(pid)}")
       Room.monitor("mesh", 0)
     """
     environment = {"MESH_CONNECT": nodes[0].address, "MESH_CLUSTER_COOKIE": COOKIE}
     _, lines, errors = mesh_program(tmp_path, body, **environment)
-    assert lines == ["2 3", "true"] and "a client cannot monitor a key" in errors
-    assert rooms.Room.read("mesh") == [1, 2, 3]
+    assert lines == ["2 3", "true", "true true true"]
+    assert "a client cannot monitor a key" in errors
+    assert rooms.Room.read("mesh") == [1, 2, 3, 4]
 
 
 @pytest.mark.parametrize(

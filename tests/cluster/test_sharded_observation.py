@@ -18,6 +18,7 @@ from meshc.tools.dashboard.observe_client import (
     query_processes,
     query_snapshot,
 )
+from meshrt.cluster.admin.admin_client import query_subject
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program
 from tests.cluster.observed_rooms import ROOMS, RoomNode, block_rooms, node_names, older_node
 from tests.cluster.store_cluster import wait_until
@@ -113,6 +114,8 @@ def test_observe_finds_a_key_that_has_arrived_without_a_process() -> None:
         listing = query_processes("mailbox", 200, b.name, COOKIE, TIMEOUT)
         rows = [row for row in listing["processes"] if row["definition"] == "Main.Room"]
         assert len(rows) == b.metrics()["keys Main.Room"]
+        statistics = query_subject("processes", "definitions", 1, b.name, COOKIE, TIMEOUT)
+        assert statistics["Main.Room"]["live"] == len(rows)
         assert listing["total"] == len(listing["processes"])
         assert len(query_processes("mailbox", 3, b.name, COOKIE, TIMEOUT)["processes"]) == 3
         for row, text in (rows[0], rows[0]["pid"]), (rows[1], rows[1]["names"][0]):

@@ -84,8 +84,8 @@ async def handle_query(
             if isinstance(process, str):
                 return json.dumps({"home": process})
             if isinstance(process, KeyPid):
-                blocked = {"process": dict(information(process)), "stack": [], "memory": None}
-                return json.dumps({**blocked, "shows_messages": False})
+                fields = dict(information(process))
+                return json.dumps({"process": fields, "stack": [], "shows_messages": False})
             details = {
                 "process": dict(information(process), names=", ".join(names(process))),
                 "stack": stack(process, depth),
