@@ -520,7 +520,7 @@ def test_fast_paths_agree_with_the_annotations(message: Message) -> None:
         assert outcome(message_of, case) == outcome(codec_module._validate_message, case), case
 
 
-@pytest.mark.parametrize("status", [CallStatus.TIMEOUT.value, -2, 6, True, False, 0.0, "", ()])
+@pytest.mark.parametrize("status", [CallStatus.TIMEOUT.value, -2, 7, True, False, 0.0, "", ()])
 def test_reply_with_an_invalid_or_local_status_is_rejected(status: object) -> None:
     with pytest.raises(ProtocolError, match="malformed CallReply: status expected"):
         message_of((CallReply.tag, 1, status, None, ""))
