@@ -41,7 +41,7 @@ BUILDS = {
         ("    Bonus(n) ->", "    Penalty -> score\n    Bonus(n) ->"),
         ("  call Play()", "  receive do |turns|\n    n -> turns + n\n  end\n\n  call Play()"),
     ],
-    ".reduced": [("call Wait()", "call Hold()"), ("  Stars(Int)\n", "")],
+    ".reduced": [("call Wait()", "call Hold()"), ("  Stars(Int)\n", ""), ("service Cache", "service Memo")],
     ".failing": [("    connect(turns)\n", '    connect(turns)\n    panic("no connection")\n')],
 }
 
@@ -108,6 +108,8 @@ def test_rules_hold_with_other_seeds(subject: str) -> None:
 def test_lost_state_is_logged_with_its_reason() -> None:
     (trace,) = run("keys", "--sim-seed", "0", "-k", "too large to send").values()
     assert 'Blob("large") loses its state, because it cannot be sent' in trace
+    (trace,) = run("keys", "--sim-seed", "0", "-k", "within the shutdown timeout").values()
+    assert "lose their state, because the move did not finish" in trace
 
 
 @pytest.mark.slow

@@ -1,7 +1,7 @@
 # Deployments of other builds, and the readiness of a new node. The builds are in the driver.
 
-from Machines import admin, begin, duration, host, host_settings, is_ready, metric
-from Machines import notes, observe, on_web, outcome, start
+from Machines import admin, await_notes, begin, duration, host, host_settings, is_ready, metric
+from Machines import notes, observe, observer, on_web, outcome, start
 from Rooms import Cache, Game, Room, Visit, all_rooms
 
 fn ids() = (0..12).to_list()
@@ -251,6 +251,22 @@ test("a call that the new build refuses fails at once, also if it has moved with
       Err(Crashed("refused: unknown type Rooms.Rating.Stars in an argument"))
     ]
     assert_eq((queued.map(outcome), direct.map(outcome)), (refusals.append(Ok(2)), refusals))
+  end)
+end
+
+test("in a build without its service, the pid of a key is that of a dead process") do
+  Sim.run(fn ->
+    start(["a"])
+    let pid = on_web(fn -> Cache.join(1) end)
+    Sim.start("b", Sim.build(".reduced"))
+    Timer.sleep(500)
+    let is_alive = Sim.on("b", fn ->
+      spawn(observer, pid)
+      send(pid, Bonus(1))
+      Process.alive(pid)
+    end)
+    assert_eq(is_alive, Ok(false))
+    await_notes("down", ["noproc"])
   end)
 end
 

@@ -1,5 +1,5 @@
 from Cells import Blob, Cell, Lazy, Visit, all_cells
-from Machines import host, idler, notes, on_web, replace, start
+from Machines import host, host_settings, idler, notes, on_web, replace, start
 
 fn add(key :: Int, n :: Int) = on_web(fn -> Cell.add(key, n) end)
 
@@ -80,6 +80,20 @@ test("a key whose state is too large to send starts again") do
     on_web(fn -> Blob.grow("large", 32000000) + Blob.grow("small", 5) end)
     replace("a", "b")
     assert_eq(on_web(fn -> (Blob.grow("large", 0), Blob.grow("small", 0)) end), (0, 5))
+  end)
+end
+
+test("a key that cannot move within the shutdown timeout loses its state") do
+  Sim.run(fn ->
+    Sim.start("a", host_settings().put("MESH_SHUTDOWN_TIMEOUT_MS", "1000"), Node.start_from_env)
+    start(["b"])
+    let homes = on_web(fn -> (0..12).to_list().map(Cell.home) end)
+    add_to_all(1)
+    Sim.pause("b")
+    Sim.stop("a")
+    Sim.resume("b")
+    Timer.sleep(1000)
+    assert_eq(add_to_all(0).map(fn count -> count == 1 end), homes.map(fn home -> home == "b@b:4370" end))
   end)
 end
 
