@@ -438,7 +438,7 @@ def work_in_a_move() -> Script:
     script.remove("stop", "a")
     script.census()
     # The results and the exits wait in closed shards. The workers' node has a higher serial number.
-    script.send("b", _publications(1, 0) + _each("work", 900))
+    script.send("b", _each("work", 900) + _publications(1, 300))
     script.start("c", subscribes=False)
     script.sleep(400)
     script.do("cut", "x", "c")
