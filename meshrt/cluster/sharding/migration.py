@@ -15,12 +15,16 @@ from meshrt.cluster.sharding.protocol.publications import Group
 from meshrt.cluster.sharding.router import Router
 from meshrt.cluster.terms.codec import UnknownType, Unsendable
 from meshrt.cluster.terms.primitives import ProtocolError, describe_unknown
-from meshrt.process import groups
 from meshrt.process.behaviours.bounded_mailbox import set_limit
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.delayed_messages import Delivery, cancel_delivery, schedule
 from meshrt.process.behaviours.job import detach_jobs
-from meshrt.process.behaviours.subscriptions import Resumption, Subscription, subscribe
+from meshrt.process.behaviours.subscriptions import (
+    Resumption,
+    Subscription,
+    open_group_feed,
+    subscribe,
+)
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process
 from meshrt.process.core.reason import Reason
@@ -138,7 +142,7 @@ def restore(
                 monitor = KeyMonitor(router, service, key, None) if is_known else NULL_PID
                 me.watch(monitor, replacement, ref)
             case images.Subscribed((str(), str()) as group, joined, left, known):
-                groups.open_feed(group)
+                open_group_feed(group)
                 subscribe(
                     group, joined, left, Resumption(known, partial(_await_group, node, group))
                 )

@@ -17,6 +17,8 @@ from collections.abc import Callable, Generator, Iterable, Iterator
 from itertools import repeat
 from typing import Any, Final, NamedTuple
 
+from meshrt.process import groups
+from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.key_role import key_role
 from meshrt.process.core.process import Process, current
@@ -193,6 +195,22 @@ class Subscription:
         if not feed.subscriptions:
             del FEEDS[self.topic]
             feed.on_close()
+
+
+def open_group_feed(key: tuple[str, str]) -> None:
+    """Create the feed of a group's members on all nodes, unless it exists."""
+    if key in FEEDS:
+        return
+
+    def close() -> None:
+        groups.unwatch(key, None)
+        if CURRENT_NODE.value is not None:
+            CURRENT_NODE.value.group_events.unsubscribe(key)
+
+    feed = FEEDS[key] = Feed((), close)
+    groups.watch(key, None, feed.update)
+    if CURRENT_NODE.value is not None:
+        CURRENT_NODE.value.group_events.subscribe(key)
 
 
 def check_functions(name: str, *functions: Callable[[Any], Any]) -> None:

@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING, Any, Final, Protocol
 from meshrt.process.core.run_state import per_run
 
 if TYPE_CHECKING:
-    from meshrt.process.core.key_pid import KeyPid
     from meshrt.process.core.pid import Pid
     from meshrt.process.core.reason import Reason
     from meshrt.process.core.timers import Timer
@@ -22,8 +21,8 @@ FOREIGN_LINK: Final = (
 )
 """The message of the panic for any other link."""
 
-ORIGINS: Final[dict[int, KeyPid]] = per_run({})
-"""For each process that is a key or that a key has started, directly or not, the pid of that key.
+ORIGINS: Final[dict[int, Any]] = per_run({})
+"""For each process that is a key or that a key has started, directly or not, its `KeyPid`.
 
 The processes are identified by their numbers.
 """

@@ -12,6 +12,7 @@ from meshrt.process.behaviours.definitions import key_title
 from meshrt.process.behaviours.service import Server, StopHandler
 from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.key_pid import KeyPid
+from meshrt.process.core.key_role import key_role
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NAMES, Process
 from meshrt.process.core.scheduler import scheduler
@@ -62,7 +63,8 @@ def status(process: Process) -> str:
         return "ending"
     if process.start is not None:
         # A key that has moved gets its process only on demand, which a program must not notice.
-        is_woken = process.key_pid is not None and process.role.has_state and not process.unread
+        key = key_role(process)
+        is_woken = key is not None and key.has_state and not process.unread
         return "receiving" if is_woken else "starting"
     if process.waiting:
         return "receiving"
