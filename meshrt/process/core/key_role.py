@@ -31,6 +31,9 @@ The processes are identified by their numbers.
 class KeyRole(Protocol):
     """The role of a key's process."""
 
+    has_state: bool
+    """Whether the key has a state. It has none during `init` and `upgrade`."""
+
     @property
     def can_move(self) -> bool:
         """Whether another node would take the key if this one stopped."""
