@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from meshrt.cluster.node.driver import Node
 
 PATIENCE: Final = 10.0
-"""The seconds without an arrival after which the keys that are still expected delay nothing."""
+"""The seconds for which a new node waits for keys that do not arrive, or whose `resume` panics."""
 
 # The seconds for which a reason must last before it is logged. Most pass within moments.
 _QUIET: Final = 3.0
@@ -66,6 +66,7 @@ class Trial:
         # The message of the last panic in `resume`, for each arriving key that has had one.
         self._panics: dict[Arriving, str] = {}
         self._last_arrival = -inf
+        self._panics_since = inf
         self._reason, self._reason_since = "", inf
 
     # ------------------------------------------------------------------------------------ events
@@ -89,6 +90,8 @@ class Trial:
     def on_resume_failed(self, key: Arriving, text: str) -> None:
         """Record a panic in `resume`. The node takes no further keys while such a key waits."""
         if key in self._arriving:
+            if not self._panics:
+                self._panics_since = monotonic()
             self._panics[key] = text
             self._on_change()
 
@@ -149,7 +152,8 @@ class Trial:
                 log.report("info", "mesh.node", text, prefix=PREFIX)
             else:
                 self._report(text)
-        return NotReady(reason)
+        # A deployment should not wait for a build whose `resume` keeps failing.
+        return NotReady(reason, bool(self._panics) and now >= self._panics_since + PATIENCE)
 
     def _isolation(self) -> str:
         # The nodes of one launcher find each other even if no other machine accepts them.

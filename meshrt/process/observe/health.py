@@ -42,7 +42,7 @@ class NotReady:
 
     Attributes:
         reason: A clause for operators, such as "it is not connected to b@10.0.0.2:4370".
-        is_final: Whether the node will never become ready, so that a deployment should stop.
+        is_final: Whether the node is not expected to become ready, so a deployment should stop.
     """
 
     reason: str
