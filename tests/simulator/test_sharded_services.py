@@ -92,7 +92,7 @@ def run(subject: str, *options: str) -> dict[str, str]:
 
 @pytest.mark.parametrize("subject", LOGS)
 def test_rules_hold_and_are_logged(subject: str) -> None:
-    found = run(subject, "--sim-seed", "0")
+    found = run(subject, "--sim-seed", "0", "--fail-fast")
     for part, lines in LOGS[subject].items():
         (trace,) = (trace for name, trace in found.items() if part in name)
         assert [line for line in lines if line not in trace] == [], part

@@ -50,6 +50,27 @@ def main(me):
     assert (ran.log, ran.error) == ([(2, 4, 4), ([False, False], 0, [])], "")
 
 
+def test_address_of_a_call_that_has_timed_out_in_the_mailbox_is_dead(program: Program) -> None:
+    ran = program(
+        HOLDER
+        + """
+def block(me, state):
+    while not log:
+        yield from me.sleep(1)
+
+pause = Holder.cast("pause", block)
+
+def main(me):
+    pid = Holder.start(0)
+    pause(pid)
+    yield from attempt(me, call_within, 1, hold, pid)
+    yield from await_addresses(me, 1)
+    log.append((addresses[0].alive, len(ADDRESSES)))
+"""
+    )
+    assert (ran.log[1:], ran.error) == ([(False, 0)], "")
+
+
 def test_stop_tells_a_held_call_from_a_queued_one(program: Program) -> None:
     ran = program(
         HOLDER

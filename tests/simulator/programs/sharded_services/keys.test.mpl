@@ -93,7 +93,10 @@ test("a key that cannot move within the shutdown timeout loses its state") do
     Sim.stop("a")
     Sim.resume("b")
     Timer.sleep(1000)
-    assert_eq(add_to_all(0).map(fn count -> count == 1 end), homes.map(fn home -> home == "b@b:4370" end))
+    assert_eq(
+      add_to_all(0).map(fn count -> count == 1 end),
+      homes.map(fn home -> home == "b@b:4370" end)
+    )
   end)
 end
 

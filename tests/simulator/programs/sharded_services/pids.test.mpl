@@ -402,6 +402,20 @@ test("the monitor of a reply address fires when the call times out after a move"
   end)
 end
 
+test("the reply address of a call that has timed out in the mailbox is dead") do
+  Sim.run(fn ->
+    start(["a"])
+    for (name, id) in [("web", 1), ("a", 2)] do
+      let alive = Sim.on(name, fn ->
+        Lobby.sleep(id, 200)
+        assert_eq(Service.attempt(fn -> Lobby.watched(id, timeout: 100) end), Err(Timeout))
+        (Lobby.alive(id), Lobby.read(id))
+      end)
+      assert_eq(alive, Ok(([false], ["caller gone"])))
+    end
+  end)
+end
+
 test("an open call fails when its key stops or loses its state after a move") do
   Sim.run(fn ->
     start(["a"])

@@ -82,6 +82,12 @@ test("only the key itself can pass its pid to Group.join, Group.leave and Proces
   assert_eq((Group.members(news()), Room.divide(1, 1)), ([], 11))
 end
 
+test("the list of keys includes those of the caller's node") do
+  Room.me(2)
+  Room.me(1)
+  assert_eq(Room.keys(), [1, 2])
+end
+
 test("a key leaves its groups when it stops") do
   Room.join(1, Room.me(1))
   Service.stop(Room.me(1))
