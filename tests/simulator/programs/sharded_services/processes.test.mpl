@@ -190,7 +190,7 @@ end
 
 fn gaps() -> List<Int> do
   let times = notes("resume").map(fn text -> text.to_int().unwrap() end)
-  times.zip(times.drop(1)).map(fn ((earlier, later)) -> (later - earlier + 5) / 10 * 10 end)
+  times.zip(times.drop(1)).map(fn ((earlier, later)) -> (later - earlier + 5) / 50 * 50 end)
 end
 
 fn break_resume(id :: Int) do
