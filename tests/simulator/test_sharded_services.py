@@ -41,7 +41,11 @@ BUILDS = {
         ("    Bonus(n) ->", "    Penalty -> score\n    Bonus(n) ->"),
         ("  call Play()", "  receive do |turns|\n    n -> turns + n\n  end\n\n  call Play()"),
     ],
-    ".reduced": [("call Wait()", "call Hold()"), ("  Stars(Int)\n", ""), ("service Cache", "service Memo")],
+    ".reduced": [
+        ("call Wait()", "call Hold()"),
+        ("  Stars(Int)\n", ""),
+        ("service Cache", "service Memo"),
+    ],
     ".failing": [("    connect(turns)\n", '    connect(turns)\n    panic("no connection")\n')],
 }
 

@@ -66,10 +66,11 @@ test("a key that never finishes its handler moves with its state and its mailbox
     watch(99)
     on_web(fn ->
       Cell.remind(99, 1000000)
+      Timer.sleep(100)
       Cell.push(99, 7)
     end)
     replace("a", "b")
-    assert_eq((add_to_all(0).uniq(), add(99, 0)), ([1], 67))
+    assert_eq((add_to_all(0).uniq(), add(99, 0)), ([1], 157))
     assert_eq(notes("monitor"), [])
   end)
 end
