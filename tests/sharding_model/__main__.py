@@ -16,7 +16,7 @@ from tests.sharding_model.stories import large_script, random_script
 from tests.support.command_arguments import positive
 
 # Each batch compiles the program again, and keeps its traces in memory.
-_BATCH = 250
+_BATCH = 500
 _SHOWN_PROBLEMS = 3
 
 
