@@ -183,10 +183,14 @@ def joins_with_faults() -> Script:
     script.sleep(500)
     script.do("heal")
     script.census()
-    script.do("pause", "b")
+    # The new node sends its marker only when it has met the host that hangs.
     script.start("y", is_host=False)
-    script.send("x", _each(after=200))
-    script.sleep(1500)
+    script.do("cut", "y", "x")
+    script.sleep(100)
+    script.do("pause", "b")
+    script.do("heal")
+    script.send("x", _each(after=1100))
+    script.sleep(2400)
     script.do("resume", "b")
     script.census()
     return script
@@ -474,28 +478,26 @@ def stop_with_hung_handlers() -> Script:
 
 
 def unreadable_states() -> Script:
-    """A host returns its keys. It gets them back as the last host, and another build saves them."""
-    script = Script("a", "x")
-    script.send("x", _casts("desk", 10) + _each()[:4])
-    script.census()
-    script.start("b", build=3)
-    script.send("x", _casts("desk", 10, after=40) * 3)
-    script.census()
+    """A rollback follows an upgrade. Its host returns the keys, and blocks them as the last host.
+
+    Another host takes the blocked keys, and the newer build finally recovers them.
+    """
+    script = Script("a")
+    script.send("a", _casts("desk", 10) + _each()[:2])
+    script.start("b", build=4)
+    script.await_members()
     script.remove("stop", "a")
     script.census()
     script.start("c")
+    script.send("b", _casts("desk", 10, after=40) * 2)
     script.census()
     script.remove("stop", "b")
-    script.start("d", build=4)
     script.census()
-    # The host has been ready, so it blocks the upgraded keys instead of returning them.
-    script.remove("stop", "d")
+    script.start("d")
     script.census()
-    script.start("e")
-    script.census()
-    script.start("f", build=4)
+    script.start("e", build=4)
     script.await_members()
-    for name in "ce":
+    for name in "cd":
         script.remove("stop", name)
     script.census()
     return script

@@ -429,14 +429,18 @@ class _PhaseRules(Facts):
 
     def _check_hang(self) -> Iterator[str]:
         """Check that a paused node delays no key that neither is on it nor moves."""
-        if not self.has_only_stalls or [each.kind for each in self.phase.stalls] != ["pause"]:
+        if not (self.has_only_stalls and self.phase.stalls):
+            return
+        *earlier, pause = self.phase.stalls
+        if pause.kind != "pause" or any(is_long(e) or e.end > pause.start + 0.1 for e in earlier):
             return
         if any(builds.may_return_keys(self, node) for node in self.nodes):
             return
-        (pause,) = self.phase.stalls
         requests: defaultdict[str, list[Request]] = defaultdict(list)
         for request in self.requests:
-            if request.node.name not in pause.names and request.node.exited > self.phase.end:
+            node = request.node
+            is_running = node.name not in pause.names and node.exited > self.phase.end
+            if is_running and all(each.end < request.time for each in earlier):
                 requests[request.key].append(request)
         for life, old in self.inherited.items():
             new = self.survivors.get(life)
