@@ -91,6 +91,10 @@ class Script:
     def do(self, verb: str, *names: str, number: int = 0) -> None:
         self._steps.append(Step(verb, names, number))
 
+    def load_builds(self) -> None:
+        """Compile all builds first. The first use of each would repeat the earlier seeds."""
+        self._steps[:0] = [Step("load", number=build) for build in (2, 3, 4)]
+
     def sleep(self, ms: int) -> None:
         self.do("sleep", number=ms)
 

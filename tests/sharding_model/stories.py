@@ -29,6 +29,7 @@ _ACTIONS = {
 def random_script(seed: int) -> Script:
     """Return the script of a seed."""
     story = _Story(random.Random(seed))
+    story.script.load_builds()
     if seed % 10 == 5:
         story.other_builds()
         return story.script

@@ -69,6 +69,9 @@ fn perform(step :: Step) do
   let name = step.names.join("")
   case step.verb do
     "keys_per_step" -> set_keys_per_step(step.number)
+    "load" ->
+      let _ = build(step.number)
+      ()
     "sleep" -> Timer.sleep(step.number)
     "start" -> Sim.start(name, step.environment, build(step.number))
     "crash" -> Sim.crash(name)
