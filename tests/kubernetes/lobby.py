@@ -147,7 +147,7 @@ def _wait_for_progress_deadline() -> None:
 
 def start_without_dns() -> str:
     """Start the lobby while the DNS server receives no packets, and players try to connect."""
-    rule = "INPUT", "--protocol=udp", "--dport=53", "--jump=DROP"
+    rule = "INPUT", "-p", "udp", "--dport", "53", "--jump", "DROP"
     run("iptables", "--insert", *rule)
     game = Game()
     with _deployed_lobby() as lobby, game.connecting(lambda: lobby.address):
