@@ -15,7 +15,11 @@ from typing import TYPE_CHECKING, Final
 import trio
 
 from meshrt.cluster.remote.rpc_server import DRAIN_SHARE
-from meshrt.cluster.sharding.background_work import describe_work, unfinished_work
+from meshrt.cluster.sharding.background_work import (
+    describe_work,
+    unfinished_work,
+    unlinked_processes,
+)
 from meshrt.cluster.sharding.instances import Instances
 from meshrt.cluster.sharding.protocol.agreement import Agreement
 from meshrt.cluster.wire.peer_log import Reporter
@@ -64,6 +68,8 @@ class Departure:
         """Move all keys to the other hosts, and wait for the work that they have started."""
         agreement = self._agreement
         is_first = not agreement.member.is_leaving
+        # After `Node.stop`, the keys that cannot move continue here, and so does their work.
+        earlier = unlinked_processes() if is_first and scheduler.draining else set()
         if is_first:
             agreement.update(replace(agreement.member, is_leaving=True))
             now, timeout = trio.current_time(), SHUTDOWN_TIMEOUT_MS.seconds()
@@ -75,7 +81,7 @@ class Departure:
         deadline = trio.current_time() + _LAST_MOVE if scheduler.exiting else self._leave_by
         # The shield extends the time that a shutdown allows for requests.
         with trio.move_on_at(deadline, shield=True):
-            while not self._has_left() or (is_first and any(unfinished_work())):
+            while not self._has_left() or (is_first and any(unfinished_work(earlier))):
                 if self._changed.is_set():
                     self._changed = trio.Event()
                 with trio.move_on_after(_POLL_INTERVAL):
@@ -83,7 +89,7 @@ class Departure:
                 if trio.current_time() >= self._hurry_at:
                     self._hurry()
         if is_first:
-            self._report()
+            self._report(earlier)
 
     def _hurry(self) -> None:
         agreement = self._agreement
@@ -112,13 +118,13 @@ class Departure:
                 is_shared |= len(host.region.table.owners.hosts) > 1
         return not is_shared or (agreement.is_settled and self.sent_round < agreement.round)
 
-    def _report(self) -> None:
+    def _report(self, earlier: set[int]) -> None:
         for host in self._hosts.values():
             if self._agreement.has_successor(host.sharded.identity):
                 host.report_remaining("timeout")
             elif scheduler.draining:
                 host.report_remaining("no_host")
-        if work := describe_work():
+        if work := describe_work(earlier):
             Reporter()(
                 f"processes that keys have started did not finish within the shutdown timeout: "
                 f"{work}. Link a process that runs for as long as its key"

@@ -70,6 +70,16 @@ end
     log
   end
 
+  # The key always has an unfinished process from now on.
+  cast Repeat(id :: Int) do |log|
+    spawn(fn ->
+      Timer.sleep(100)
+      Talk.repeat(id, id)
+      Timer.sleep(100)
+    end)
+    log
+  end
+
   cast StartIdle() do |log|
     spawn(idler)
     Dice.start()
@@ -102,6 +112,14 @@ end
   call Link(traps :: Bool) :: Pid do |log|
     Process.trap_exit(traps)
     (log, spawn_link(idler))
+  end
+
+  cast StartLinked(ms :: Int) do |log|
+    spawn_link(fn ->
+      spawn_link(fn -> think(ms) end)
+      think(ms)
+    end)
+    log
   end
 
   call LinkStubborn() :: Pid do |log|
@@ -211,6 +229,19 @@ test("a stopping node waits for the processes and jobs of its keys, and their re
     end)
     assert_eq(duration(fn -> replace("a", "b") end) / 500, 5)
     assert_eq(on_web(fn -> Talk.read(1) end), ["answer", "job answer", "waited"])
+  end)
+end
+
+test("the last host waits for earlier work, but not for linked processes or for new work") do
+  Sim.run(fn ->
+    start(["a"])
+    on_web(fn ->
+      Talk.ask(1, 1500)
+      Boss.start_linked(1, 3000)
+      Talk.repeat(1, 1)
+      (Talk.read(1), Boss.read(1))
+    end)
+    assert_eq(duration(fn -> Sim.stop("a") end) / 1000, 1)
   end)
 end
 
