@@ -185,7 +185,16 @@ class Driver:
         session.connection.send(self.agreement.marker(keys))
         if session.shard_view is not None:
             with suppress(ProtocolError):
-                self.agreement.on_view(session.name, session.shard_view)
+                self._on_view(session, session.shard_view)
+
+    def _on_view(self, session: Session, marker: wire.ShardView) -> None:
+        """Handle a peer's marker, and let a new host test its build. Raises `ProtocolError`."""
+        is_first = session.name not in self.agreement.peers
+        self.agreement.on_view(session.name, marker)
+        member = self.agreement.peers[session.name].member
+        for service, host in self.hosts.items() if is_first and not member.level else ():
+            if host.sharded.identity in member.services and (sample := host.sample()):
+                session.connection.send(wire.ShardSample(service, *sample))
 
     def connection_closed(self, connection: Connection) -> None:
         """Remove a node from the view, and fail the calls that it may have held."""
@@ -273,7 +282,7 @@ class Driver:
             if connection in self._admission:
                 session.shard_view = message
             else:
-                agreement.on_view(name, message)
+                self._on_view(session, message)
                 self._admission.on_marker()
         elif name not in agreement.peers:
             raise ProtocolError(f"{message.__class__.__name__} before the first ShardView")
@@ -286,6 +295,10 @@ class Driver:
         elif isinstance(message, wire.ShardQuery):
             keys = List.adopt([*self.hosts[message.service].region.keys()])
             Caller(self._node, connection, message.request, 0).reply(keys)
+        elif isinstance(message, wire.ShardSample):
+            host = self.hosts[message.service]
+            _shard_of(host, message.key)
+            host.check_sample(message.key, message.data)
         elif isinstance(message, wire.ShardKeys):
             host = self.hosts[message.service]
             if not all(host.region.expects(name, key) for key in _checked(host, message.keys)):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable
+from contextlib import suppress
 from functools import partial
 from time import monotonic, time_ns
 from typing import TYPE_CHECKING, Final
@@ -122,6 +123,30 @@ class Instances:
             self.trial.await_key(server)
         return server
 
+    def sample(self) -> tuple[Key, bytes] | None:
+        """Return a key with a copy of its serialized state, or None if no key has a usable one."""
+        for instance in () if self.trial.has_failed else self.region.running.values():
+            if isinstance(instance, Dormant):
+                state = instance.image.state
+            elif isinstance(instance, KeyServer) and instance.has_state:
+                state = instance.state
+            else:
+                continue
+            with suppress(Unsendable):
+                return instance.key, encode_image(
+                    self.node.terms, self.sharded, Image(state, [], 0)
+                )
+            break
+        return None
+
+    def check_sample(self, key: Key, data: bytes) -> None:
+        """Tell the trial if this build cannot read a peer's `sample`."""
+        if not (self.trial.has_passed or self.sharded.discards):
+            try:
+                decode_image(self.node.terms, self.sharded, data)
+            except UnreadableState as error:
+                self.trial.on_unreadable_sample(self.sharded.title(key), str(error))
+
     def _restore_unreadable(
         self, key: Key, shard: int, saved: Saved, problem: str
     ) -> KeyInstance | None:
@@ -169,7 +194,8 @@ class Instances:
         except Unsendable as error:
             self.state_lost(instance.key, "unsendable", f"it has {error.kind}")
             return Lost(instance.id, instance.born, 0, [])
-        return Saved(instance.id, instance.born, 0, [], data)
+        # A state that a failed build has written must not fail the trial of the next one.
+        return Saved(instance.id, instance.born, 0, [], data, self.trial.has_failed)
 
     def on_exit(self, instance: KeyInstance, snapshot: Snapshot, reason: Reason) -> None:
         """Remove an instance. `reason` is for its monitors, unless the snapshot is `Saved`."""

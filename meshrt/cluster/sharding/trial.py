@@ -5,6 +5,9 @@ that cannot read one *returns* its keys by setting its level to 0, and never bec
 not exit, because it may have the only copy of a state. A node that has been ready never returns
 keys, or two builds would pass them back and forth. Neither does one that has upgraded a state,
 because the other nodes could not read the result.
+
+If a service has few keys, a node's share may be empty. Each peer therefore also sends it a copy of
+one state, which it must be able to read too.
 """
 
 from __future__ import annotations
@@ -35,8 +38,12 @@ _QUIET: Final = 3.0
 
 _TAKING_KEYS: Final = "it is taking its share of the keys"
 _REMEDY: Final = (
-    "Roll back, or add `fn upgrade(old :: OldState)` to the service and deploy again. "
-    "`meshc compat OLD NEW` lists the changes"
+    "Roll back, or add `fn upgrade(old :: OldState)` to the service or correct it, and deploy "
+    "again. `meshc compat OLD NEW` lists the changes"
+)
+_REMEDY_AFTER_UPGRADE: Final = (
+    "Deploy a build that reads both the old and the upgraded states. A rollback would block the "
+    "keys that this node has upgraded"
 )
 
 
@@ -66,8 +73,15 @@ class Trial:
         # The message of the last panic in `resume`, for each arriving key that has had one.
         self._panics: dict[Arriving, str] = {}
         self._last_arrival = -inf
+        # The title of a key whose sample is unreadable, and the problem.
+        self._bad_sample: tuple[str, str] | None = None
         self._panics_since = inf
         self._reason, self._reason_since = "", inf
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether the node has met a state that it cannot read, and will never be ready."""
+        return self._failure is not None
 
     # ------------------------------------------------------------------------------------ events
 
@@ -95,11 +109,16 @@ class Trial:
             self._panics[key] = text
             self._on_change()
 
+    def on_unreadable_sample(self, title: str, problem: str) -> None:
+        """Fail the trial at its end, because a copy of the state of `title` is unreadable."""
+        self._bad_sample = title, problem
+
     def on_unreadable(self, title: str, problem: str) -> None:
         """Fail the trial, unless it is over, because the state of the key `title` is unreadable."""
         if self.has_passed or self._failure is not None:
             return
-        reason = f"this build cannot read the state of {title}: {printable(problem)}. {_REMEDY}"
+        remedy = _REMEDY_AFTER_UPGRADE if self._has_upgraded else _REMEDY
+        reason = f"this build cannot read the state of {title}: {printable(problem)}. {remedy}"
         self._failure = NotReady(reason, is_final=True)
         outcome = "keeps its keys, because it has upgraded some" if self._has_upgraded else ""
         text = f"this node {outcome or 'returns its keys'}, and will not become ready: {reason}"
@@ -139,6 +158,9 @@ class Trial:
         if self.has_passed or self._failure is not None:
             return self._failure
         if not (reason := admission or self._isolation() or self._obstacle([*regions])):
+            if self._bad_sample is not None:
+                self.on_unreadable(*self._bad_sample)
+                return self._failure
             self.has_passed = True
             self._arriving.clear()
             return None
@@ -167,7 +189,7 @@ class Trial:
         if not self._is_program_ready:
             return "it takes its keys only when the rest of the program is ready"
         for key, text in self._panics.items():
-            return f"`resume` of {key.title} has panicked: {printable(text)}"
+            return f"`resume` of {key.title} has panicked, so its requests wait: {printable(text)}"
         has_share = agreement.opened_level == SHARDS and agreement.member.level == SHARDS
         if not agreement.peers or not agreement.member.services:
             has_share = agreement.is_settled

@@ -802,9 +802,25 @@ class ShardCallMoved(Message):
     request: U64
 
 
+@message(0x7A)
+class ShardSample(Message):
+    """A copy of the serialized state of one key, with which a new node can test its build."""
+
+    service: str
+    key: Term
+    data: bytes
+
+
 ShardTransfer = ShardEntries | ShardGroups | ShardSlot | ShardStates
 ShardMessage = (
-    ShardView | ShardKeys | ShardDone | ShardTransfer | ShardOperation | ShardQuery | ShardCallMoved
+    ShardView
+    | ShardKeys
+    | ShardDone
+    | ShardTransfer
+    | ShardOperation
+    | ShardQuery
+    | ShardCallMoved
+    | ShardSample
 )
 
 

@@ -51,7 +51,8 @@ class Saved(Snapshot):
 
     Attributes:
         data: The serialized state.
-        is_blocked: Whether the key has been blocked, because a build could not read `data`.
+        is_blocked: Whether a build could not read `data`, or one that failed its trial wrote it.
+            A new node may then be ready without reading it.
         is_failing: Whether the last run of `resume` has panicked.
         problem: The reason why this node cannot read `data`, once it has tried. It does not move.
     """

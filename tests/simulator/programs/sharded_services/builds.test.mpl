@@ -58,6 +58,33 @@ test("a hung key delays the readiness of a new node by only 10 s, and moves late
   end)
 end
 
+test("a node without a share is not ready either if it cannot read the only key") do
+  Sim.run(fn ->
+    start(["a"])
+    assert_eq(on_web(fn -> Room.add(0, 1) end), 1)
+    # The hash gives the key to only some of these.
+    for name in ["b", "c", "d", "e"] do
+      deploy(name, Sim.build(".unreadable"))
+      await_reason(name, "cannot read the state of Rooms.Room(0)")
+    end
+    assert_eq(on_web(fn -> Room.add(0, 1) end), 2)
+  end)
+end
+
+test("a rollback is ready although a key has started on the failed build") do
+  Sim.run(fn ->
+    start(["a"])
+    set_all(1)
+    force("a", "b", Sim.build(".unreadable"))
+    for id in 100..112 do
+      on_web(fn -> Room.add(id, 1) end)
+    end
+    host("c")
+    await_ready("c")
+    assert_eq((add_to_all(0), blocked_on("c")), ([Ok(1)], 12.0))
+  end)
+end
+
 test("a node that cannot read a state returns all keys, and never becomes ready") do
   Sim.run(fn ->
     start(["a"])
