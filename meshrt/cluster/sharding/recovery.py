@@ -38,13 +38,16 @@ class Backoff:
 
 
 def stop_linked(me: Process) -> list[Process]:
-    """Unlink and stop the linked processes of the key `me`. Return those on this node."""
+    """Unlink and stop the linked processes of the key `me`. Return those on this node.
+
+    A service first handles its queued requests, because the key may have relied on its casts.
+    """
     linked = me.links
     for pid in linked:
         me.unlink(pid)
     for pid in linked:
         if isinstance(pid, Process):
-            shut_down(pid, me, LINK_TIMEOUT)
+            shut_down(pid, me, LINK_TIMEOUT, drains=True)
         else:
             pid.shut_down(me, LINK_TIMEOUT)
     return [pid for pid in linked if isinstance(pid, Process)]

@@ -10,6 +10,12 @@ service Dice do
     (rolls + 1, rolls + 1)
   end
 
+  cast Save(n :: Int) do |rolls|
+    Timer.sleep(50)
+    Sim.note("saved", "${n}")
+    rolls
+  end
+
   cast Jam() do |_rolls|
     panic("broken dice")
   end
@@ -112,6 +118,15 @@ end
   call Link(traps :: Bool) :: Pid do |log|
     Process.trap_exit(traps)
     (log, spawn_link(idler))
+  end
+
+  cast Flush() do |log|
+    let dice = Dice.start()
+    Process.link(dice)
+    for n in 0..20 do
+      Dice.save(dice, n)
+    end
+    log
   end
 
   cast StartLinked(ms :: Int) do |log|
@@ -323,6 +338,15 @@ test("on another node, a key can be linked only with a process that it has spawn
     replace("a", "b")
     assert_eq(on_web(fn -> (Boss.me(1), Boss.read(1)) end), (pid, []))
     assert_eq(notes("down"), ["shutdown"])
+  end)
+end
+
+test("a linked service handles its queued casts before its key moves") do
+  Sim.run(fn ->
+    start(["a"])
+    on_web(fn -> Boss.flush(1) end)
+    replace("a", "b")
+    assert_eq(notes("saved").length(), 20)
   end)
 end
 
