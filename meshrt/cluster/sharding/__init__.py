@@ -18,7 +18,7 @@
     transfer         slots as messages, and the flow control of a move
     estimate         the size of a step, and the time that a stop would take
     admission        the wait of a new node until it is connected to all members
-    background_work  the processes that keys have left behind
+    background_work  the processes and timers that still work for keys in a stop
     departure        the graceful stop
     metrics          the figures of a scrape
     spans            the spans of calls, and the trace context of requests

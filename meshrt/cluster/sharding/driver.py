@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.cluster.remote.rpc_server import Caller
 from meshrt.cluster.sharding.admission import Admission
+from meshrt.cluster.sharding.background_work import hand_over_timers
 from meshrt.cluster.sharding.departure import Departure
 from meshrt.cluster.sharding.estimate import estimate
 from meshrt.cluster.sharding.instances import Instances
@@ -227,6 +228,7 @@ class Driver:
         if self._node.cluster.is_started:
             self._estimate()
             await self._departure.leave()
+            hand_over_timers(self.router)
 
     def node_stopping(self) -> None:
         """Fail the unanswered calls, while their callers are still connected."""

@@ -27,6 +27,7 @@ from meshrt.cluster.sharding.trial import Trial
 from meshrt.cluster.terms.codec import Unsendable
 from meshrt.cluster.wire.peer_log import Reporter
 from meshrt.process.behaviours.call_failure import BlockedRefusal, CallFailed
+from meshrt.process.behaviours.delayed_messages import Delivery
 from meshrt.process.behaviours.service import STOP, DeferredRequest, accept
 from meshrt.process.core.dead_letters import DEAD_LETTERS
 from meshrt.process.core.key_pid import KeyPid
@@ -303,6 +304,9 @@ class Instances:
                 process.send(message)
             case ops.Message(_, message, type_):
                 process.send(with_type(process, message, portable(type_)))
+            case ops.DelayedMessage(_, delay, message):
+                Delivery(message, 0, "", None).start(process, monotonic() + delay, 0)
+                scheduler.wake()
             case ops.Invoke() as invoke:
                 self._invoke(server, entry, invoke)
             case ops.Notification(_, content, kind, parts):

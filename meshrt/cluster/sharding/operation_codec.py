@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import fields
+from math import inf
 from typing import Any, Final
 
 from meshrt.cluster.sharding.protocol import entries as ops
@@ -17,6 +18,7 @@ _KINDS: Final[dict[str, tuple[type[ops.Operation], tuple[type, ...]]]] = {
     "start": (ops.Start, ()),
     "cancel": (ops.Cancel, (int, bool)),
     "message": (ops.Message, (int, object, object)),
+    "delayed_message": (ops.DelayedMessage, (int, float, object)),
     "notification": (ops.Notification, (int, object, str, tuple)),
     "publication": (ops.Publication, (int, object)),
     "ask": (ops.Ask, (int, tuple)),
@@ -57,6 +59,8 @@ def _is_valid(operation: ops.Operation) -> bool:
             return [*map(type, handler)] == [str] * 3
         case ops.Exit(kind=kind) | ops.Down(kind=kind):
             return kind in KINDS
+        case ops.DelayedMessage(delay=delay):
+            return 0 <= delay < inf
         case ops.Notification(parts=parts):
             return len(parts) >= 2
     return True

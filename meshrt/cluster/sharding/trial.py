@@ -189,7 +189,7 @@ class Trial:
         if not self._is_program_ready:
             return "it takes its keys only when the rest of the program is ready"
         for key, text in self._panics.items():
-            return f"`resume` of {key.title} has panicked, so its requests wait: {printable(text)}"
+            return f"`resume` of {key.title} has panicked: {printable(text)}. Its requests wait"
         has_share = agreement.opened_level == SHARDS and agreement.member.level == SHARDS
         if not agreement.peers or not agreement.member.services:
             has_share = agreement.is_settled

@@ -78,6 +78,14 @@ class Message(PidOperation):
 
 
 @dataclass(slots=True)
+class DelayedMessage(PidOperation):
+    """A timer that a stopping node hands over to its receiver. It is due in `delay` seconds."""
+
+    delay: float
+    message: object
+
+
+@dataclass(slots=True)
 class Notification(PidOperation):
     """An unread `SystemMessage`, with its attributes and its items."""
 

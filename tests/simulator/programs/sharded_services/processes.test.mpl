@@ -70,6 +70,19 @@ end
     log
   end
 
+  cast Remind() do |log|
+    let me = self()
+    spawn(fn -> Timer.send_after(me, 60000, "reminder") end)
+    spawn(fn -> Timer.send_every(me, 50000, "tick") end)
+    spawn(fn ->
+      Timer.send_after(self(), 3000, "alarm")
+      receive do
+        text -> send(me, text)
+      end
+    end)
+    log
+  end
+
   cast StartJob(ms :: Int) do |log|
     let me = self()
     Job.async(fn -> send(me, "job ${think(ms)}") end)
@@ -244,6 +257,18 @@ test("a stopping node waits for the processes and jobs of its keys, and their re
     end)
     assert_eq(duration(fn -> replace("a", "b") end) / 500, 5)
     assert_eq(on_web(fn -> Talk.read(1) end), ["answer", "job answer", "waited"])
+  end)
+end
+
+test("the one-shot timers of a key's workers survive the stop of their node") do
+  Sim.run(fn ->
+    start(["a"])
+    on_web(fn -> Talk.remind(1) end)
+    assert(duration(fn -> replace("a", "b") end) < 5000)
+    Timer.sleep(50000)
+    assert_eq(on_web(fn -> Talk.read(1) end), ["alarm"])
+    Timer.sleep(10000)
+    assert_eq(on_web(fn -> Talk.read(1) end), ["alarm", "reminder"])
   end)
 end
 

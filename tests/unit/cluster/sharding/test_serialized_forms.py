@@ -37,6 +37,7 @@ OPERATIONS = [
     ops.Start(),
     ops.Cancel(3, True),
     ops.Message(7, "text"),
+    ops.DelayedMessage(7, 1.5, "text"),
     ops.Notification(7, "text", "", ("membership", "nodes")),
     ops.Publication(7, "text"),
     ops.Ask(7, ("text",)),
@@ -68,6 +69,7 @@ def test_every_operation_survives_serialization() -> None:
         ("invoke", (("Main.Room", "add"), ())),
         ("exit", (7, PID, "other", "text")),
         ("down", (7, 3, 5, "normal", "normal")),
+        ("delayed_message", (7, float("nan"), None)),
         ("notification", (7, None, "", ())),
     ],
 )

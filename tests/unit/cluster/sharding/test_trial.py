@@ -27,7 +27,7 @@ def test_node_fails_once_resume_has_kept_panicking_but_can_still_recover(
     verdict, key = Trial(node, agreement, lambda: None), Key()
     verdict.update_level()
     verdict.await_key(key)
-    reason = '`resume` of Room("red") has panicked, so its requests wait: no database'
+    reason = '`resume` of Room("red") has panicked: no database. Its requests wait'
     for is_final in (False, False, True):
         verdict.on_resume_failed(key, "no database")
         assert verdict.evaluate([], "") == NotReady(reason, is_final)
