@@ -58,7 +58,7 @@ def block(me, state):
     while not log:
         yield from me.sleep(1)
 
-pause = Holder.cast("pause", block)
+pause = Holder.cast("pause", block, suspends=True)
 
 def main(me):
     pid = Holder.start(0)
