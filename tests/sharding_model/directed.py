@@ -489,7 +489,7 @@ def unreadable_states() -> Script:
     script.remove("stop", "a")
     script.census()
     script.start("c")
-    script.send("b", _casts("desk", 10, after=40) * 2)
+    script.send("b", [Request(key % 10, delay=3, kind="desk") for key in range(60)])
     script.census()
     script.remove("stop", "b")
     script.census()
