@@ -168,7 +168,9 @@ class Driver:
             SlotReceiver(node, session.name, self._log),
         )
         self._estimate()
-        if self.router.connections or (self._trial.has_passed and not agreement.is_new):
+        # The admission counts only held sessions, so a node that holds one must hold all.
+        is_member = self._trial.has_passed and not (agreement.is_new or self._admission.is_waiting)
+        if self.router.connections or is_member:
             self._send_first_marker(session)
         else:
             self._admission.hold(session)
