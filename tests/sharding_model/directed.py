@@ -410,6 +410,21 @@ def first_hosts_with_requests() -> Script:
     return script
 
 
+def first_request_between_reconnections() -> Script:
+    """A caller loses both hosts, and sends its first request when only one is back."""
+    script = Script("ab", "x")
+    script.send("a", _each())
+    script.census()
+    script.do("cut", "x", "a")
+    for name in "ab":
+        script.do("reset", "x", name)
+    script.send("x", _each(after=300))
+    script.sleep(400)
+    script.do("heal")
+    script.census()
+    return script
+
+
 def open_calls_and_monitors_in_a_move() -> Script:
     """Keys panic, and move with open calls and monitors. Some then stop, and some start again."""
     script = _cluster("ab", "x")
@@ -511,6 +526,7 @@ SCRIPTS: list[Callable[[], Script]] = [
     publisher_outside_the_view,
     publishers_that_leave,
     first_hosts_with_requests,
+    first_request_between_reconnections,
     open_calls_and_monitors_in_a_move,
     work_in_a_move,
     children_in_a_move,
