@@ -136,8 +136,10 @@ def _check_life(life: Life) -> Iterator[str]:
 
 def _check_terminations(history: History, life: Life) -> Iterator[str]:
     last = life.turns[-1].time if life.turns else life.started
+    # The idle time counts from the arrival of a request, which can be long before its handler.
+    used = max((turn.request.time for turn in life.turns if turn.request), default=life.started)
     for time in life.terminations:
-        is_idle = life.key.startswith("booth") and time - last >= _IDLE_TIME - PRECISION
+        is_idle = life.key.startswith("booth") and time - used >= _IDLE_TIME - PRECISION
         has_cause = is_idle or life.has_quit() or _may_be_stranded(history, time)
         if time < last or len(life.terminations) > 1 or not has_cause:
             yield f"terminate: {life} ran it at {time}"
