@@ -285,7 +285,7 @@ class _Story:
         for side in sides:
             self._burst(4, pace=300, names=side)
         script.do("resume" if is_pause else "heal", *inside[:is_pause])
-        script.sleep(5000 if is_busy else 1000)
+        script.sleep(7000 if is_busy else 1000)
 
     def hang_in_move(self) -> None:
         """Pause a node for about the tick time, while another one joins or stops."""
