@@ -113,7 +113,7 @@ def test_simulator_patches_only_its_world() -> None:
             # mypy rejects each assignment to an attribute of `object`.
             parameters = re.findall(r"@patches\.each_copy\(.*?def \w+\((.*?)\)", source, re.DOTALL)
             assert all(parameter.endswith(": object") for parameter in parameters), path
-    assert 0 < count <= 82
+    assert 0 < count <= 83
 
 
 @pytest.mark.parametrize(

@@ -268,8 +268,11 @@ end
 
 # Some builds add services here.
 fn ask(request :: Request) -> String = case request.kind do
-  "room" when ["park", "later"].contains(request.action) ->
-    Room.await(request.key, request, timeout: 20000)
+  "room" when ["park", "later"].contains(request.action) -> Room.await(
+    request.key,
+    request,
+    timeout: 20000
+  )
   "den" -> Den.ask(request.key, request, timeout: 20000)
   "room" -> Room.ask(request.key, request, Process.whereis("sink"), timeout: 20000)
   "desk" -> Desk.ask(request.key, request, timeout: 20000)
