@@ -142,6 +142,9 @@ fn filling(deposit) = fn number -> deposit(key(number), number + 1) == number + 
 
 fn auditing(deposit) = fn number -> deposit(key(number), 0) == number + 1 end
 
+# The first calls of 512 jobs wait for the creation of all their states.
+fn deposit_large(owner :: String, amount :: Int) = Large.deposit(owner, amount, timeout: 120000)
+
 # Divide the numbers below `count` among 512 jobs, and return how many of them satisfy `test`.
 fn count_where(count :: Int, test) -> Int do
   let counts = Job.map(Range.to_list(0..512), fn job ->
@@ -291,7 +294,7 @@ fn run(command :: String, numbers :: List<Int>, pids :: List<Pid<Plain>>) do
     )
     ("fill-plain", [count]) -> answer([count_where(count, fill_plain)])
     ("fill-sharded", [count]) -> answer([count_where(count, filling(Sharded.deposit))])
-    ("fill-large", [count]) -> answer([count_where(count, filling(Large.deposit))])
+    ("fill-large", [count]) -> answer([count_where(count, filling(deposit_large))])
     ("audit-sharded", [count]) -> answer([count_where(count, auditing(Sharded.deposit))])
     ("audit-large", [count]) -> answer([count_where(count, auditing(Large.deposit))])
     ("sample", [count, callers, calls]) -> answer(samples(count, callers, calls))
