@@ -24,7 +24,7 @@ from meshrt.cluster.sharding.protocol.ownership import SHARDS, Owners, View, int
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire.messages import ShardMember, ShardView
 
-KEYS_PER_STEP: Final = 1500
+KEYS_PER_STEP: Final = 1000
 """The largest number of keys that one change of a level should move. Their calls wait for it."""
 
 TAKEOVER_DELAY: Final = 2.0
@@ -261,7 +261,10 @@ class Agreement:
                 level = max(0, level - max(1, level * self.step_size // max(1, keys)))
         elif self.is_ready and self.peers and self.member.services:
             most = max(1, keys, *(peer.marker.keys for peer in self.peers.values()))
-            level = min(SHARDS, level + max(1, SHARDS * self.step_size // most))
+            # Each level brings only this node's share of the keys in those shards.
+            hosts = max(1, sum(bool(peer.marker.keys) for peer in self.peers.values()))
+            step = SHARDS * self.step_size * (hosts + 1) // (most * hosts)
+            level = min(SHARDS, level + max(1, step))
         self.update(replace(self.member, level=level))
 
     def has_successor(self, service: str) -> bool:

@@ -172,14 +172,14 @@ def test_node_takes_no_shard_before_it_is_ready() -> None:
 
 
 def test_join_and_leave_move_few_keys_in_each_round() -> None:
-    network = cluster("ab", keys=80)
+    network = cluster("ab", keys=20)
     network.add("c")
     network.run()
     node = network.nodes["c"]
     node.agreement.update(replace(node.agreement.member, is_leaving=True))
     network.run()
     counts = node.opened_counts
-    steps = [abs(after - before) * 80 for before, after in pairwise(counts)]
+    steps = [abs(after - before) * 20 for before, after in pairwise(counts)]
     assert max(counts) > 300
     assert 0.7 < max(steps) / KEYS_PER_STEP < 1.6
     assert network.open_shards("a", "b") == ALL
