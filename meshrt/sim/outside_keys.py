@@ -17,7 +17,7 @@ def reject_outside_machines(subject: str) -> NoReturn:
 
 
 class _TestRouter:
-    """The `KeyRouter` of the test's machine, which holds the pids of keys but is no node."""
+    """The `KeyRouter` of the test's machine, which holds the pids of keys but is not a node."""
 
     def process_of(self, _pid: object) -> None:
         return None

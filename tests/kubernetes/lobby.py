@@ -94,7 +94,7 @@ def _ready_pods() -> list[Pod]:
 
 
 def _unready_pods(reason: str) -> list[Pod]:
-    """Return the pods whose `/readyz` fails with a text that contains `reason`."""
+    """Return the pods whose `/readyz` fails with a body that contains `reason`."""
     started = [pod for pod in pods(_SELECTOR) if pod.address]
     responses = {pod: request(f"{pod.address}:9464", "GET", "/readyz") for pod in started}
     return [pod for pod, got in responses.items() if got.status == 503 and reason in got.body]

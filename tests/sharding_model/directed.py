@@ -347,7 +347,7 @@ def publications_behind_slow_handlers() -> Script:
 
 
 def publisher_outside_the_view() -> Script:
-    """A new node that cannot reach one member publishes. The keys' new host hears of it late."""
+    """A new node that cannot reach one member publishes. The keys' new host receives it late."""
     script = _cluster("ab", "x", step=2)
     script.start("y", is_host=False)
     script.do("cut", "y", "x")

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from meshrt.cluster.wire.dialling import DialFailed
 
 _MAX_DETAIL = 300
-"""The number of characters that are kept of an error, which can contain a stranger's text."""
+"""The number of characters kept of an error, which can quote an unauthenticated peer."""
 
 
 @dataclass(frozen=True, slots=True)

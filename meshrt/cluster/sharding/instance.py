@@ -60,7 +60,7 @@ class KeyHost(Protocol):
         """Return the snapshot of a key that moves. It is `Lost` if `image` cannot be sent."""
 
     def wake(self, dormant: Dormant) -> KeyInstance:
-        """Give a dormant key its process."""
+        """Create the process of a dormant key."""
 
     def on_exit(self, instance: KeyInstance, snapshot: Snapshot, reason: Reason) -> None:
         """Remove an instance. `reason` is for its monitors, unless the snapshot is `Saved`."""

@@ -165,7 +165,7 @@ class Instances:
         return Blocked(self, key, shard, saved, problem)
 
     def wake(self, dormant: Dormant) -> KeyServer:
-        """Give a dormant key its process."""
+        """Create the process of a dormant key."""
         server = KeyServer(self, dormant.key, dormant.shard, dormant.id, dormant.born)
         server.side, server.watchers = dormant.side, dormant.watchers
         server.is_used = dormant.is_used
@@ -173,7 +173,7 @@ class Instances:
         return server
 
     def wake_all(self) -> None:
-        """Give each dormant key its process."""
+        """Create the process of each dormant key."""
         for instance in [*self.region.running.values()]:
             if isinstance(instance, Dormant):
                 self.wake(instance)

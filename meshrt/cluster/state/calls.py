@@ -9,7 +9,7 @@ the return value or one of these errors:
     noconnection     The node is unreachable or was lost. The function may have run.
     timeout          No reply arrived in time. The function may still be running.
 
-These texts are for programs. The runtime decides by the `CallStatus` of the reply.
+These strings are for programs. The runtime decides by the `CallStatus` of the reply.
 
 A call fails when its session closes, and late replies are dropped. Remote service calls use the
 same reply message and follow the same rules.
