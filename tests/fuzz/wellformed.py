@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import enum
 import random
 import types
 import typing
@@ -160,6 +161,8 @@ def field_value(rng: random.Random, kind: Any) -> Any:
         return rng.choice((b"", b"\x90", b"\x91\x01", rng.randbytes(5)))
     if kind is PidTriple:
         return pid(rng)
+    if isinstance(kind, enum.EnumType):
+        return rng.choice([member for member in kind if member.value >= 0])
     if dataclasses.is_dataclass(kind):
         return record(rng, typing.cast(Any, kind))
     origin, args = typing.get_origin(kind), typing.get_args(kind)
