@@ -117,7 +117,7 @@ class DiscoveryTask:
         """Return why the seed may have other nodes than this one, or "". See `isolation`."""
         # The nodes of a launcher share an address, at which all but one of them find a sibling.
         reached = self._discovery.reached_addresses(self._connected_names())
-        for address in reached:
+        for address in sorted(reached):
             self._obstacles.remove(self._endpoint(address))
         if reason := self._lookup_obstacle or self._obstacles.reason():
             return reason

@@ -22,7 +22,7 @@ from meshrt.process.core.timers import Timer
 
 def unlinked_processes() -> set[int]:
     """Return the numbers of the processes that keys have started and no links tie to a key."""
-    unlinked = set(ORIGINS)
+    unlinked: set[int] = set(ORIGINS)
     tied = [PROCESSES[number] for number in unlinked if PROCESSES[number].key_pid is not None]
     while tied:
         if (process := tied.pop()).number in unlinked:
