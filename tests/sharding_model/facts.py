@@ -70,7 +70,9 @@ class Facts:
         probed = (turn for probe in probes.values() for turn in probe.runs)
         self.survivors = {turn.life: turn for turn in (*members, *probed)}
         self.blocked = {key for key, probe in probes.items() if "is blocked" in probe.error}
-        self.hidden = [life for life in self.lives if life.key in self.blocked]
+        self.hidden = [
+            life for life in self.lives if life.key in self.blocked and not self._is_replaced(life)
+        ]
 
     @classmethod
     def of(cls, history: History) -> Iterator[Facts]:
@@ -79,6 +81,11 @@ class Facts:
         for phase in history.phases:
             facts = cls(history, phase, facts)
             yield facts
+
+    def _is_replaced(self, life: Life) -> bool:
+        """Return whether the key of `life` has started again while all nodes were connected."""
+        latest = max(other.started for other in self.lives if other.key == life.key)
+        return self.is_connected and latest > life.started and latest in self.phase
 
     def _find_split(self) -> Stall | None:
         if not self.has_only_stalls or len(self.long_stalls) != 1:
