@@ -19,7 +19,8 @@ blocking on a slow link and false heartbeat timeouts, which is also why OTP frag
 Heartbeats and proofs are sent immediately, and every second write carries messages from other
 processes. Ordering is guaranteed per sender, so later messages from the long message's sender wait
 for its last fragment. Node-wide messages, such as those for global names, wait too, along with
-everything queued after them.
+everything queued after them. Publications also stay in order with each other, because the receiver
+uses their serial numbers to place them among the requests for a key that moves.
 
 A receiver buffers at most one frame, plus the fragments that have actually arrived, up to
 `MAX_MESSAGE`. It rejects a frame longer than 64 KiB as soon as it reads the header.
@@ -73,7 +74,7 @@ MAX_PAYLOAD = 65_536 - 5
 SMALL = 1024
 """Messages below this many bytes share a frame."""
 
-Lane = int | tuple[str, object] | None
+Lane = int | str | tuple[str, object] | None
 
 _HEADER = struct.Struct(">BI")
 _ARRAY_16 = struct.Struct(">BH")
@@ -103,7 +104,7 @@ class FrameWriter:
         self._fragmenting: memoryview | None = None
         self._before = 0
         self._turn = False
-        self._waiting: deque[tuple[Encoded, Lane]] = deque()
+        self._waiting: deque[tuple[Encoded, set[Lane]]] = deque()
         self._lanes: set[Lane] = set()
 
     @property
@@ -139,7 +140,7 @@ class FrameWriter:
             # This is the common case.
             self._queue.append(data)
         else:
-            self._arrange(data, _lane(message, sender))
+            self._arrange(data, _lanes(message, sender))
 
     def _put_in_outbox(self, message: Send, data: Encoded) -> bool:
         """Add a message with the encoding `data` to the outbox. Return False if it is too large."""
@@ -164,7 +165,7 @@ class FrameWriter:
             self._queue.append(batch)
             self.queued_bytes += len(batch.data)
 
-    def _arrange(self, data: Encoded, lane: Lane) -> None:
+    def _arrange(self, data: Encoded, lanes: set[Lane]) -> None:
         """Queue a message that needs fragmentation, or that arrives while another is fragmented."""
         if self._fragmenting is None:
             if len(data) <= MAX_PAYLOAD:
@@ -173,10 +174,10 @@ class FrameWriter:
             self._fragmenting = memoryview(data)
             self._before = len(self._queue)
             self._turn = False
-            self._lanes = {lane}
-        elif lane in self._lanes or lane is None or None in self._lanes or len(data) > MAX_PAYLOAD:
-            self._waiting.append((data, lane))
-            self._lanes.add(lane)
+            self._lanes = lanes
+        elif lanes & self._lanes or None in lanes or None in self._lanes or len(data) > MAX_PAYLOAD:
+            self._waiting.append((data, lanes))
+            self._lanes |= lanes
         else:
             self._queue.append(bytes(data))
 
@@ -191,8 +192,8 @@ class FrameWriter:
             # Nothing may overtake a node-wide message, so the remaining messages stay in order.
             return
         self._waiting = deque()
-        for data, lane in waiting:
-            self._arrange(data, lane)
+        for data, lanes in waiting:
+            self._arrange(data, lanes)
 
     def discard_long_messages(self) -> None:
         """Free the memory of the long messages, because nothing more will be written."""
@@ -412,15 +413,17 @@ class FrameReader:
 _URGENT = frozenset((Ping, Pong, CookieProofs))
 
 
-def _lane(message: Message, sender: int | None) -> Lane:
-    """Return the lane of a message. Messages in the same lane stay in order.
+def _lanes(message: Message, sender: int | None) -> set[Lane]:
+    """Return the lanes of a message. Messages that share a lane stay in order.
 
     A message in the lane None stays in order with all other messages.
     """
+    if message.__class__ is Send and message.number == 0:
+        return {sender, "publications"}
     if message.__class__ in _OF_SENDER:
-        return sender
+        return {sender}
     get_process = _PROCESS_OF.get(message.__class__)
-    return None if get_process is None else get_process(message)
+    return {None if get_process is None else get_process(message)}
 
 
 # For these messages, the caller supplies the sending process.

@@ -284,6 +284,21 @@ def test_only_other_senders_overtake_a_fragmented_message() -> None:
     assert writer.queued_bytes == 0
 
 
+def test_publication_does_not_overtake_one_that_waits_for_a_long_request() -> None:
+    """The request would get the later serial number, and follow its sender's publication."""
+    codec = make_codec()
+    writer = FrameWriter(codec)
+    request = Request(0, 1, 0, 0, "Main.Room", "Post", "", ("red", "x" * 400_000))
+    first, second = Send(0, 7, ("news", "first", 1)), Send(0, 7, ("news", "second", 2))
+    unrelated = Send(9, 7, "unrelated")
+    writer.put(request)
+    writer.put(first, 1)
+    writer.put(second, 2)
+    writer.put(unrelated, 3)
+    received = each(drain(writer, FrameReader(codec, never)))
+    assert [*received] == [unrelated, request, first, second]
+
+
 def test_stream_of_small_messages_does_not_starve_a_large_one() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
@@ -312,23 +327,26 @@ def lane_of(message: Message) -> object:
             st.sampled_from([1, 2, 3, None, "names"]),
             st.sampled_from([1, 900, 3_000, 60_000, 70_000, 150_000]),
             st.integers(0, 3),
+            st.sampled_from([0, 9]),
         ),
         max_size=25,
     )
 )
 @settings(max_examples=examples(60))
-def test_ordering_guarantees_hold_for_random_traffic(steps: list[tuple[Any, int, int]]) -> None:
+def test_ordering_guarantees_hold_for_random_traffic(
+    steps: list[tuple[Any, int, int, int]],
+) -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     reader = FrameReader(codec, never)
     sent: list[Message] = []
     received: list[Message] = []
-    for number, (sender, size, writes) in enumerate(steps):
+    for number, (sender, size, writes, receiver) in enumerate(steps):
         if sender == "names":
             message: Message = Unregister(number, "x" * min(size, 3_000), 1)
             writer.put(message)
         else:
-            message = Send(9, 7, (sender, number, "x" * size))
+            message = Send(receiver, 7, (sender, number, "x" * size))
             writer.put(message, sender)
         sent.append(message)
         for _ in range(writes):
@@ -341,8 +359,13 @@ def test_ordering_guarantees_hold_for_random_traffic(steps: list[tuple[Any, int,
     for at, message in enumerate(sent):
         for later in sent[at + 1 :]:
             lanes = lane_of(message), lane_of(later)
-            if None in lanes or lanes[0] == lanes[1]:
+            are_publications = is_publication(message) and is_publication(later)
+            if None in lanes or lanes[0] == lanes[1] or are_publications:
                 assert place[id_of(message)] < place[id_of(later)]
+
+
+def is_publication(message: Message) -> bool:
+    return isinstance(message, Send) and message.number == 0
 
 
 def id_of(message: Message) -> object:
