@@ -412,19 +412,13 @@ class _PhaseRules(Facts):
             return
         for request in self.requests:
             is_late = request.runs and request.runs[0].time > request.time + limit
-            is_excused = request.node in outsiders or self._waits_for_start(request)
+            is_excused = request.node in outsiders
             if is_late and not (is_excused or self._is_behind_slow_handler(request)):
                 yield f"delay: {request} ran only at {request.runs[0].time}"
         if self.is_calm and not any(each.ms > 300 for each in self.requests):
             for node in self.nodes:
                 if node.stopped in self.phase and node.exited > node.stopped + PROMPT:
                     yield f"delay: {node} exited only at {node.exited}"
-
-    def _waits_for_start(self, request: Request) -> bool:
-        """Return whether `request` precedes a `Node.start` that waits for an exited peer."""
-        node = request.node
-        has_lost_peer = any(0 < other.exited - node.started < PROMPT for other in self.nodes)
-        return has_lost_peer and request.time < node.ready < inf
 
     def _is_outsider(self, node: Node) -> bool:
         """Return whether all stalls concern `node`, and lie within one that began at its start."""

@@ -33,13 +33,13 @@ async def wait_for_peers(node: Node, peers: Collection[str]) -> None:
         return names + (node.discovery.unreached_addresses(seen_nodes) if node.discovery else [])
 
     timeout = cluster.settings.join_time
-    cluster.on_ready = seen_nodes.add
+    cluster.on_met = seen_nodes.add
     try:
         with trio.move_on_after(timeout):
             while missing():
                 await node.wait_for_change()
     finally:
-        cluster.on_ready = None
+        cluster.on_met = lambda _name: None
     if timeout and (missing_nodes := missing()):
         names = abbreviate_nodes(missing_nodes)
         node.report(

@@ -109,8 +109,9 @@ class Cluster:
         self._duplicates = DuplicateNodes(emit, settings.ticktime)
         # Called with the name of a peer that has failed, as opposed to one that has left.
         self.on_loss: Callable[[str], object] = lambda _name: None
-        # Called with the name of a peer whose session has become ready.
-        self.on_ready: Callable[[str], object] | None = None
+        # Called with the name of a peer that a starting node need not wait for any more, because
+        # its session has become ready or it has stopped gracefully.
+        self.on_met: Callable[[str], object] = lambda _name: None
         self.names = GlobalNames(emit, self.sessions, alive, epoch, settings.register_time)
         self.names.rename(NO_NODE, 0, 0.0)
         self.links = Links(emit, self)
@@ -334,8 +335,7 @@ class Cluster:
         self.node_monitors.notify(session.name, connected=True)
         if session.is_listed:
             self._emit(MembershipChanged(session.name, has_joined=True))
-        if self.on_ready is not None:
-            self.on_ready(session.name)
+        self.on_met(session.name)
         self._emit(Announce(f"{session.name} joined", session.name, True))
 
     def session_closed(self, session: Session, cause: Cause, now: float) -> None:
@@ -350,6 +350,8 @@ class Cluster:
             # Messages flow during the join barrier already, so monitors must see this loss too.
             self.node_monitors.notify(session.name, connected=True)
         self.node_monitors.notify(session.name, connected=False)
+        if cause is Cause.STOPPED:
+            self.on_met(session.name)
         if session.ready:
             if cause in (Cause.LOST, Cause.RESTARTED):
                 self.on_loss(session.name)

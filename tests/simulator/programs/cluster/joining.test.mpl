@@ -67,3 +67,20 @@ test("SIGTERM and Node.stop interrupt the wait") do
     assert(Timer.now_ms() < 5000)
   end)
 end
+
+test("a node does not wait for a peer that stops while they connect") do
+  Sim.run(fn ->
+    candidate("a", "shop", 0)
+    for delay in 0..12 do
+      candidate("old${delay}", "shop", 0)
+      Timer.sleep(500)
+      candidate("new${delay}", "shop", 0)
+      Timer.sleep(3 * delay)
+      Sim.stop("old${delay}")
+      Sim.eventually("the new node starts", 2000, fn ->
+        Sim.notes("code").has_key("new${delay}")
+      end)
+      Sim.stop("new${delay}")
+    end
+  end)
+end

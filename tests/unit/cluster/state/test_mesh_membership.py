@@ -429,6 +429,14 @@ def test_invalid_roles_are_rejected(roles: str) -> None:
         Settings.from_environment()
 
 
+def test_starting_node_stops_waiting_for_a_peer_that_stops_but_not_for_a_lost_one() -> None:
+    lab, met = Lab(), list[str]()
+    lab.cluster.on_met = met.append
+    lab.lose(lab.connection("y@h", 1))
+    lab.hear(lab.connection("z@h", 1), Goodbye("exiting", True))
+    assert met == ["z@h"]
+
+
 def test_static_peer_is_never_forgotten() -> None:
     lab = Lab()
     lab.cluster.join("z@h", lab.now)
