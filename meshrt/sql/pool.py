@@ -17,6 +17,7 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 from weakref import WeakKeyDictionary, ref
 
+from meshrt.process.core.key_role import key_role
 from meshrt.process.core.run_state import per_run
 from meshrt.process.observe import runtime_metrics as metrics
 from meshrt.sql.handle import Handle, defer_close
@@ -186,6 +187,8 @@ class Pool:
         if me not in self._borrowers:
             self._borrowers.add(me)
             me.at_exit(self._on_borrower_exit)
+            if role := key_role(me):
+                role.at_panic(self._on_borrower_panic)
         checkout = _Checkout(session, self)
         self.checkouts[session] = me, ref(checkout)
         return Ok(checkout)
@@ -209,6 +212,12 @@ class Pool:
             handle = checkout()
             if borrower is process and handle is not None:
                 handle.close()
+
+    def _on_borrower_panic(self, process: Process) -> None:
+        """Roll back the transactions of a key. Its state may still hold their connections."""
+        for session, (borrower, _) in self.checkouts.items():
+            if borrower is process and session.in_transaction:
+                session.reset()
 
     # Connections.
 

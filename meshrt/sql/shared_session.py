@@ -1,7 +1,8 @@
 """Isolation of the transactions on a connection that processes can share.
 
 A transaction belongs to the process that began it. A statement of another process would otherwise
-become part of it, and be rolled back after it has returned `Ok`.
+become part of it, and be rolled back after it has returned `Ok`. The same applies to the next
+handler of a key that has survived a panic, so such a panic rolls the transaction back.
 """
 
 from __future__ import annotations
@@ -11,6 +12,7 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.process.api import scheduler
+from meshrt.process.core.key_role import key_role
 from meshrt.process.core.reason import NORMAL
 from meshrt.sql.handle import CLOSED
 from meshrt.sql.wait_queue import WaitQueue
@@ -89,6 +91,8 @@ class SharedSession:
             self._is_taken = True
             self._owner = me
             me.at_exit(self._on_owner_exit)
+            if role := key_role(me):
+                role.at_panic(self._on_owner_panic)
         run = self._session.query if is_query else self._session.execute
         try:
             return (yield from run(me, sql, parameters))
@@ -99,6 +103,8 @@ class SharedSession:
     def _release(self) -> None:
         if self._owner is not None:
             self._owner.cancel_at_exit(self._on_owner_exit)
+            if role := key_role(self._owner):
+                role.cancel_at_panic(self._on_owner_panic)
             self._pass_on()
 
     def _pass_on(self) -> None:
@@ -113,6 +119,10 @@ class SharedSession:
             log.report("warning", "mesh.sql", text + "rolled back")
         self._session.reset()
         self._pass_on()
+
+    def _on_owner_panic(self, _owner: Process) -> None:
+        self._session.reset()
+        self._release()
 
     def reset(self) -> None:
         if self.in_transaction:

@@ -56,6 +56,7 @@ LOGS: dict[str, dict[str, list[str]]] = {
         "a panic in a call": ["broken call", "broken cast", "broken arm"],
         "interrupts handlers": ["Room(2): a handler is interrupted, because the node is stopping"],
     },
+    "transactions": {},
     "pids": {},
     "processes": {
         "until 80 %": ["did not finish within the shutdown timeout: thinker ("],

@@ -75,6 +75,7 @@ class _Extras:
         timers: The timers that the key has started for other receivers. Some may have fired.
         attached: Its subscriptions, and the sessions of its sockets.
         exits: The reasons of the monitors that have fired before the key's resources are restored.
+        panic_callbacks: The functions that `at_panic` has registered.
         stopping: The linked processes that have been told to stop.
         is_failing: Whether the last run of `resume` has panicked.
         is_overdue: Whether a move must no longer wait for linked processes and sockets.
@@ -82,7 +83,7 @@ class _Extras:
 
     __slots__ = (
         *("attached", "backoff", "exits", "is_failing", "is_overdue", "needs_resume", "stopping"),
-        *("timer_limit", "timers"),
+        *("panic_callbacks", "timer_limit", "timers"),
     )
 
     def __init__(self) -> None:
@@ -90,6 +91,7 @@ class _Extras:
         self.timer_limit = _FEW_TIMERS
         self.attached: dict[Any, None] = {}
         self.exits: dict[int, Reason] = {}
+        self.panic_callbacks: dict[Callable[[Process], object], None] = {}
         self.stopping: list[Process] = []
         self.backoff = Backoff()
         self.needs_resume = self.is_failing = self.is_overdue = False
@@ -248,6 +250,14 @@ class KeyServer(Server):
 
     # ----------------------------------------------------------------------------------- panics
 
+    def at_panic(self, callback: Callable[[Process], object]) -> None:
+        """Call `callback(process)` after each panic that the key survives."""
+        self.extras.panic_callbacks[callback] = None
+
+    def cancel_at_panic(self, callback: Callable[[Process], object]) -> None:
+        """Undo `at_panic`."""
+        del self.extras.panic_callbacks[callback]
+
     def on_interrupted(self, message: object) -> None:
         self._failed = message
 
@@ -275,6 +285,8 @@ class KeyServer(Server):
         if (reason := self._report_failure(me, failure)) is None:
             return False
         me.stop_timer()
+        for callback in [*self._extras.panic_callbacks] if self._extras else ():
+            callback(me)
         if not isinstance(request, Request):
             return True
         if request.handler.function is _move:

@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Any, Final, Protocol
 from meshrt.process.core.run_state import per_run
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from meshrt.process.core.pid import Pid
     from meshrt.process.core.reason import Reason
     from meshrt.process.core.timers import Timer
@@ -55,6 +57,12 @@ class KeyRole(Protocol):
 
     def leave(self, group: tuple[str, str], /) -> None:
         """Remove the key from a group, if it is a member."""
+
+    def at_panic(self, callback: Callable[[Any], object], /) -> None:
+        """Call `callback(process)` after each panic that the key survives."""
+
+    def cancel_at_panic(self, callback: Callable[[Any], object], /) -> None:
+        """Undo `at_panic`."""
 
     def attach(self, resource: Any, /) -> None:
         """Record a subscription or the session of a socket."""
