@@ -1,8 +1,8 @@
 """The graceful stop of a node with keys.
 
-The node lowers its level in steps until it has no keys. At 60 % of the shutdown timeout, it gives
-up all remaining shards at once, and interrupts the handlers that delay a move. Until 80 %, it also
-waits for the processes that its keys have started, whose results follow the keys.
+The node lowers its level in steps until it has no keys. At 60 % of the shutdown timeout, it
+releases all remaining shards at once, and interrupts the handlers that delay a move. Until 80 %,
+it also waits for the processes that its keys have started, whose results follow the keys.
 """
 
 from __future__ import annotations

@@ -108,7 +108,7 @@ def restore_trap_exit(process: Process, resources: Iterable[images.Resource]) ->
 
 
 def restore_limit(process: Process, resources: Iterable[images.Resource]) -> None:
-    """Give a process the mailbox limit of its key, if that had one."""
+    """Restore the mailbox limit of a key in its new process, if it had one."""
     for resource in resources:
         if isinstance(resource, images.MailboxLimit):
             set_limit(process, resource.messages)
