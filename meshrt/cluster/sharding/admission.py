@@ -21,8 +21,8 @@ if TYPE_CHECKING:
     from meshrt.cluster.state.session import Session
     from meshrt.cluster.wire.connection import Connection
 
-# The seconds in which the marker of a peer that is new as well must arrive.
-_MARKER_TIMEOUT: Final = 1.0
+MARKER_TIMEOUT: Final = 1.0
+"""The seconds in which the first marker of a new peer must arrive."""
 
 
 class Admission:
@@ -88,5 +88,5 @@ class Admission:
             return []
         sessions, self._held, self._lost = [*self._held.values()], {}, {}
         if all(session.shard_view is None for session in sessions):
-            self._marker_due = monotonic() + _MARKER_TIMEOUT
+            self._marker_due = monotonic() + MARKER_TIMEOUT
         return sessions

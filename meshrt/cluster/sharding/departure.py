@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Final
 import trio
 
 from meshrt.cluster.remote.rpc_server import DRAIN_SHARE
+from meshrt.cluster.sharding.admission import MARKER_TIMEOUT
 from meshrt.cluster.sharding.background_work import (
     describe_work,
     unfinished_work,
@@ -58,7 +59,7 @@ class Departure:
         self._hosts = hosts
         self._advance = advance
         self._changed = trio.Event()
-        self._hurry_at = self._leave_by = inf
+        self._marker_due = self._hurry_at = self._leave_by = inf
 
     def on_progress(self) -> None:
         """Check again whether the node has left."""
@@ -73,6 +74,7 @@ class Departure:
         if is_first:
             agreement.update(replace(agreement.member, is_leaving=True))
             now, timeout = trio.current_time(), SHUTDOWN_TIMEOUT_MS.seconds()
+            self._marker_due = now + MARKER_TIMEOUT
             self._hurry_at, self._leave_by = (
                 now + HURRY_SHARE * timeout,
                 now + DRAIN_SHARE * timeout,
@@ -106,6 +108,8 @@ class Departure:
         agreement, hosts = self._agreement, self._hosts.values()
         if any(host.region.slots or host.memberships.needs_round for host in hosts):
             return False
+        if self._awaits_marker() and any(host.region.running for host in hosts):
+            return False
         # A successor may be about to reconnect.
         is_shared = agreement.awaits_host and any(host.region.running for host in hosts)
         for host in hosts:
@@ -117,6 +121,12 @@ class Departure:
                 # If all hosts stop, a key that is on its way must still arrive and terminate.
                 is_shared |= len(host.region.table.owners.hosts) > 1
         return not is_shared or (agreement.is_settled and self.sent_round < agreement.round)
+
+    def _awaits_marker(self) -> bool:
+        """Return whether a peer may be a new host whose first marker is still on its way."""
+        sessions = self._node.cluster.sessions.all()
+        is_unknown = any(session.name not in self._agreement.peers for session in sessions)
+        return is_unknown and trio.current_time() < self._marker_due
 
     def _report(self, earlier: set[int]) -> None:
         for host in self._hosts.values():

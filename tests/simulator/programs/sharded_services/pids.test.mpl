@@ -1,6 +1,7 @@
 # The pid of a key, its timers, and the calls that await a later reply.
 
-from Machines import await_notes, begin, host, notes, observe, observer, on_web, outcome, replace, start
+from Machines import await_notes, begin, host, host_settings, notes, observe, observer, on_web
+from Machines import outcome, replace, start
 
 type Event do
   Log(String)
@@ -479,5 +480,17 @@ test("a call that has timed out, was answered or has lost its caller is closed o
     assert_eq(local, Ok(Err(Timeout)))
     Timer.sleep(2500)
     assert_eq(on_web(Queue.keys), [0])
+  end)
+end
+
+test("the last host moves its keys to a node that has only just connected") do
+  Sim.run(fn ->
+    host("a")
+    let pid = Sim.on("a", fn -> Lobby.me(1) end).unwrap()
+    Timer.sleep(1000)
+    Sim.start("b", host_settings(), fn -> Timer.sleep(60000) end)
+    Sim.on("b", Node.start_from_env).unwrap().unwrap()
+    Sim.stop("a")
+    assert_eq(Sim.on("b", fn -> Lobby.me(1) end), Ok(pid))
   end)
 end
