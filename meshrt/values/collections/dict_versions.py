@@ -98,6 +98,21 @@ class DictVersion:
         finally:
             owner._is_idle = True
 
+    def undo_steps_from(self, other: DictVersion, limit: int) -> list[tuple[Any, Any]] | None:
+        """Return the changes that restore this version from `other`, the last one first.
+
+        Each is a key with its value or `ABSENT`. Return None unless at most `limit` links lead to
+        `other`. This changes no version, and needs no claim.
+        """
+        steps: list[tuple[Any, Any]] = []
+        version = self
+        while version is not other:
+            if version.entries is not None or len(steps) == limit or not (link := version._link):
+                return None
+            steps.append(link[:2])
+            version = link[3]
+        return steps
+
     def _claim(self) -> Self:
         """Return an owner with this version's content: this version, or else a private copy.
 
