@@ -382,7 +382,9 @@ class Definitions:
         lines: list[str] = []
         for client_name, client in info.clients.items():
             type_ = function_type(client.type)
-            if client.ref.is_monitor or not self._is_convertible(f"{name}.{client_name}", type_):
+            if client.ref.is_monitor or client.ref.is_watch:
+                continue
+            if not self._is_convertible(f"{name}.{client_name}", type_):
                 continue
             names, options = [] if info.sharding else ["after", "limit"], []
             if client.handler is not None:

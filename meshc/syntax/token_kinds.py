@@ -80,13 +80,14 @@ OPERATORS: Final = (
 # FROM: a `from` that starts an import.
 # FOREIGN: the `@` of `@python`.
 # MATCHING: the word of `receive matching do`.
+# WATCH: the word that starts a watch in a service.
 # ERROR: a placeholder for source that error recovery removed.
 # TEST (`test`, `describe`), SETUP (`setup`, `teardown`), ASSERT_RECEIVE: only in test files.
 # fmt: off
 CLASSES: Final = (
     "ID", "INT", "FLOAT", "STR", "ATOM", "REGEX", "SSTART", "STEXT", "SEND", "IOPEN", "ICLOSE",
     "SLOT", "NL", "DO_TC", "FN", "FROM", "ELIF", "ARROW_NL", "DERIVING", "ERROR", "EOF",
-    "TEST", "SETUP", "ASSERT_RECEIVE", "FOREIGN", "MATCHING",
+    "TEST", "SETUP", "ASSERT_RECEIVE", "FOREIGN", "MATCHING", "WATCH",
 )
 # fmt: on
 
@@ -149,6 +150,7 @@ _PRETTY: Final = {
     "ARROW_NL": "`->`",
     "DERIVING": "`deriving`",
     "MATCHING": "`matching`",
+    "WATCH": "`watch`",
     "FOREIGN": "`@`",
     "%{": "`%{`",
     "EOF": "end of file",

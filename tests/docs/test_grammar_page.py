@@ -50,6 +50,7 @@ WORDS = {
     '"from"': "FROM",
     '"deriving"': "DERIVING",
     '"matching"': "MATCHING",
+    '"watch"': "WATCH",
     '"test"': "TEST",
     '"describe"': "TEST",
     '"setup"': "SETUP",

@@ -92,6 +92,8 @@ def _module_targets(module: TypedModule) -> Iterator[Target]:
 def _handlers(module: TypedModule, service: ServiceInfo) -> Iterator[Target]:
     for name, client in service.clients.items():
         type_, handler = function_type(client.type), client.handler
+        if client.ref.is_watch:
+            continue
         if handler is None and service.sharding and name == "keys":
             kind, parameters = Kind.SHARDED_KEYS, list[tuple[str, Type]]()
         elif handler is None:

@@ -119,10 +119,10 @@ def bare_reference(f: Lowerer, node: tree.Name | tree.Field) -> tuple[ast.expr, 
         return value, False
     if isinstance(ref, ClientRef) and service_of(f, ref).is_keyless:
         py = f.py
-        names = [f.names.claim(name) for name in ("process", *["argument"] * ref.arity)]
-        process, *values = map(py.name, names)
-        call = py.call(value, [process, py.constant(None), *values])
-        value = py.lambda_(py.arguments(names), call)
+        process = [f.names.claim("process")] if suspends(f, ref) else []
+        names = [f.names.claim("argument") for _ in range(ref.arity)]
+        call = py.call(value, [*map(py.name, process), py.constant(None), *map(py.name, names)])
+        value = py.lambda_(py.arguments([*process, *names]), call)
     dictionaries = dictionaries_of(f, node)
     # An actor takes `me` even if it never suspends.
     colour = suspends(f, ref) or isinstance(ref, ActorRef)

@@ -45,6 +45,7 @@ _STORED_EXAMPLES = {
     "a field": "old_name",
     "a variant": "OldName",
     "a handler": "OldName",
+    "a watch": "OldName",
 }
 
 

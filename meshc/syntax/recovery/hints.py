@@ -134,12 +134,14 @@ def _definition_hint(p: _ErrorContext) -> str | None:
         return "add a result type after `->`, or remove the `->`"
     if p.starts_with("call") and p.actual_kind in _ARROWS:
         return "the result type of a handler is written `call Name() :: Type do`"
+    if p.starts_with("WATCH") and p.actual_kind in _ARROWS:
+        return "the result type of a watch is written `watch Name() :: Type do`"
     if p.starts_with("@") and p.at > p.start + 1 and p.word(p.start + 1) in OPTION_EXAMPLES:
         hint = _durable_hint(p)
         if hint is not None:
             return hint
     if p.expects("call cast"):
-        return "a service can contain only `init`, `call`, `cast` and `receive`"
+        return "a service can contain only `init`, `call`, `cast`, `watch` and `receive`"
     if p.starts_with("@") and p.expects("FN"):
         return "`@cluster` must be followed by a function"
     if p.name == "!" and p.before == _C[")"] and p.expects("->"):

@@ -26,7 +26,9 @@ _OPERANDS = kind_set(*CONSTANT_KEYWORDS, "ID INT FLOAT STR SSTART ATOM not ( [ s
 # `meshc.syntax.recovery.foreign_syntax` handles these.
 _CHAINED_IF = frozenset({"elif", "elsif", "elseif"})
 # Soft keywords, which must not be treated as typos.
-_CONTEXTUAL = frozenset({"child", "from", "table", "test", "describe", "setup", "teardown"})
+_CONTEXTUAL = frozenset(
+    {"child", "from", "table", "test", "describe", "setup", "teardown", "watch"}
+)
 
 
 def correct_keywords(text: str, scan: Scan, problems: SyntaxErrors) -> Scan:

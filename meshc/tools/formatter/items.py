@@ -200,7 +200,7 @@ def _service(cx: Formatter, n: Node) -> Part:
     return _decorated_definition(cx, n, "__.__", partial(_member_blanks, cx))
 
 
-@rule("handler")
+@rule("handler", "watch")
 def _handler(cx: Formatter, n: Node) -> Part:
     return _decorated_definition(cx, n, "__.___")
 

@@ -308,6 +308,7 @@ class _Walk:
             self.state(handler, inner)
             # Unlike a parameter, an unused reply address gets a hint, because its call hangs.
             self.visit(handler.reply, inner)
+            self.visit(handler.presence, inner)
             self.scopes.append((handler.span, inner))
             self.visit(handler.body, inner)
         if node.messages is not None:

@@ -93,7 +93,7 @@ class KeyedChecking(ServiceChecking):
         )
         for client in service.clients.values():
             handler, type_ = client.handler, client.type
-            if handler is None:
+            if handler is None or client.ref.is_watch:
                 continue
             assert isinstance(type_, TFun)
             types = type_.params[client.ref.arity - len(handler.params) :]

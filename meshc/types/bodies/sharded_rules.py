@@ -14,7 +14,7 @@ from meshc.types.declarations.reachable_code import Modules, Use, uses
 from meshc.types.durable.entity_rules import check_never_waits
 from meshc.types.durable.options import check_options
 from meshc.types.environment.refs import ClientRef, SupervisorRef, VariantRef, library_name
-from meshc.types.resolution.typed_monitors import MEMBERSHIP_SUBSCRIPTIONS
+from meshc.types.resolution.typed_monitors import MOVING_SUBSCRIPTIONS
 
 _LINKING: Final = ("Process.link", "Process.spawn_link", "Node.spawn_link", "Pg.listen")
 _RESUME_HELP: Final = """\
@@ -74,7 +74,7 @@ def _check_subscription(cx: Context, service: str, use: Use) -> None:
         return
     callee, arguments = use.module.application(use.node)
     name = library_name(callee)
-    for wrapper in arguments[-2:] if name in MEMBERSHIP_SUBSCRIPTIONS else ():
+    for wrapper in arguments[-MOVING_SUBSCRIPTIONS[name] :] if name in MOVING_SUBSCRIPTIONS else ():
         if not isinstance(use.module.name_target(wrapper), VariantRef):
             cx.error_along(
                 "E0096",

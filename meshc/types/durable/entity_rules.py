@@ -115,7 +115,7 @@ def _note_unrepeatable(
 
 def _may_wait(cx: Context, use: Use) -> bool:
     node, ref = use.node, use.ref
-    if isinstance(ref, ClientRef):
+    if isinstance(ref, ClientRef) and not ref.is_watch:
         service = cx.world.service(ref)
         handler = service.clients[ref.name].handler
         return service.entity is not None or handler is None or handler.kind == "call"
@@ -295,7 +295,7 @@ def _without_id(reached: Iterable[Use]) -> Iterator[Use]:
 
 def _entity_handler(cx: Context, ref: Ref | None) -> tree.Handler | None:
     """Return the handler if `ref` is the client function of an entity's handler."""
-    if not isinstance(ref, ClientRef):
+    if not isinstance(ref, ClientRef) or ref.is_watch:
         return None
     service = cx.world.service(ref)
     return service.clients[ref.name].handler if service.entity else None

@@ -56,7 +56,8 @@ class ActorRef:
 class ClientRef:
     """A client function of a service or entity: `start`, `keys`, or the function of a handler.
 
-    `is_monitor` marks the function `monitor` of a sharded service.
+    `is_monitor` marks the function `monitor` of a sharded service. `is_watch` marks the function of
+    a watch, which only creates a value, and sends no request.
     """
 
     module: str
@@ -64,6 +65,7 @@ class ClientRef:
     name: str
     arity: int
     is_monitor: bool = False
+    is_watch: bool = False
 
     @property
     def unit(self) -> tuple[str, str, int]:

@@ -82,7 +82,7 @@ def _name_of_exit(node: tree.FunctionExit | tree.LoopExit) -> str:
 
 def _effect_of_use(cx: Context, node: tree.Node) -> str | None:
     ref = cx.typed.target(node)
-    if isinstance(ref, ClientRef):
+    if isinstance(ref, ClientRef) and not ref.is_watch:
         return "a request to a service"
     if isinstance(ref, LibraryRef):
         function = ref.function

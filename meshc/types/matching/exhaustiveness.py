@@ -80,20 +80,23 @@ def check_clauses(cx: Context, clauses: Sequence[tree.FunctionDef], params: Sequ
     _report_missing(cx, clauses[0].name_span, of, missing, None)
 
 
-def check_state_pattern(cx: Context, pattern: tree.Pattern, state: Type) -> None:
-    """Report the well-typed pattern for a service's state if some state does not match it."""
+def check_state_pattern(
+    cx: Context, pattern: tree.Pattern, state: Type, noun: str = "state"
+) -> None:
+    """Report a well-typed pattern between a handler's bars if some value does not match it."""
     if _is_irrefutable(cx, pattern):
         return
     shapes = Shapes(cx.refs, cx.world.modules.__getitem__)
     decision = _decide(shapes, [[pattern]], [None])
     if decision is None or decision.failures:
         rows = missing_patterns(shapes, decision, 1) if decision else [["_"]]
+        bars = "state" if noun == "state" else "state, names"
         cx.error(
             "E0012",
-            f"this pattern does not match every state of type {show(state)}",
+            f"this pattern does not match every {noun} of type {show(state)}",
             pattern.span,
             label=f"missing: {', '.join(row[0] for row in rows)}",
-            helps=["name the state, as in `|state|`, and match it with `case`"],
+            helps=[f"name the {noun}, as in `|{bars}|`, and match it with `case`"],
         )
 
 

@@ -13,7 +13,7 @@ from meshc.syntax.token_kinds import CONSTANT_KEYWORDS, KEYWORDS
 from meshc.syntax.walk import descendants
 from meshc.tools.formatter import format_source
 
-CONTEXTUAL = ("from", "as", "deriving", "matching", "python", "child", *TEST_WORDS)
+CONTEXTUAL = ("from", "as", "deriving", "matching", "python", "child", "watch", *TEST_WORDS)
 SCHEMA_WORDS = ("table", "primary_key", "timestamps", "belongs_to", "has_one", "has_many")
 
 EXPRESSIONS = (

@@ -286,7 +286,8 @@ class _Evaluator(Writer):
         if determinism is Determinism.MUTED or name == "Workflow.emit":
             return "output"
         is_recorded = determinism in (Determinism.RECORDED, Determinism.BODY_ONLY)
-        return "operation" if is_recorded or isinstance(ref, ClientRef) else ""
+        is_request = isinstance(ref, ClientRef) and not ref.is_watch
+        return "operation" if is_recorded or is_request else ""
 
     def _may_hold_code(self, node: tree.Node) -> bool:
         if (type_ := self._module.types.get(node)) is None:

@@ -128,7 +128,8 @@ def recorded_operation(modules: Modules, use: Use) -> str | None:
     if isinstance(ref, FunctionRef) and is_checked(modules, ref.module):
         is_step = definitions_of(modules[ref.module], ref)[0].kind == "step"
         return ref.name if is_step else None
-    return name_of(use) if isinstance(ref, ClientRef) or class_of(use) in _NEED_A_JOURNAL else None
+    is_request = isinstance(ref, ClientRef) and not ref.is_watch
+    return name_of(use) if is_request or class_of(use) in _NEED_A_JOURNAL else None
 
 
 def _may_call_value(use: Use) -> bool:

@@ -1,14 +1,16 @@
-"""The determinism check of views (E0087), and their digests.
+"""The determinism check of views (E0087) and of watches (E0098), and the digests of views.
 
-Any node can compute a row at any time, so a view has no journal and must have no effect.
+Any node can compute a row or a watch's value at any time, so their code has no journal and must
+have no effect.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Final
 
 from meshc.source import Span
+from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Step, Use, definitions_of
 from meshc.types.durable.determinism.bodies import chain_notes
@@ -22,8 +24,6 @@ from meshc.types.environment.refs import ClientRef, FunctionRef, GlobalRef
 from meshc.types.terms.print import show_stored
 from meshc.types.typed import TypedModule
 from meshrt.library.determinism import Determinism
-
-_USE_HANDLER: Final = "do this in a handler, and keep any result that `view` needs in the state"
 
 # The actions whose descriptions for workflows do not fit. The keys are functions or modules.
 _ACTIONS: Final = {
@@ -40,21 +40,37 @@ _ACTIONS: Final = {
 def check_views(cx: Context, modules: Modules) -> None:
     """Report the views that are not deterministic, and set the digests. Types must be resolved."""
     for name, entity, view in _views(cx.typed):
-        # A helper can have many effects, and moving its call corrects all of them.
-        reported: set[Span] = set()
-        for use, effect in _violations(cx, modules, view):
-            labels = use.labels(f"this {effect.action}")
-            if labels[0].span not in reported:
-                reported.add(labels[0].span)
-                cx.error_along(
-                    "E0087",
-                    f"the view of `{name}` must depend only on the state, but `{effect.name}` "
-                    f"{effect.action}",
-                    labels,
-                    notes=chain_notes("view", use, effect),
-                    helps=[effect.advice],
-                )
+        clauses = [definition.clause for definition in view.clauses]
+        _check_pure(cx, modules, clauses, "E0087", f"the view of `{name}`", "view")
         _set_digests(cx, modules, entity, view)
+
+
+def check_watches(cx: Context, modules: Modules) -> None:
+    """Report the watches that are not deterministic. Types must be resolved."""
+    for service in cx.typed.services:
+        for watch in service.watches:
+            node = watch.definition
+            _check_pure(cx, modules, [node], "E0098", f"the watch `{node.name}`", node.name)
+
+
+def _check_pure(
+    cx: Context, modules: Modules, roots: Iterable[tree.Node], code: str, subject: str, name: str
+) -> None:
+    """Report the effects of the view or the watch `name`, whose code is `roots`."""
+    # A helper can have many effects, and moving its call corrects all of them.
+    reported: set[Span] = set()
+    advice = f"do this in a handler, and keep any result that `{name}` needs in the state"
+    for use, effect in _violations(cx, modules, roots, advice):
+        labels = use.labels(f"this {effect.action}")
+        if labels[0].span not in reported:
+            reported.add(labels[0].span)
+            cx.error_along(
+                code,
+                f"{subject} must depend only on the state, but `{effect.name}` {effect.action}",
+                labels,
+                notes=chain_notes(name, use, effect),
+                helps=[effect.advice],
+            )
 
 
 def _views(module: TypedModule) -> Iterator[tuple[str, EntityInfo, ViewInfo]]:
@@ -63,12 +79,17 @@ def _views(module: TypedModule) -> Iterator[tuple[str, EntityInfo, ViewInfo]]:
             yield service.definition.name, service.entity, service.entity.view
 
 
-def _violations(cx: Context, modules: Modules, view: ViewInfo) -> Iterator[tuple[Use, Effect]]:
+def _violations(
+    cx: Context, modules: Modules, roots: Iterable[tree.Node], advice: str
+) -> Iterator[tuple[Use, Effect]]:
     values: set[GlobalRef] = set()
-    for use in PossibleCode(cx.world, modules).add_clauses(view.clauses, cx.typed):
+    search = PossibleCode(cx.world, modules)
+    for root in roots:
+        search.add(root, cx.typed)
+    for use in search:
         ref = use.ref
         if (effect := _effect(cx, modules, use)) is not None:
-            yield use, effect._replace(advice=_USE_HANDLER)
+            yield use, effect._replace(advice=advice)
         elif isinstance(ref, GlobalRef) and ref not in values and is_checked(modules, ref.module):
             values.add(ref)
             path = (*use.path, Step(use.node, ref.name, use.module, "reads"))
@@ -81,9 +102,9 @@ def _violations(cx: Context, modules: Modules, view: ViewInfo) -> Iterator[tuple
 
 
 def _effect(cx: Context, modules: Modules, use: Use) -> Effect | None:
-    """Describe a use that a view must not make, or return None."""
+    """Describe a use that a view or a watch must not make, or return None."""
     ref, determinism = use.ref, class_of(use)
-    if isinstance(ref, ClientRef) and cx.world.service(ref).entity is not None:
+    if isinstance(ref, ClientRef) and not ref.is_watch and cx.world.service(ref).entity is not None:
         return Effect(name_of(use), "uses an entity")
     if isinstance(ref, FunctionRef) and is_checked(modules, ref.module):
         is_step = definitions_of(modules[ref.module], ref)[0].kind == "step"
