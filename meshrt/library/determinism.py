@@ -121,7 +121,7 @@ _TABLES: Final = {
         "Workflow": """accept_arguments accept_duration attempt commit deprecate_patch now
             on_failure patched receive sleep"""
     },
-    Determinism.STEP_ONLY: {"Workflow": "idempotency_key retry transaction"},
+    Determinism.STEP_ONLY: {"Workflow": "attempt_number idempotency_key retry transaction"},
     Determinism.BODY_OR_STEP: {"Workflow": "emit id"},
 }
 

@@ -443,6 +443,22 @@ def run_id() -> str:
     return api.run_id()
 
 
+@mesh("Workflow.attempt_number", "() -> Int", process=True)
+def attempt_number() -> int:
+    """Return the number of the current attempt of this step, counting from 1.
+
+    Each later attempt of one call has a greater number, whether it follows a failure, the crash of
+    a node, a deployment or the resumption of a blocked run. Numbers can be skipped, because a crash
+    also counts if the step had not started yet. A step that another step has called gets the number
+    of that step, and a step outside of a workflow gets 1. Only a step can call this function.
+
+    Example: Workflow.attempt_number()  # => 1
+    """
+    from meshrt.durable.workflows.operations import api
+
+    return api.attempt_number()
+
+
 @mesh("Workflow.idempotency_key", "() -> String", process=True)
 def idempotency_key() -> str:
     """Return a key with which another system can recognize a repeated request of this step.

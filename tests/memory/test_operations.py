@@ -66,7 +66,7 @@ WITHOUT_PAYLOAD = {
     "Supervisor": "child count",
     "Tcp": "",
     "Timer": "now_ms now_us",
-    "Workflow": "accept_arguments accept_duration commit deprecate_patch handle id "
+    "Workflow": "accept_arguments accept_duration attempt_number commit deprecate_patch handle id "
     "idempotency_key now patched schedules try_cancel",
     "Ws": "allow_origin leave protocol protocols",
 }

@@ -190,7 +190,7 @@ CONTEXTS = {
         "(n, check())\nend\nend",
         'assert_eq(User_EXAMPLE.check("ann"), Ok(()))',
     ),
-    r"Workflow\.(idempotency_key|retry|transaction)": (
+    r"Workflow\.(attempt_number|idempotency_key|retry|transaction)": (
         "@step fn step_EXAMPLE() = EXAMPLE()\n@workflow fn flow_EXAMPLE() = step_EXAMPLE()",
         RUN,
     ),

@@ -445,7 +445,8 @@ class Attempt:
             delay = self._live.context.retry_delay if self._live else None
             is_excused = step.policy.is_excusable and self._is_in_outage
             if is_excused and delay is None:
-                yield from self.release(me, error)
+                # Without a cause, the next attempt would have the same number.
+                yield from self.release(me, error or "it failed during an outage of the store")
             if self._failures.failed >= step.retries and not is_excused:
                 return self._conclude(operation, journal.FAILED, encode_term(error))
             yield from self._retry(me, error, delay, is_excused=is_excused)

@@ -339,6 +339,14 @@ def run_id() -> str:
     return id_
 
 
+def attempt_number() -> int:
+    """Implement `Workflow.attempt_number`."""
+    context = steps.current_context()
+    if context is None:
+        raise Panic("`Workflow.attempt_number` can be used only in a step")
+    return context.outer_attempt
+
+
 def idempotency_key(name: str | None = None) -> str:
     """Implement `Workflow.idempotency_key`."""
     context = steps.current_context()
