@@ -4,7 +4,7 @@ Every function also accepts any iterable: a list, a map (as key-value pairs), a 
 queue, or a type that implements Iterable or Iterator.
 
 Each element passes through all stages before the next one is read. A stage stops reading as soon as
-it has enough elements.
+it has enough elements. Only `Iter.batch` reads ahead.
 """
 
 from __future__ import annotations
@@ -339,6 +339,28 @@ def _chunks(cursor: Iterator[Any], size: int) -> Iterator[List]:
             piece = []
     if piece:
         yield List.adopt(piece)
+
+
+@mesh("Iter.batch", "(C, Int) -> Iter<List<T>> where C: Iterable<T>", process=True)
+def batch(source: Any, ms: int) -> Iter:
+    """Group elements by time, and yield each list `ms` milliseconds after its first element.
+
+    A list is never empty. It is yielded at once if it has 1,000 elements, or if the source is
+    exhausted. If the consumer is busy, the list keeps growing up to that size, and then the source
+    waits. When the first list is requested, a job starts to read the source, so a stalled source
+    does not delay a list. The job stops when the consumer exits or drops the iterator, and the
+    elements that it has read ahead are discarded. If the source panics, the consumer gets the
+    earlier elements and then the same panic. Panics if `ms` is negative.
+
+    Cost: O(1), then O(1) for each element that it reads.
+
+    Example: List.collect(Iter.batch(["a", "b", "c"], 60000))  # => [["a", "b", "c"]]
+    """
+    from meshrt.process.behaviours.batching import batches
+
+    if ms < 0:
+        raise Panic(f"Iter.batch: the window of {ms} ms is negative")
+    return Iter(batches(cursor_of(source), ms), depth_of(source) + 1)
 
 
 @mesh("Iter.iterate", "(T, (T) -> T) -> Iter<T>")

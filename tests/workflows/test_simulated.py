@@ -62,7 +62,9 @@ def test_trace_describes_the_operations_of_runs() -> None:
         assert text in trace
 
 
-@pytest.mark.parametrize("name", ["durable", *nightly("outages", "queues", "reads", "streams")])
+@pytest.mark.parametrize(
+    "name", ["attempts", "durable", *nightly("outages", "queues", "reads", "streams")]
+)
 def test_entities_runs_and_leases_under_single_faults(name: str) -> None:
     program = str(Path(_PROGRAM).with_name(f"{name}.test.mpl"))
     results = outcomes(program, "--sim-no-shrink", "-j", "1")

@@ -23,6 +23,7 @@ from meshc.types.environment.refs import ClientRef, LibraryRef, Ref, SupervisorR
 
 _TURN_FUNCTIONS = ("Entity.delete", "Entity.cancel")
 _EFFECTS = {
+_WAITING_ITERATORS = ("Iter.batch", "Workflow.read")
     "Entity.delete": "deletes the entity",
     "Entity.cancel": "cancels a timer",
     "Group.publish": "publishes a message",
@@ -121,7 +122,9 @@ def _may_wait(cx: Context, use: Use) -> bool:
         return service.entity is not None or handler is None or handler.kind == "call"
     if isinstance(node, tree.PythonCode):
         return "here" not in node.options
-    return isinstance(ref, SupervisorRef) or (isinstance(ref, LibraryRef) and ref.function.suspends)
+    if isinstance(ref, LibraryRef):
+        return ref.function.suspends or ref.function.name in _WAITING_ITERATORS
+    return isinstance(ref, SupervisorRef)
 
 
 # ---------------------------------------------------------------- operations of a turn

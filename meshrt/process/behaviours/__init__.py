@@ -15,6 +15,7 @@ subscriptions    events for the members of a group, and for the nodes of the clu
 stopping         `Service.stop`, `terminate` blocks and shutdown timeouts
 shutdown_order   the order in which trees and services stop at the end of the program
 job              jobs and their results
+batching         the items of an iterator, grouped by time
 running_step     the step of a workflow that a process executes
 step_key         the idempotency key of a step, and the keys that are derived from it
 call_worker      the role of a process that runs one call for another process

@@ -11,7 +11,7 @@ from typing import Any, Final
 from meshrt.process.behaviours.job import STEPS, wait
 from meshrt.process.behaviours.step_key import StepKey
 from meshrt.process.core.process import Process
-from meshrt.process.core.reason import ExitSignal, Reason
+from meshrt.process.core.reason import KILLED, ExitSignal, Reason
 from meshrt.values import Ok
 
 # The shortest extension of a timeout, in milliseconds.
@@ -35,6 +35,7 @@ class WorkerUse:
         on_finish: A function to call when the attempt is over, or None.
         variables: The context variables of its last Python call in a thread of the node.
         cleanups: The functions that close its unfinished async generators.
+        readers: The running jobs that read the sources of its calls of `Iter.batch`.
     """
 
     def __init__(self) -> None:
@@ -49,6 +50,7 @@ class WorkerUse:
         self.on_finish: Callable[[WorkerUse], None] | None = None
         self.variables = Context()
         self.cleanups: dict[object, Cleanup] = {}
+        self.readers: dict[Process, None] = {}
         self._rates: dict[object, float] = {}
         self._delay = 0.0
         self._charged_at = 0.0
@@ -83,6 +85,15 @@ class WorkerUse:
                 break
             ms = max(ceil((deadline + delay - now) * 1000), _MIN_EXTENSION)
         return outcome
+
+    def clean_up(self, me: Process) -> Generator[Any, Any, None]:
+        """Close the iterators that the outermost step has left unfinished when it returned."""
+        # An async generator cannot be closed while a reader waits for its next item.
+        for reader in self.readers:
+            reader.interrupt(KILLED)
+        while self.cleanups:
+            _, cleanup = self.cleanups.popitem()
+            yield from cleanup(me)
 
     def finish(self) -> None:
         """Record that the outermost step is over."""

@@ -130,17 +130,16 @@ class Portal:
         self._loop = loop()
         self._requests: asyncio.Queue[_Request | None] = asyncio.Queue()
         self._waiting: list[int] = []
+        self._is_closed = False
         self._loop.call_soon_threadsafe(self._start)
 
     def call(self, function: Callable[[], Awaitable[Any]]) -> Any:
         """Return `await function()`. The exit of the process that this thread serves cancels it."""
         if threading.current_thread().name == _THREAD_NAME:
             raise RuntimeError("async code cannot block on other async code; await it in Python")
-        if self._finished.done():
-            raise RuntimeError("the step that opened this async generator is over")
         result: Future[Any] = Future()
         self._waiting.append(threading.get_ident())
-        self._loop.call_soon_threadsafe(self._requests.put_nowait, (function, result))
+        self._loop.call_soon_threadsafe(self._submit, function, result)
         # The second hop lets the task take the request first.
         cancel = partial(
             self._loop.call_soon_threadsafe, self._loop.call_soon, self._cancel, result
@@ -158,7 +157,7 @@ class Portal:
 
     def close(self) -> None:
         """Let the task finish."""
-        self._loop.call_soon_threadsafe(self._requests.put_nowait, None)
+        self._loop.call_soon_threadsafe(self._stop)
 
     def join(self) -> None:
         """Close the portal, and block until `finish` has returned. Raises its exception."""
@@ -172,6 +171,17 @@ class Portal:
         self._task = self._loop.create_task(self._serve())
         _tasks.add(self._task)
         self._task.add_done_callback(_tasks.discard)
+
+    def _submit(self, function: Callable[[], Awaitable[Any]], result: Future[Any]) -> None:
+        # The task would never take this request, and the caller's thread would wait forever.
+        if self._is_closed:
+            result.set_exception(RuntimeError("the step that opened this async generator is over"))
+        else:
+            self._requests.put_nowait((function, result))
+
+    def _stop(self) -> None:
+        self._is_closed = True
+        self._requests.put_nowait(None)
 
     def _cancel(self, result: Future[Any]) -> None:
         if not result.done():

@@ -227,6 +227,9 @@ pub fn run(name :: String, payload :: String) -> Bool do
       == 6
     "job chunks" -> Job.map_chunks([payload], fn texts -> texts end) == Ok([payload])
     "job chunks crash" -> Job.map_chunks([payload], fn texts -> texts.map(crash) end).is_err()
+    "batch" -> Iter.batch([payload], 1).collect() == [[payload]]
+    "batch is dropped" -> Iter.iterate(payload, echo).batch(1).next().is_some()
+    "batch crashes" -> fails(fn -> Iter.map([payload], crash).batch(1).count() end)
     "timer fires" ->
       Timer.send_after(spawn(sink, ""), 1, payload)
       confirmed()

@@ -58,6 +58,7 @@ HIDDEN_EFFECTS = {
     "clock": ("DateTime.utc_now()", "", "`DateTime.utc_now` reads the clock"),
     "monotonic clock": ("Timer.now_ms()", "", "reads the clock"),
     "sleep": ("Timer.sleep(1)", "", "a timer that a restart would lose"),
+    "batch": ("Iter.batch([1], 5).count()", "", "`Iter.batch` depends on timing"),
     "salt": ('Crypto.hash_password("a")', "", "is random"),
     "environment": ('Env.get("A", "")', "", "reads the environment"),
     "working directory": ('Path.absolute("a")', "", "reads the environment"),

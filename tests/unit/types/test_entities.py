@@ -55,6 +55,7 @@ REJECTED = [
     ("fn nap() = Timer.sleep(1)\n" + entity(init="fn init() = nap()"), "E0058", "this calls `nap`"),
     (entity(GET, "fn upgrade(old :: String) = A.get(old)"), "E0058", "`upgrade` of an entity"),
     (entity(init="fn init() = List.map([1], fn n -> Timer.sleep(n) end)"), "E0058", "may wait"),
+    (entity(init="fn init() = Iter.batch([1], 5).count()"), "E0058", "may wait"),
     ("fn run(f) = f(1)\n" + entity(init="fn init() = run(Timer.sleep)"), "E0058", "may wait"),
     ("fn key() = Entity.key()", "E0059", "only directly in a handler"),
     (entity(running("Entity.key()"), init=""), "E0059", "has no key"),

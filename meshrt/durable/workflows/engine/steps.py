@@ -86,9 +86,8 @@ def _run(me: Process, step: Step, context: StepContext, arguments: Arguments) ->
         result = step.function(me, *arguments)
         if result.__class__ is GeneratorType:
             result = yield from result
-        while context.workers.cleanups and enclosing is None:
-            _, cleanup = context.workers.cleanups.popitem()
-            yield from cleanup(me)
+        if enclosing is None:
+            yield from context.workers.clean_up(me)
         return result
     finally:
         if enclosing is None:
