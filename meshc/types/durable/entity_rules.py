@@ -17,13 +17,14 @@ from meshc.types.declarations.call_cycles import shortest_cycle, synchronous_cal
 from meshc.types.declarations.handler_results import find_new_state
 from meshc.types.declarations.reachable_code import Modules, Use, is_ordinary, uses
 from meshc.types.durable.determinism.effects import is_unrepeatable
+from meshc.types.durable.step_requests import StepRequests
 from meshc.types.durable.views import check_index_placement
 from meshc.types.environment.declarations import ServiceInfo
 from meshc.types.environment.refs import ClientRef, LibraryRef, Ref, SupervisorRef, library_name
 
 _TURN_FUNCTIONS = ("Entity.delete", "Entity.cancel")
-_EFFECTS = {
 _WAITING_ITERATORS = ("Iter.batch", "Workflow.read")
+_EFFECTS = {
     "Entity.delete": "deletes the entity",
     "Entity.cancel": "cancels a timer",
     "Group.publish": "publishes a message",
@@ -255,12 +256,15 @@ def _check_changes_in_steps(cx: Context, modules: Modules) -> None:
         if overload.kind == "step":
             clauses = [definition.clause for definition in overload.clauses]
             # A step that this one calls has its own warnings.
-            reached = uses(cx.typed, clauses, modules, with_values=True, enters=is_ordinary)
+            reached = [*uses(cx.typed, clauses, modules, with_values=True, enters=is_ordinary)]
+            requests = StepRequests(cx, modules, clauses, reached)
             for use in _without_id(reached):
-                _check_request_of_step(cx, overload.ref.name, use, modules)
+                _check_request_of_step(cx, overload.ref.name, use, modules, requests)
 
 
-def _check_request_of_step(cx: Context, step: str, use: Use, modules: Modules) -> None:
+def _check_request_of_step(
+    cx: Context, step: str, use: Use, modules: Modules, requests: StepRequests
+) -> None:
     ref, change = use.ref, None
     if library_name(ref) in ("Workflow.signal", "Workflow.try_signal"):
         kind, effect = "call", "sends a signal"
@@ -271,7 +275,18 @@ def _check_request_of_step(cx: Context, step: str, use: Use, modules: Modules) -
             return
     else:
         return
-    labels = use.labels(f"this {kind} has no `id:`")
+    if requests.identifies_attempt(use):
+        return
+    if requests.has_same_arguments(use):
+        label = f"this {kind} has no `id:`"
+        remedy = "`id: Workflow.idempotency_key(name)`, with a different name for each call"
+    else:
+        label = f"each attempt repeats this {kind}, possibly with other arguments"
+        remedy = (
+            "`Workflow.attempt_number()` in an argument, and let the receiver discard the changes "
+            "of earlier attempts"
+        )
+    labels = use.labels(label)
     cx.error_along(
         "W0011",
         f"the step `{step}` {effect}",
@@ -279,7 +294,7 @@ def _check_request_of_step(cx: Context, step: str, use: Use, modules: Modules) -
         notes=["a step can run more than once, and each run would repeat the change"],
         helps=[
             f"move the {kind} into the body of the workflow, where it takes effect exactly once, "
-            "or pass `id: Workflow.idempotency_key(name)`, with a different name for each call"
+            f"or pass {remedy}"
         ],
         warning=True,
     )

@@ -89,6 +89,80 @@ def test_only_a_signal_to_a_run_needs_an_id_in_a_step(check: Check, code: str, c
     assert check(definitions + step).codes == ["W0011"] * count
 
 
+STREAMING = """
+@python("model.stream") fn stream() -> Iter<Int>
+@python("model.ask") fn ask(n :: Int) -> Int
+fn put(n) = A.put("k", n)
+fn now() = Timer.now_ms()
+@step fn work(n :: Int, ns :: List<Int>) do
+let _ = (n, ns)
+CODE
+()
+end
+"""
+
+
+def advice(check: Check, code: str) -> list[str]:
+    """Return the help of each W0011 for a step with this code."""
+    found = check(entity(GET, PUT) + STREAMING.replace("CODE", code)).diagnostics
+    assert {diagnostic.code for diagnostic in found} <= {"W0011"}
+    return [diagnostic.helps[0] for diagnostic in found]
+
+
+@pytest.mark.parametrize(
+    "code",
+    [
+        'A.put("k", n)',
+        "let m = n + ns.length()\nput(m * 2)",
+        "A.put(Workflow.id(), 1)",
+        'let _ = ask(n)\nn |2> A.put("k")',
+        "for _ in ns do put(n) end",
+    ],
+)
+def test_id_is_advised_if_each_attempt_passes_the_same_arguments(check: Check, code: str) -> None:
+    (help_,) = advice(check, code)
+    assert "`id: " in help_
+
+
+@pytest.mark.parametrize(
+    "code",
+    [
+        "put(ask(n))",
+        "put(n)\nput(now())",
+        "let m = Random.int(0..9)\nput(m + 1)",
+        'A.put("k", A.get("k"))',
+        "A.put(Crypto.uuid4(), 1)",
+        'A.put("k", 1, after: ask(n))',
+        "for token in stream() do put(token) end",
+        "let _ = stream().map(put).count()",
+        'let _ = stream().map(fn token -> A.put("k", token) end).count()',
+        "let (m, _) = (ask(n), 0)\nput(m)",
+        'let f = A.put\nf("k", ask(n))',
+        # None of these arguments identifies the attempt.
+        "put(ask(Workflow.attempt_number()))",
+        "let time = Timer.now_ms()\nfor _ in ns do put(time) end",
+        "for _ in stream() do put(Timer.now_ms()) end",
+        'let time = Timer.now_ms()\nfor _ in stream() do println("${time}") end\nput(time)',
+    ],
+)
+def test_id_is_not_advised_if_the_arguments_can_differ(check: Check, code: str) -> None:
+    (help_,) = advice(check, code)
+    assert "id:" not in help_ and "Workflow.attempt_number()" in help_
+
+
+@pytest.mark.parametrize(
+    "code",
+    [
+        'A.put("k", Workflow.attempt_number())',
+        "let attempt = Workflow.attempt_number()\nfor m in stream() do put(attempt * 100 + m) end",
+        "let time = Timer.now_ms()\nfor (_, _) in stream().enumerate() do put(time) end",
+        "let mark = Random.int(0..9999)\nlet _ = stream().map(fn _ -> put(mark) end).count()",
+    ],
+)
+def test_request_that_identifies_its_attempt_gets_no_warning(check: Check, code: str) -> None:
+    assert advice(check, code) == []
+
+
 KEY = "Workflow.idempotency_key()"
 
 
