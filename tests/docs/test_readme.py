@@ -80,6 +80,7 @@ def test_program_prints_the_documented_output(example: tuple[Block, Block], tmp_
     path = tmp_path / "main.mpl"
     for block in BLOCKS[ROOT / program.place.partition(":")[0]]:
         if block.language == "python" and block.name:
+            (tmp_path / block.name).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / block.name).write_text(block.text)
     with reserved_ports(1) as (port,):
         path.write_text(program.text.replace("8080", str(port)))
