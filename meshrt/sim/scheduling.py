@@ -52,7 +52,7 @@ _STEPS_PER_COLLECTION: Final = 50_000
 # The modules of the standard library whose functions read or change state outside of the process.
 _OBSERVABLE: Final = (
     *("datetime", "file", "global_names", "group", "job", "name", "node", "process"),
-    *("sim", "timer"),
+    *("sim", "timer", "watch"),
 )
 
 # These functions of `Sim` draw no random number, so a script and its Mesh source run alike.

@@ -103,5 +103,5 @@ VALUES: dict[str, Any] = {
         )
     },
 }
-OF_RUNNING_PROGRAMS = {"PgConn", "PoolHandle"}
+OF_RUNNING_PROGRAMS = {"PgConn", "PoolHandle", "Watch"}
 OF_ANY_CLASS = {name for name, type_ in LIBRARY_TYPES.items() if not type_.classes}

@@ -13,6 +13,7 @@
     trial            the readiness of a new node, and the return of its keys
     instance         dormant and blocked keys, which have no process
     key_server       the process of a key
+    watches          the polls that wait in a key for a change of its state
     instances        the keys of one service on this node, and the effect of each entry
     pids             the operations on the pids of keys
     transfer         slots as messages, and the flow control of a move

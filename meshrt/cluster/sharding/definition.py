@@ -25,6 +25,8 @@ from meshrt.cluster.sharding.protocol.entries import ClientCast, HandlerName, In
 from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.router import checked_shard
 from meshrt.cluster.sharding.services import SERVICES, Sharded, StateFunction
+from meshrt.cluster.sharding.watches import ShardedWatch
+from meshrt.cluster.watches.definition import Watch
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import (
     CALL_OBSERVERS,
@@ -135,6 +137,22 @@ class ShardedService(ReceivingService):
 
         client.handler = handler  # type: ignore[attr-defined]
         return client
+
+    def watch(
+        self,
+        name: str,
+        function: Callable[..., Any],
+        types: str,
+        *,
+        presence: str = "",
+        source_name: str = "",
+    ) -> Callable[..., Watch]:
+        """Register a watch, and return its client function. See `watches.definition`."""
+        title = f"{self.name.removeprefix('Main.')}.{source_name or name}"
+        definition = ShardedWatch(self.stored_name, title, name, function, types, presence)
+        definition.router = lambda: program_driver().router
+        self._add(definition.handler(self), source_name or name)
+        return definition.client
 
     def keys(self, me: Process, timeout: int | None = None) -> Generator[Any, Any, List]:
         """Return the keys that run in the cluster, sorted. Panics if a host does not answer."""

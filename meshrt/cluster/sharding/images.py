@@ -26,6 +26,7 @@ MAX_STATE: Final = 32_000_000
 """The maximum size in bytes of a serialized image."""
 
 _TRAP_EXIT, _LIMIT, _OWN_TIMER, _TIMER, _MONITOR, _KEY_MONITOR, _FEED, _NODE_MONITOR = range(8)
+_WATCH: Final = 16
 
 
 @dataclass(slots=True)
@@ -107,6 +108,21 @@ class NodeMonitor:
     replacement: object
 
 
+@dataclass(slots=True)
+class Watching:
+    """A subscription to the watch with the full name `watch`, whose values the variant `wrap` gets.
+
+    `data` has the key, the arguments and the presence. They are serialized by themselves, so that a
+    change of the watch does not make the subscriber's state unreadable. `known` is as for
+    `watches.subscriptions.subscribe`.
+    """
+
+    watch: tuple[str, str, str]
+    data: bytes
+    wrap: Any
+    known: bytes
+
+
 Resource = (
     TrapExit
     | MailboxLimit
@@ -116,6 +132,7 @@ Resource = (
     | StartingMonitor
     | Subscribed
     | NodeMonitor
+    | Watching
 )
 
 
@@ -193,6 +210,8 @@ def _encode(resource: Resource) -> tuple[Any, ...]:
             return _FEED, topic, joined(None), left(None), List.adopt(known)
         case NodeMonitor(name, is_connected, replacement):
             return _NODE_MONITOR, name, is_connected, *_optional(replacement)
+        case Watching(watch, data, wrap, known):
+            return _WATCH, *watch, data, wrap(None), known
 
 
 def _decode(resource: Any) -> Resource:
@@ -217,4 +236,7 @@ def _decode(resource: Any) -> Resource:
                 return Subscribed(topic, joined.__class__, left.__class__, [*known])
         case [str(name), bool(is_connected), *rest] if tag == _NODE_MONITOR:
             return NodeMonitor(name, is_connected, rest[0] if rest else NO_REPLACEMENT)
+        case [str(service), str(name), str(types), bytes(data), Variant() as wrap, bytes(known)]:
+            if tag == _WATCH:
+                return Watching((service, name, types), data, wrap.__class__, known)
     raise ProtocolError("an unknown resource")

@@ -68,6 +68,15 @@ class ControlHandler(Handler):
         super().__init__(service, name, function, "", False, True)
 
 
+class PollHandler(Handler):
+    """A deferring handler that gets its request in place of a reply address.
+
+    Such a call does not move with its key, but fails.
+    """
+
+    __slots__ = ()
+
+
 class _Extras:
     """The parts of a role that most keys never need.
 
@@ -396,7 +405,10 @@ class KeyServer(Server):
 
     # -------------------------------------------------------------------------------- resources
 
-    def open_address(self, request: DeferredRequest) -> Pid:
+    def open_address(self, request: DeferredRequest) -> Any:
+        # The handler of a traced request is a twin.
+        if isinstance(self.service.handlers.get(request.handler.full_name[1]), PollHandler):
+            return request
         caller = request.client
         assert isinstance(caller, KeyCaller)
         caller.is_open = True
@@ -599,7 +611,7 @@ def _apply(function: Callable[..., Any], me: Process, state: object) -> Generato
 
 def _clock_offset() -> int:
     server = getattr(scheduler.running, "role", None)
-    return server.clock_offset if server.__class__ is KeyServer else 0
+    return server.clock_offset if isinstance(server, KeyServer) else 0
 
 
 OFFSETS.append(_clock_offset)

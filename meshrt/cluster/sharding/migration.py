@@ -15,6 +15,9 @@ from meshrt.cluster.sharding.protocol.publications import Group
 from meshrt.cluster.sharding.router import Router
 from meshrt.cluster.terms.codec import UnknownType, Unsendable
 from meshrt.cluster.terms.primitives import ProtocolError, describe_unknown
+from meshrt.cluster.terms.stored import UnreadableState, decode_term, encode_term
+from meshrt.cluster.watches import subscriptions as watches
+from meshrt.cluster.watches.definition import DEFINITIONS, Watch
 from meshrt.process.behaviours.bounded_mailbox import set_limit
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.delayed_messages import Delivery, cancel_delivery, schedule
@@ -30,6 +33,7 @@ from meshrt.process.core.process import NULL_PID, Process
 from meshrt.process.core.reason import Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.timers import Timer
+from meshrt.values.panic import Panic
 
 if TYPE_CHECKING:
     from meshrt.cluster.node.driver import Node
@@ -66,6 +70,10 @@ def capture(
         resources.append(
             images.Subscribed(subscription.topic, subscription.joined, subscription.left, known)
         )
+    for watching, digest in watches.detach_all(me):
+        watch = watching.watch
+        data = encode_term((watch.key, watch.arguments, watch.presence))
+        resources.append(images.Watching(watch.definition.full_name, data, watching.wrap, digest))
     if me.number in node.monitor_messages:
         for name, replacement in node.monitor_messages[me.number].items():
             is_connected = node.cluster.node_monitors.is_connected(me.number, name)
@@ -150,6 +158,22 @@ def restore(
                 api.subscribe(joined, left, Resumption(known, partial(_own_node, node)))
             case images.NodeMonitor(name, is_connected, replacement):
                 api.monitor(name, replacement, was_connected=is_connected)
+            case images.Watching():
+                _restore_watch(node, me, resource)
+
+
+def _restore_watch(node: Node, me: Process, watching: images.Watching) -> None:
+    service, name, types = watching.watch
+    problem = f"this build has no {name}{types} in {service}"
+    if (definition := DEFINITIONS.get(watching.watch)) is not None:
+        try:
+            watch = Watch(definition, *decode_term(watching.data))
+            watches.subscribe(me, watch, watching.wrap, watching.known)
+        except (UnreadableState, Panic) as error:
+            problem = str(error)
+        else:
+            return
+    node.report(f"{me.key_pid} loses its subscription: {problem}")
 
 
 class _Exited(Pid):

@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Any, Final
 from meshrt.cluster.clients.client.current import Client, current_client, exchange
 from meshrt.cluster.clients.client.requests import Delivery, Request
 from meshrt.cluster.terms.stored import UnreadableState, decode_term, serialize, unknown_fields_of
+from meshrt.cluster.watches.definition import Watch
 from meshrt.cluster.wire.statuses import with_timeout
 from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.entities.gateway import stored_keys
@@ -34,8 +35,9 @@ from meshrt.durable.entities.rules.turn import (
     encode_name,
 )
 from meshrt.durable.entities.runtime import TYPES, current_driver, register
+from meshrt.durable.entities.watches import EntityWatch
 from meshrt.durable.schema.registry import call_schema_text
-from meshrt.durable.schema.source_names import SOURCE_NAMES, handler_title
+from meshrt.durable.schema.source_names import SOURCE_NAMES, handler_title, type_title
 from meshrt.durable.store.interface import (
     Key,
     Message,
@@ -208,6 +210,30 @@ class EntityType(Behaviour):
         client.in_turn = in_turn  # type: ignore[attr-defined]
         return client
 
+    def watch(
+        self,
+        name: str,
+        function: Callable[..., Any],
+        types: str,
+        *,
+        presence: str = "",
+        source_name: str = "",
+    ) -> Callable[..., Watch]:
+        """Register a watch, and return its client function. See `watches.definition`."""
+        title = f"{type_title(self.name)}.{source_name or name}"
+        definition = EntityWatch(self.name, title, name, function, types, presence)
+        _, handler, signature = definition.full_name
+        SOURCE_NAMES[self.name, handler] = source_name or name
+        self.handlers[handler] = definition.handler()
+
+        def call(
+            me: Process, key: Key, poll: object, timeout: float | None
+        ) -> Generator[Any, Any, Any]:
+            return self._request(me, key, handler, signature, (poll,), None, None, timeout)
+
+        definition.call = call
+        return definition.client
+
     def _request(
         self,
         me: Process,
@@ -251,7 +277,8 @@ class EntityType(Behaviour):
         if timeout is None:
             call.default_timeout = CALL_TIMEOUT / 1000
         call.is_repeatable = id_ is not None or self.is_idempotent
-        call.is_long_poll = handler in self.handlers and self.handlers[handler].guard is not None
+        if handler in self.handlers and self.handlers[handler].guard is not None:
+            call.is_long_poll, call.is_watch = True, self.handlers[handler].is_watch
         yield from driver.call(me, call)
         assert call.status is not None
         if call.status != protocol.OK:

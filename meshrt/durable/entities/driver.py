@@ -333,7 +333,7 @@ class Driver:
             yield
         finally:
             if call.status is None:
-                host.caller.close(call)
+                host.abandon(call)
         if call.has_crashed_owners and turn is not None and turn.message is not None:
             # Each retry of the message would otherwise crash more nodes.
             turn.crashes = turn.message.crashes + MAX_LOST_OWNERS
@@ -419,6 +419,11 @@ class Driver:
     def receive(self, batch: object) -> None:
         """Handle a message from another node."""
         self.host.receive(batch, time.monotonic())
+        self._drive()
+
+    def retry_parked(self, address: Address) -> None:
+        """Run the parked requests of an entity again, although its state has not changed."""
+        self.host.owner.retry_parked(address, time.monotonic())
         self._drive()
 
     def _announce_pause(self, seconds: float) -> bool:
@@ -572,9 +577,15 @@ class Driver:
 
     @property
     def is_busy(self) -> bool:
-        """Whether the program must not exit yet. Timers do not count, nor casts in an outage."""
+        """Whether the program must not exit yet.
+
+        Timers and the parked polls of watches do not count, nor casts and other polls in an outage.
+        """
         host = self.host
-        if host.caller.calls:
+        calls = host.caller.calls.values()
+        if not all(call.is_watch and call.deadline == inf for call in calls):
+            return True
+        if len(calls) > host.owner.long_polls.count and not self.writer.error:
             return True
         is_candidate = bool(host.membership.me.id) and not self.admission.is_complete()
         has_work = is_candidate or host.inbox.has_casts or self.views.delays_exit

@@ -124,9 +124,9 @@ class _BoundedSkipped(Skipped):
 
 
 def _is_system(message: Any) -> bool:
-    """Return whether `message` is a stop request, an exit or a node event, which is never lost."""
+    """Return whether `message` is a stop, an exit or comes from the runtime, and is never lost."""
     if isinstance(message, Request):
-        return isinstance(message.handler, StopHandler)
+        return isinstance(message.handler, StopHandler) or message.handler.is_control
     return isinstance(message, SystemMessage | Signal)
 
 

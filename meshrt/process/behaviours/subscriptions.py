@@ -217,7 +217,8 @@ def check_functions(name: str, *functions: Callable[[Any], Any]) -> None:
     """Panic if the running process is a key, and `name` has got functions that cannot move."""
     are_variants = all(isinstance(f, type) and issubclass(f, Variant) for f in functions)
     if current().key_pid is not None and not are_variants:
-        raise Panic(f"{name}: a key must subscribe with two variants of its message type")
+        variants = "a variant" if len(functions) == 1 else "two variants"
+        raise Panic(f"{name}: a key must subscribe with {variants} of its message type")
 
 
 def subscribe(

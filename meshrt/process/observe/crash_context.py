@@ -126,7 +126,9 @@ def _entity_turn(failure: BaseException) -> _Activity | None:
     name, handler = turn.titles()
     key = "" if turn.behaviour.key_type is None else f"({preview([turn.key])})"
     state = [("", value) for value in states]
-    return _Activity(f"entity {name}{key}", handler, turn.arguments or (), state)
+    # The argument of a watch's turn is the runtime's poll.
+    arguments = () if turn.handler.is_watch else turn.arguments or ()
+    return _Activity(f"entity {name}{key}", handler, arguments, state)
 
 
 def _service(failure: BaseException) -> _Activity | None:

@@ -178,6 +178,17 @@ SHARDED_ROUNDS = _counter("mesh_sharded_rounds_total", "Rounds of the agreement 
 SHARDED_SETTLED = _optional_gauge("mesh_sharded_settled", "1 if no round is running or due.")
 SHARDED_AWAITED = _gauge("mesh_sharded_awaited", "1 for a node that delays the round.", "peer")
 
+WATCHERS = _gauge("mesh_watch_subscribers", "Subscriptions on this node.", "watch")
+WATCH_FEEDS = _gauge("mesh_watch_feeds", "Distinct values that this node follows.", "watch")
+WATCH_PROJECTIONS = _gauge(
+    "mesh_watch_projections", "Distinct values that this node's keys maintain.", "watch"
+)
+WATCH_EVALUATIONS = _counter("mesh_watch_evaluations_total", "Runs of the body.", "watch")
+WATCH_SECONDS = _counter(
+    "mesh_watch_evaluation_seconds_total", "Time to compute and compare values.", "watch"
+)
+WATCH_BYTES = _counter("mesh_watch_sent_bytes_total", "Values and changes sent to nodes.", "watch")
+
 HTTP_DURATION = _register(
     _RequestHistogram(
         "histogram",

@@ -66,6 +66,7 @@ class Call:
         is_repeatable: Whether making the call again is harmless, as it is with an `id:`.
         is_read_only, is_retained, holder: As in `Request`.
         is_long_poll: Whether its handler has a guard, so that it may stay open for a long time.
+        is_watch: Whether it is the long poll of a watch.
         is_nested: Whether the caller is a handler, or one of its jobs.
         default_timeout: Its timeout in seconds if the caller has not chosen one, and otherwise 0.
         route: The route of the attempt in flight, or None.
@@ -81,7 +82,7 @@ class Call:
         *("address", "arguments", "attempt", "data", "deadline", "doubt_since", "fields", "number"),
         *("has_crashed_owners", "is_read_only", "route", "sent_at", "silent_owners", "status"),
         *("default_timeout", "is_long_poll", "is_repeatable", "is_retained", "value", "waiter"),
-        *("holder", "is_nested", "origin"),
+        *("holder", "is_nested", "is_watch", "origin"),
     )
 
     def __init__(
@@ -102,7 +103,7 @@ class Call:
         self.doubt_since: float | None = None
         self.silent_owners: tuple[int, ...] = ()
         self.is_repeatable = self.is_read_only = self.has_crashed_owners = False
-        self.is_long_poll = self.is_nested = self.is_retained = False
+        self.is_long_poll = self.is_watch = self.is_nested = self.is_retained = False
         self.holder = ""
         self.status: int | None = None
         self.data: bytes | None = None
@@ -189,7 +190,9 @@ class Caller:
         if claim is None or route is None:
             self.is_waiting = True
             return
-        if len(call.fields.data) >= LARGE_REQUEST and not self._windows.reserve(
+        # A parked request would keep its room for minutes.
+        is_large = len(call.fields.data) >= LARGE_REQUEST and not call.is_watch
+        if is_large and not self._windows.reserve(
             (call.number, call.attempt + 1), call.fields, route, is_nested=call.is_nested
         ):
             call.route = None

@@ -122,6 +122,16 @@ class Host:
         else:
             self.caller.start(call, now)
 
+    def abandon(self, call: Call) -> None:
+        """Stop waiting for an open call, and let the owner free it if it is a long poll."""
+        self.caller.close(call)
+        if call.is_long_poll and call.route is not None:
+            abandonment = protocol.Abandonment(*call.address, self.membership.me.id, call.number)
+            if (node := call.route[0]) is None:
+                self.owner.long_polls.discard(abandonment)
+            else:
+                self._post(node, abandonment)
+
     def fail_calls(self, status: int, text: str) -> None:
         """Fail all open calls."""
         for call in list(self.caller.calls.values()):
@@ -220,6 +230,8 @@ class Host:
                 self.inbox.expect((item.type, item.key), item.is_cast)
             elif isinstance(item, Acknowledgement):
                 self.membership.client_floors.raise_to(*item, now)
+            elif isinstance(item, protocol.Abandonment):
+                self.owner.long_polls.discard(item)
             elif item == protocol.CLAIMS_CHANGED:
                 self.wants_snapshot = True
                 self._announced_at = now

@@ -6,11 +6,12 @@ its entity can be passivated. Only this owner can change the state while the sha
 
 from __future__ import annotations
 
-from collections.abc import Container
+from collections.abc import Container, Iterable
 from heapq import heapify, heappop, heappush
 from itertools import count
 from typing import Final, NamedTuple
 
+from meshrt.durable.entities.rules.protocol import Abandonment
 from meshrt.durable.entities.rules.turn import State, Turn
 from meshrt.durable.store.interface import Address
 from meshrt.durable.store.shards import shard_of
@@ -18,7 +19,7 @@ from meshrt.durable.store.shards import shard_of
 MAX_PARKED_TIME: Final = 300.0
 """The seconds after which a parked request is redirected, so that its caller must send it again.
 
-The owner does not learn that a caller has exited, so a request without a timeout would stay.
+The owner does not always learn that a caller has left, so a request without a timeout would stay.
 """
 
 
@@ -29,7 +30,7 @@ class _Deadline(NamedTuple):
 
 
 class LongPolls:
-    """The `count` parked requests of one member. A method that returns turns also removes them."""
+    """The `count` parked requests of one member. Each `take` method removes its result."""
 
     def __init__(self) -> None:
         self._parked: dict[Address, dict[Turn, None]] = {}
@@ -44,6 +45,16 @@ class LongPolls:
         self.count += 1
         deadline = min(turn.deadline, now + MAX_PARKED_TIME)
         heappush(self._deadlines, _Deadline(deadline, next(self._sequence), turn))
+
+    def of(self, address: Address) -> Iterable[Turn]:
+        """Return the turns of an entity, without removing them."""
+        return self._parked.get(address, ())
+
+    def discard(self, abandonment: Abandonment) -> None:
+        """Remove the turn of a call whose caller has left, if it is parked."""
+        type_, key, *call = abandonment
+        turns = self.of((type_, key))
+        self._remove([t for t in turns if [t.request.member, t.request.number] == call])
 
     def take_ready(self, address: Address, state: State) -> list[Turn]:
         """Return the turns of an entity whose guards are true for its new, decoded `state`."""

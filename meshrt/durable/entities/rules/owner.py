@@ -147,11 +147,20 @@ class Owner:
             entity.ids[request.id].users += 1
 
     def _wake(self, entity: Activation, polls: list[Turn]) -> None:
-        """Put long polls first in the queue, so that they see the present state."""
+        """Put long polls first in the queue, so that they see the present state.
+
+        Those of watches go last, so that a busy entity evaluates them once for many turns.
+        """
         if polls:
             for turn in polls:
                 self._add_pending(entity, turn)
-            self._requeue(entity, polls)
+            self._requeue(entity, [turn for turn in polls if not turn.handler.is_watch])
+            self._requeue(entity, [turn for turn in polls if turn.handler.is_watch], is_last=True)
+
+    def retry_parked(self, address: Address, now: float) -> None:
+        """Queue the parked requests of an entity again, although its state has not changed."""
+        for turn in self.long_polls.take_all(address):
+            self.enqueue(turn.fresh_copy(), now)
 
     def _advance(self, entity: Activation, now: float) -> None:
         """Start the entity's next turn, if it can."""
@@ -322,10 +331,15 @@ class Owner:
         self._wake(entity, self.long_polls.take_all(entity.address))
         return entity.roll_back(index)
 
-    def _requeue(self, entity: Activation, turns: list[Turn]) -> None:
+    def _requeue(self, entity: Activation, turns: list[Turn], *, is_last: bool = False) -> None:
         again = [turn.fresh_copy() for turn in turns]
         self.uncommitted += sum(t.size for t in again) - sum(t.size for t in turns)
-        entity.queue = deque([*again, *(entity.queue or ())])
+        if entity.queue is None:
+            entity.queue = deque()
+        if is_last:
+            entity.queue.extend(again)
+        else:
+            entity.queue.extendleft(reversed(again))
 
     # Loads.
 

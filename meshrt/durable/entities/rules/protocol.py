@@ -161,6 +161,15 @@ class Acknowledgement(NamedTuple):
     floor: int
 
 
+class Abandonment(NamedTuple):
+    """The hint that the caller of a long poll no longer waits. The fields are as in `Request`."""
+
+    type: str
+    key: bytes
+    member: int
+    number: int
+
+
 class Inquiry(NamedTuple):
     """The question whether the receiver still sees the sender's row. See `standing`."""
 
@@ -182,7 +191,7 @@ class Hint(NamedTuple):
     data: bytes
 
 
-Item = Request | Reply | Notice | Acknowledgement | Inquiry | Answer | Hint | str
+Item = Request | Reply | Notice | Acknowledgement | Abandonment | Inquiry | Answer | Hint | str
 
 # The types of the fields that a `Request` has after its `CallFields`.
 _ATTEMPT_SHAPE: Final = (int, int, int, int, int, float, bool, bool, int, int, bool, str)
@@ -191,6 +200,7 @@ _SHAPES: Final[dict[tuple[object, ...], Any]] = {
     (int, int, int, int, bytes): Reply,
     (str, bytes, bool): Notice,
     (int, int): Acknowledgement,
+    (str, bytes, int, int): Abandonment,
     (int, float): Inquiry,
     (int, float, bool): Answer,
     (bytes,): Hint,

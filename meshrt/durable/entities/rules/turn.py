@@ -92,10 +92,15 @@ class Incompatible(Refusal):
     """A refusal of a request that only another build could serve."""
 
 
+class Parked(Exception):
+    """The handler of a long poll has no reply yet, although its guard was true."""
+
+
 class Handler(NamedTuple):
     """A call or cast handler. `signature` identifies its types across builds.
 
     A handler with a `guard` serves long polls. `definition.EntityType.call` describes them.
+    Those of a handler that `is_watch` may miss a state, and do not keep the program alive.
     """
 
     function: Callable[..., Any]
@@ -104,6 +109,7 @@ class Handler(NamedTuple):
     inline: bool
     suspends: bool
     guard: Callable[..., bool] | None = None
+    is_watch: bool = False
 
 
 @dataclass(slots=True, eq=False, repr=False)
@@ -400,6 +406,9 @@ class Turn:
             result = self.handler.function(me, state.value, *self.arguments or ())
             if self.handler.suspends:
                 result = yield from result
+        except Parked:
+            self.fail("", PARKED)
+            return
         except Refusal as refusal:
             self._refuse(refusal)
             return

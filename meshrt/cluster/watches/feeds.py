@@ -1,0 +1,316 @@
+"""Feeds: the value that all equal watches on this node share, and the poll that keeps it current.
+
+A feed has one open poll, which names the version that the feed has. The key parks the poll until
+the value differs, and replies with the changes. A poll is an ordinary call, so it follows a key
+that moves, and an entity answers it only after a commit. A feed that is slow skips values.
+
+A new watcher never gets the cached value at once, because it may have seen a newer one elsewhere.
+It waits for a poll that has started after it, and that the key does not park.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from math import inf
+from typing import Any, Final, TypeVar
+
+from meshrt.cluster.terms.stored import UnreadableState, decode_term
+from meshrt.cluster.watches import rosters
+from meshrt.cluster.watches.definition import Watch
+from meshrt.cluster.watches.polls import (
+    NO_VERSION,
+    Delta,
+    Panicked,
+    Poll,
+    Stamp,
+    UnknownRoster,
+    Unreadable,
+    Whole,
+)
+from meshrt.cluster.wire.peer_log import Reporter
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import NORMAL, PROGRAM_END
+from meshrt.process.core.run_state import RunLocal, per_run
+from meshrt.process.core.spawning import spawn_unowned
+from meshrt.values.changes import Change, InapplicableChange, apply, diff
+from meshrt.values.panic import CallPanic, Panic
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+_T = TypeVar("_T")
+
+# The delays after failed polls, in milliseconds: the first, the first that is logged, and the last.
+_FIRST_DELAY: Final = 10
+_LOGGED_DELAY: Final = 1000
+_MAX_DELAY: Final = 5000
+
+_reporter: Final[RunLocal[Reporter]] = RunLocal()
+
+
+def warn(text: str) -> None:
+    """Log a warning about a subscription, subject to a rate limit."""
+    if _reporter.value is None:
+        _reporter.value = Reporter()
+    _reporter.value(text)
+
+
+class WatchFailed(Panic):
+    """The panic of a subscriber whose watch has panicked."""
+
+    def __init__(self, watch: Watch, cause: Panicked) -> None:
+        super().__init__(f"the watch {watch.definition.title} has failed: {cause.text}")
+        self.crash_site = cause.crash_site
+
+
+class Update:
+    """A new value, for the watchers that had the same previous one.
+
+    Attributes:
+        changes: The difference from the previous value, or None if there was none.
+    """
+
+    __slots__ = ("_encoded", "changes", "value")
+
+    def __init__(self, value: Any, changes: list[Change] | None) -> None:
+        self.value = value
+        self.changes = changes
+        self._encoded: dict[object, Any] = {}
+
+    @preemptible_in_callback
+    def shared(self, encode: Callable[[Update], _T]) -> _T:
+        """Return `encode(self)`, which is computed only once for each `encode`."""
+        if encode not in self._encoded:
+            self._encoded[encode] = encode(self)
+        result: _T = self._encoded[encode]
+        return result
+
+
+class Feed:
+    """The latest value of `watch` on this node.
+
+    Attributes:
+        watchers: The watchers that may take the value.
+        joining: The watchers that wait for a poll first.
+        serial: The number of values that the feed has had.
+        updates: The updates that lead to the latest value, by the serial of the previous one.
+        failure: The reason why the feed has stopped for good, or None.
+    """
+
+    def __init__(self, watch: Watch) -> None:
+        self.watch = watch
+        self.watchers: dict[Watcher, None] = {}
+        self.joining: dict[Watcher, None] = {}
+        self.value: Any = None
+        self.serial = 0
+        self.updates: dict[int, Update] = {}
+        self.failure: Panicked | None = None
+        self._version = NO_VERSION
+        self._rosters: tuple[Stamp, ...] = ()
+        # Whether the next poll may be parked, and whether the open one may be.
+        self._may_wait = self._is_waiting = False
+        self._start()
+
+    def _start(self) -> None:
+        self._poller: Process | None = spawn_unowned(self._follow)
+        self._poller.at_exit(self._on_exit)
+
+    def _stop(self) -> None:
+        poller, self._poller = self._poller, None
+        self._is_waiting = False
+        if poller is not None:
+            poller.interrupt(NORMAL)
+
+    def _on_exit(self, poller: Process) -> None:
+        reason = poller.exit_reason
+        assert reason is not None
+        if poller is self._poller and reason is not PROGRAM_END:
+            self._fail(Panicked(reason.text, reason.crash_site))
+
+    def _fail(self, failure: Panicked) -> None:
+        self.failure = failure
+        self._close()
+        for watcher in [*self.watchers, *self.joining]:
+            watcher.on_failure()
+
+    def _close(self) -> None:
+        if FEEDS.get(self.watch.identity) is self:
+            del FEEDS[self.watch.identity]
+            self._stop()
+
+    def add(self, watcher: Watcher) -> None:
+        """Add a watcher, which gets its first value after the next poll."""
+        self.joining[watcher] = None
+        self.refresh()
+
+    def remove(self, watcher: Watcher) -> None:
+        """Remove a watcher, and close the feed if it was the last."""
+        self.watchers.pop(watcher, None)
+        self.joining.pop(watcher, None)
+        if not (self.watchers or self.joining):
+            self._close()
+
+    def refresh(self) -> None:
+        """Send a poll that the key answers at once, in place of a parked one."""
+        self._may_wait = False
+        if self._is_waiting:
+            self._stop()
+            self._start()
+
+    @preemptible_in_callback
+    def _follow(self, me: Process) -> Generator[Any, Any, None]:
+        delay = _FIRST_DELAY
+        while self._poller is me:
+            if (problem := (yield from self._poll(me))) is None:
+                delay = _FIRST_DELAY
+                continue
+            self._may_wait = False
+            if delay >= _LOGGED_DELAY:
+                warn(f"the subscribers of {self.watch.definition.title} are waiting: {problem}")
+            # A key that has stopped starts again at once. Later attempts must not keep the program
+            # alive, because they have no limit.
+            me.start_timer(delay, awaited=delay == _FIRST_DELAY)
+            yield from me.receive()
+            me.stop_timer()
+            delay = min(2 * delay, _MAX_DELAY)
+
+    @preemptible_in_callback
+    def _poll(self, me: Process) -> Generator[Any, Any, str | None]:
+        """Send one poll and handle its reply. Return the problem if it must be repeated later."""
+        watch, joining = self.watch, [*self.joining]
+        roster = rosters.ROSTERS.get((watch.definition, watch.key))
+        stamp, presence = (roster.stamp, roster.announcement()) if roster else (None, None)
+        waits = self._is_waiting = self._may_wait and not joining and presence is None
+        self._may_wait = True
+        poll = Poll(
+            watch.encoded_arguments, True, self._version, waits, stamp, presence, self._rosters
+        )
+        try:
+            reply = yield from watch.definition.send(me, watch.key, poll, inf)
+        except CallPanic as failure:
+            return failure.message
+        finally:
+            if self._poller is me:
+                self._is_waiting = False
+        match reply:
+            case Panicked():
+                self._fail(reply)
+            case Unreadable(text):
+                return text
+            case UnknownRoster():
+                assert roster is not None
+                roster.confirmed = 0
+            case _:
+                if roster is not None and stamp is not None and presence is not None:
+                    roster.confirmed = max(roster.confirmed, stamp[1])
+                return self._accept(reply, joining)
+        return None
+
+    @preemptible_in_callback
+    def _accept(self, reply: Whole | Delta, joining: list[Watcher]) -> str | None:
+        """Take over a reply, and wake the watchers. Return the problem if it is unreadable."""
+        try:
+            value, changes = self._decode(reply)
+        except UnreadableState as error:
+            return f"this build cannot read the value: {error}"
+        except InapplicableChange:
+            # The key's build has a field that this one lacks, so ask for the whole value.
+            self._version = NO_VERSION
+            return None
+        self._version, self._rosters = reply.version, reply.rosters
+        woken = joining = [watcher for watcher in joining if watcher in self.joining]
+        for watcher in joining:
+            self.watchers[watcher] = self.joining.pop(watcher)
+        if changes != []:
+            self.updates = {self.serial: Update(value, changes)}
+            self.value = value
+            self.serial += 1
+            woken = [*self.watchers]
+        for watcher in woken:
+            watcher.wake()
+        return None
+
+    @preemptible_in_callback
+    def _decode(self, reply: Whole | Delta) -> tuple[Any, list[Change] | None]:
+        """Return the new value with its changes, which are None for the first value."""
+        if isinstance(reply, Whole):
+            value = decode_term(reply.data)
+            return value, diff(self.value, value) if self.serial else None
+        changes = [change for step in reply.steps for change in decode_term(step)]
+        value = apply(self.value, changes)
+        # A later step may undo an earlier one, whose state may never have been committed.
+        return value, diff(self.value, value) if len(reply.steps) > 1 else changes
+
+
+FEEDS: Final[dict[object, Feed]] = per_run({})
+"""The feeds of this node, by the `identity` of their watches."""
+
+
+class Watcher:
+    """A subscription to `watch`, which lasts until `close` or the exit of `owner`.
+
+    Raises `Panic` if the arguments or the presence of the watch are too large.
+    """
+
+    __slots__ = ("_feed", "_is_open", "_owner", "_serial", "_value", "_waiter", "watch")
+
+    def __init__(self, owner: Process, watch: Watch) -> None:
+        size = rosters.measure(watch) if watch.presence else 0
+        if (feed := FEEDS.get(watch.identity)) is None:
+            feed = FEEDS[watch.identity] = Feed(watch)
+        self.watch = watch
+        self._owner = owner
+        self._feed = feed
+        self._is_open = True
+        # The value that was taken last, and its serial in the feed.
+        self._value: Any = None
+        self._serial = 0
+        self._waiter: Process | None = None
+        feed.add(self)
+        if watch.presence:
+            rosters.join(self, size)
+        owner.at_exit(self._leave)
+
+    def close(self) -> None:
+        """End the subscription. Further calls do nothing."""
+        if self._is_open and self._owner.alive:
+            self._owner.cancel_at_exit(self._leave)
+        self._leave()
+
+    def _leave(self, _owner: object = None) -> None:
+        if self._is_open:
+            self._is_open = False
+            self._feed.remove(self)
+            if self.watch.presence:
+                rosters.leave(self)
+
+    def refresh(self) -> None:
+        """Let the feed send a poll that the key answers at once."""
+        self._feed.refresh()
+
+    def wake(self) -> None:
+        """Let `take` check for a new value."""
+        if self._waiter is not None:
+            self._waiter.resume(self, None)
+
+    def on_failure(self) -> None:
+        """End the subscription, because its feed has failed."""
+        self.close()
+        self.wake()
+
+    @preemptible_in_callback
+    def take(self, me: Process) -> Generator[Any, Any, Update]:
+        """Wait for a value that differs from the one taken last. Raises `WatchFailed`."""
+        feed = self._feed
+        while feed.failure is None:
+            if self._serial == feed.serial or self not in feed.watchers:
+                self._waiter, me.awaiting = me, self
+                yield
+                continue
+            # The feed can get another value during the comparison.
+            serial, value, updates = feed.serial, feed.value, feed.updates
+            if (update := updates.get(self._serial)) is None:
+                changes = diff(self._value, value) if self._serial else None
+                update = updates[self._serial] = Update(value, changes)
+            self._serial, self._value = serial, value
+            if update.changes != []:
+                return update
+        raise WatchFailed(self.watch, feed.failure)

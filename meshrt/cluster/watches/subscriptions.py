@@ -1,0 +1,170 @@
+"""Subscriptions that deliver the values of a watch to a mailbox.
+
+The function that wraps a value in a message is user code, which may wait or panic. Each
+subscription therefore calls it in a process of its own. A new value replaces the content of an
+unread message, so the mailbox has at most one.
+
+The subscription of a key moves with a digest of the value that the key has read last. On the next
+node it sends the current value only if that differs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from itertools import repeat
+from operator import is_
+from typing import Any, Final
+
+from meshrt.cluster.terms.digest import hash_value
+from meshrt.cluster.terms.stored import encode_term
+from meshrt.cluster.watches.definition import Watch
+from meshrt.cluster.watches.feeds import Watcher, WatchFailed, warn
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import NORMAL, PROGRAM_END, ExitSignal, error
+from meshrt.process.core.run_state import per_run
+from meshrt.process.core.sendable import sendable
+from meshrt.process.core.spawning import spawn_unowned
+from meshrt.process.core.suspending import call
+from meshrt.process.core.system_messages import SystemMessage, system_message
+from meshrt.values import Atom
+from meshrt.values.changes import diff
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+_EVENT: Final = Atom("watch")
+
+SUBSCRIPTIONS: Final[dict[Process, dict[object, Subscription]]] = per_run({})
+"""The subscriptions of each process, by the `identity` of their watches."""
+
+
+class Subscription:
+    """The subscription of `subscriber`, which receives `wrap(value)`.
+
+    `known` is the digest of a value that the subscriber already has, or empty.
+    """
+
+    def __init__(
+        self, subscriber: Process, watch: Watch, wrap: Callable[[Any], Any], known: bytes
+    ) -> None:
+        self.watch, self.wrap = watch, wrap
+        self._subscriber = subscriber
+        self._watcher = Watcher(subscriber, watch)
+        self._known = known
+        self._message: SystemMessage | None = None
+        # The value in that message, and the one that was read before it. Each is empty if missing.
+        self._sent: tuple[Any, ...] = ()
+        self._read: tuple[Any, ...] = ()
+        self._converter = spawn_unowned(self._convert)
+        self._converter.at_exit(self._on_converter_exit)
+
+    @preemptible_in_callback
+    def _convert(self, me: Process) -> Generator[Any, Any, None]:
+        while True:
+            try:
+                value = (yield from self._watcher.take(me)).value
+            except WatchFailed as failure:
+                # The key's node has reported the panic.
+                raise ExitSignal(error(failure.message, failure.crash_site)) from None
+            if self._known and not self._sent and _digest(value) == self._known:
+                self._sent = (value,)
+                continue
+            content = sendable((yield from call(me, self.wrap, value)))
+            is_reverted = self._is_unread() and bool(self._read) and not diff(*self._read, value)
+            self._deliver(value, content, is_reverted)
+
+    def _deliver(self, value: object, content: object, is_reverted: bool) -> None:
+        """Send a value. `is_reverted` says that it equals the one before the last message."""
+        message = self._message
+        if message is not None and not is_reverted and _contains(self._subscriber.mailbox, message):
+            message.content, self._sent = content, (value,)
+        elif self._withdraw() and is_reverted:
+            self._sent = (value,)
+        else:
+            # A full mailbox never drops a system message.
+            self._message, self._sent = system_message(_EVENT, replacement=content), (value,)
+            self._subscriber.send(self._message)
+
+    def _is_unread(self) -> bool:
+        subscriber, message = self._subscriber, self._message
+        return _contains(subscriber.mailbox, message) or _contains(subscriber.skipped, message)
+
+    def _withdraw(self) -> bool:
+        """Remove the last message if it is unread, and return whether it was. Update `_read`."""
+        message, self._message = self._message, None
+        # A selective `receive` that has skipped the message must see its successor.
+        queues: tuple[Any, ...] = self._subscriber.mailbox, self._subscriber.skipped
+        for queue in queues:
+            if _contains(queue, message):
+                del queue[next(at for at, entry in enumerate(queue) if entry is message)]
+                self._sent = self._read
+                return True
+        self._read = self._sent
+        return False
+
+    def detach(self) -> bytes:
+        """End the subscription of a key that moves, and return `known` for its next node."""
+        self.cancel()
+        return _digest(*self._read) if self._read else self._known
+
+    def cancel(self) -> None:
+        """End the subscription, and discard its unread message."""
+        self._converter.interrupt(NORMAL)
+        self._watcher.close()
+        self._withdraw()
+
+    def _on_converter_exit(self, converter: Process) -> None:
+        reason, subscriber = converter.exit_reason, self._subscriber
+        assert reason is not None
+        is_current = SUBSCRIPTIONS.get(subscriber, {}).get(self.watch.identity) is self
+        if reason is PROGRAM_END or not is_current:
+            return
+        if subscriber.key_pid is None:
+            # Unlike a link, this also terminates a subscriber that traps exits. It would otherwise
+            # continue with a value that is out of date.
+            subscriber.interrupt(reason)
+        else:
+            warn(f"{subscriber.key_pid} loses its subscription: {reason.text}")
+            unsubscribe(subscriber, self.watch)
+
+
+def _contains(queue: Any, message: object) -> bool:
+    """Return whether `message` itself is in `queue`, without comparing any values."""
+    return message is not None and any(map(is_, queue, repeat(message)))
+
+
+def _digest(value: object) -> bytes:
+    return hash_value(encode_term(value))
+
+
+def subscribe(
+    subscriber: Process, watch: Watch, wrap: Callable[[Any], Any], known: bytes = b""
+) -> None:
+    """Subscribe a process, in place of its subscription to an equal watch. Raises `Panic`.
+
+    `known` is the result of `Subscription.detach` on the previous node of a key.
+    """
+    # The new subscription comes first, so that the feed and the roster stay.
+    subscription = Subscription(subscriber, watch, wrap, known)
+    if subscriber not in SUBSCRIPTIONS:
+        SUBSCRIPTIONS[subscriber] = {}
+        subscriber.at_exit(_cancel_all)
+    unsubscribe(subscriber, watch)
+    SUBSCRIPTIONS[subscriber][watch.identity] = subscription
+
+
+def unsubscribe(subscriber: Process, watch: Watch) -> None:
+    """End the subscription of a process to an equal watch, if any, and discard its unread value."""
+    if (subscription := SUBSCRIPTIONS.get(subscriber, {}).pop(watch.identity, None)) is not None:
+        subscription.cancel()
+
+
+def detach_all(key: Process) -> list[tuple[Subscription, bytes]]:
+    """End the subscriptions of a key that moves. Return each with its `known` for `subscribe`."""
+    subscriptions = [*SUBSCRIPTIONS.get(key, {}).values()]
+    if subscriptions:
+        SUBSCRIPTIONS[key].clear()
+    return [(subscription, subscription.detach()) for subscription in subscriptions]
+
+
+def _cancel_all(subscriber: Process) -> None:
+    for subscription in SUBSCRIPTIONS.pop(subscriber).values():
+        subscription.cancel()

@@ -1,0 +1,76 @@
+"""Watches of entities. A poll is a long poll, whose turn evaluates the watch.
+
+The reply passes the read gate like that of any call, so a watcher sees only committed states.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator, Iterable
+from typing import Any
+
+from meshrt.cluster.watches import metrics as metrics  # Registers the collector.
+from meshrt.cluster.watches import projections
+from meshrt.cluster.watches.definition import Definition, Key
+from meshrt.cluster.watches.polls import Panicked, Poll, Reply, decode_reply, encode_reply
+from meshrt.durable.entities.errors import EntityCallFailed
+from meshrt.durable.entities.rules.protocol import PANICKED
+from meshrt.durable.entities.rules.turn import RUNNING, Handler, Parked
+from meshrt.durable.entities.runtime import running_driver
+from meshrt.durable.store.interface import Address, encode_key
+from meshrt.process.core.process import Process
+from meshrt.values.preemption_marks import preemptible_passthrough
+
+
+class EntityWatch(Definition):
+    """A watch of an entity type.
+
+    Attributes:
+        call: The client function of `handler`, which the entity type sets.
+    """
+
+    call: Callable[..., Generator[Any, Any, Any]]
+
+    def handler(self) -> Handler:
+        """Return the handler that answers the polls."""
+
+        @preemptible_passthrough
+        def on_poll(me: Process, state: object, fields: Any) -> tuple[object, object]:
+            reply = projections.answer(me, self, RUNNING[me].key, state, Poll._make(fields))
+            if reply is None:
+                raise Parked
+            return state, encode_reply(reply)
+
+        return Handler(on_poll, self.full_name[2], True, False, False, _is_worth_trying, True)
+
+    def send(
+        self, me: Process, key: Key, poll: Poll, timeout: float | None
+    ) -> Generator[Any, Any, Reply]:
+        try:
+            return decode_reply((yield from self.call(me, key, tuple(poll), timeout)))
+        except EntityCallFailed as failure:
+            if failure.status != PANICKED or failure.crash_site:
+                raise
+            # This is no panic of `init`, but a body that has exceeded the time limit of a turn.
+            return Panicked(failure.text, "")
+
+    def parked(self, key: Key) -> Iterable[Poll]:
+        driver = running_driver()
+        turns = () if driver is None else driver.host.owner.long_polls.of(self._address(key))
+        name = self.full_name[1]
+        return [
+            Poll._make(turn.arguments[0])  # type: ignore[arg-type]
+            for turn in turns
+            if turn.request.handler == name and turn.arguments
+        ]
+
+    def wake(self, key: Key) -> None:
+        if (driver := running_driver()) is not None:
+            driver.retry_parked(self._address(key))
+
+    def _address(self, key: Key) -> Address:
+        return self.full_name[0], encode_key(key)
+
+
+def _is_worth_trying(_state: object, _fields: object) -> bool:
+    """Pass any state, because only the turn's own process may run the body of the watch."""
+    return True

@@ -1,0 +1,62 @@
+"""`Watch`: values that a key computes from its state, and that any process can follow."""
+
+from __future__ import annotations
+
+from meshrt.library.functions import mesh
+from meshrt.process.behaviours.subscriptions import check_functions
+from meshrt.process.core.process import current
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
+    from typing import Any
+
+    from meshrt.cluster.watches.definition import Watch
+    from meshrt.process.core.process import Process
+
+
+@mesh("Watch.get", "(Watch<T>) -> T", suspends=True, options=("timeout",))
+def get(me: Process, watch: Watch, *, timeout: int | None = None) -> Generator[Any, Any, Any]:
+    """Return the current value of a watch, which reflects every call that has returned.
+
+    This starts the key. It fails like a call of that key, also if the body of the watch panics, and
+    has the same default timeout. The option `timeout:` sets another in milliseconds. An `as:` value
+    has no effect.
+
+    Example: Watch.get(Counter.value("visits"))  # => 0
+    """
+    return watch.get(me, timeout)
+
+
+@mesh("Watch.subscribe", "(Watch<T>, (T) -> M) -> ()", process=True)
+def subscribe(watch: Watch, wrap: Callable[[Any], Any]) -> None:
+    """Send the calling process `wrap(value)` for the current value of a watch and for later ones.
+
+    A new value replaces an unread one, so a slow process skips values, but always gets the last.
+    The subscription survives moves of the key and failures of nodes. It ends with the process,
+    which crashes if the watch or `wrap` panics. A key only loses the subscription.
+
+    `wrap` is usually a variant of the caller's message type, and must be in a sharded service.
+    Subscribing again to an equal watch replaces `wrap` and the `as:` value, and sends the current
+    value again. The call is allowed where `receive` is, and in a service that has a `receive`.
+
+    Example: Watch.subscribe(Counter.value("visits"), Counted)
+             receive do event -> event end  # => Counted(0)
+    """
+    from meshrt.cluster.watches import subscriptions
+
+    check_functions("Watch.subscribe", wrap)
+    subscriptions.subscribe(current(), watch, wrap)
+
+
+@mesh("Watch.unsubscribe", "(Watch<T>) -> ()", process=True)
+def unsubscribe(watch: Watch) -> None:
+    """End the calling process's subscription to an equal watch, and discard its unread value.
+
+    Does nothing without such a subscription. The `as:` values need not be equal.
+
+    Example: Watch.unsubscribe(Counter.value("visits"))
+    """
+    from meshrt.cluster.watches import subscriptions
+
+    subscriptions.unsubscribe(current(), watch)
