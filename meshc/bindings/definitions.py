@@ -35,7 +35,7 @@ from meshc.lower.foreign.descriptors import field_descriptors
 from meshc.lower.pyast.names import slot_name
 from meshc.types.dictionaries.passing import parameters as dictionary_parameters
 from meshc.types.environment.declarations import StructInfo, SumInfo
-from meshc.types.expressions.request_options import entity_options
+from meshc.types.expressions.request_options import keyed_options
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     BOOL,
@@ -49,6 +49,7 @@ from meshc.types.terms.term import (
     map_of,
 )
 from meshc.types.typed import Actor, Function, Service, Struct, Sum
+from meshrt.library.key_functions import ONLY_KEY
 
 # Only an entity's own handlers can use `timer`.
 _ENTITY_OPTIONS = ("id", "timeout", "after")
@@ -391,7 +392,7 @@ class Definitions:
                 options = [
                     (option, "str" if option == "id" else self._duration_hint())
                     for option in _ENTITY_OPTIONS
-                    if option in (["timeout"] if info.sharding else entity_options(client.handler))
+                    if option in ("timeout", *keyed_options(info, client.handler))
                 ]
                 names = [] if info.is_keyless else ["key"]
                 taken = {*names, *(option for option, _ in options)}
@@ -417,7 +418,7 @@ class Definitions:
             ]
             leading = ["None"] if info.is_keyless else []
             if info.sharding and client.handler:
-                leading = [called]
+                leading = [called, repr(ONLY_KEY)] if info.is_keyless else [called]
                 called = module.runtime("meshrt.cluster.sharding.definition", "request_key")
             function = f"{request}({', '.join([called, *keywords])})"
             body = routine.call(type_.result, function, [*leading, *routine.arguments()])

@@ -193,7 +193,8 @@ def _call_error(failure: CallPanic, message: str) -> Exception:
         message += unit_advice(int(ms))
     if kind in ("Overloaded", "NoProcess") or failure.status == UNAVAILABLE:
         return CallUnavailable(message, kind)
-    if kind == "Refused" and message.endswith((REUSED_REQUEST_ID, REUSED_RUN_ID)):
+    is_refused = getattr(failure, "entity_error", failure.error).mesh_name == "Refused"
+    if is_refused and message.endswith((REUSED_REQUEST_ID, REUSED_RUN_ID)):
         return IdReused(message, kind)
     return (CallRejected if kind in ("Panicked", "Refused") else CallInDoubt)(message, kind)
 

@@ -2,29 +2,92 @@
 
 from __future__ import annotations
 
+from operator import attrgetter
+
 from meshrt.library.functions import mesh
-from meshrt.process.behaviours.call_failure import CallFailed, catch_failed_call
+from meshrt.process.behaviours.call_failure import catch_failed_call
+from meshrt.process.core.key_role import key_role
+from meshrt.process.core.scheduler import scheduler
+from meshrt.values.panic import Panic, RequestPanic
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
+    from meshrt.durable.entities.rules.turn import Turn
     from meshrt.process.api import Pid, Process
 
 
 @mesh("Service.attempt", "(() -> T) -> Result<T, CallError>", suspends=True)
 def attempt(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
-    """Call a function, and return `Err` instead of panicking if a service call in it fails.
+    """Call a function, and return `Err` instead of panicking if a call in it fails.
 
     The function runs in the calling process and stops at the first failed call. The error is
     `Timeout`, `NoProcess`, `NoConnection`, `Overloaded` or `Crashed(reason)`. Any other panic still
     crashes the caller.
 
+    It also catches the failed calls of entities. `Unknown` becomes `Timeout`, `Unavailable` becomes
+    `NoProcess`, and `Panicked` and `Refused` become `Crashed`.
+
     Example: Service.stop(counter)
              Service.attempt(fn -> Counter.next(counter) end)  # => Err(NoProcess)
     """
-    return (yield from catch_failed_call(me, function, CallFailed))
+    return (yield from catch_failed_call(me, function, RequestPanic, attrgetter("call_error")))
+
+
+@mesh("Service.key", "() -> K", process=True)
+def key() -> Any:
+    """Return the key of the sharded service or the entity whose handler is running.
+
+    Panics in any other process, such as a job that the handler has started.
+
+    Example: Service.key()  # => "ann"
+    """
+    role = key_role(scheduler.running)
+    return _current_turn("Service.key").key if role is None else role.key
+
+
+@mesh("Service.delete", "() -> ()", process=True)
+def delete() -> None:
+    """Delete the state and the named timers of the key or the entity whose handler is running.
+
+    The deletion takes effect when the handler returns, unless it panics. The caller gets its reply,
+    and the state that the handler returns is discarded. The next request starts from `init`. Panics
+    outside of a handler.
+
+    Example: Service.delete()
+    """
+    role = key_role(scheduler.running)
+    if role is None:
+        _current_turn("Service.delete").delete()
+    elif role.has_state:
+        role.delete()
+    else:
+        raise Panic("`Service.delete` cannot be used in `init` or `upgrade`")
+
+
+@mesh("Service.cancel", "(String) -> ()", process=True)
+def cancel(timer: str) -> None:
+    """Cancel a named timer of the key or the entity whose handler is running, even if it is due.
+
+    Does nothing if there is no such timer. Panics outside of a handler.
+
+    Example: Service.cancel("expiry")
+    """
+    role = key_role(scheduler.running)
+    if role is None:
+        _current_turn("Service.cancel").cancel(timer)
+    else:
+        role.cancel_timer(timer)
+
+
+def _current_turn(function: str) -> Turn:
+    from meshrt.durable.entities.rules.turn import RUNNING
+
+    if (turn := RUNNING.get(scheduler.running)) is None:
+        raise Panic(f"`{function}` can be used only in a handler of a sharded service or an entity")
+    return turn
 
 
 @mesh("Service.stop", "(Pid) -> ()", suspends=True)

@@ -33,6 +33,16 @@ class CallPanic(Panic):
     crash_site = ""
 
 
+class RequestPanic(CallPanic):
+    """The panic of a failed call of a service or an entity, which both kinds of `attempt` catch.
+
+    `error` is one of the two attributes. The other never rules out an effect that `error` allows.
+    """
+
+    call_error: Any
+    entity_error: Any
+
+
 class RetryRequested(Panic):
     """The panic of `Workflow.retry`, which fails an attempt of a step without a crash report.
 

@@ -43,6 +43,7 @@ BUILDS = {
     ],
     ".reduced": [
         ("call Wait()", "call Hold()"),
+        ("cast Push(", "cast Give("),
         ("  Stars(Int)\n", ""),
         ("service Cache", "service Memo"),
     ],
@@ -58,6 +59,9 @@ LOGS: dict[str, dict[str, list[str]]] = {
     },
     "transactions": {},
     "pids": {},
+    "options": {
+        "a refused cast": ["request `add` dropped: the id was used with another handler"],
+    },
     "processes": {
         "until 80 %": ["did not finish within the shutdown timeout: thinker ("],
         "without resume": ["Boss(1) continues without its linked process"],
@@ -65,6 +69,7 @@ LOGS: dict[str, dict[str, list[str]]] = {
     "groups": {"cannot own the socket": ["is a key, which cannot own the socket of a server"]},
     "costs": {"exports and warns": ["which is over half of MESH_SHUTDOWN_TIMEOUT_MS"]},
     "builds": {
+        "lacks its handler": ["request `push` dropped: refused: unknown cast handler push"],
         "a hung key": ["whose handlers have delayed their move for 10 s"],
         "returns all keys": ["this node returns its keys, and will not become ready"],
         "a rollback recovers it": ["is blocked until a build can read its state"],

@@ -17,6 +17,7 @@ from meshc.modules.naming import python_name
 from meshc.types.terms.term import TCon, Type
 from meshrt.cluster.clients.client.pids import RoutedPid
 from meshrt.durable.workflows.operations import api
+from meshrt.library.key_functions import ONLY_KEY
 from meshrt.process.api import Suspending
 from meshrt.python.clients.client import call_service, entity_request
 from meshrt.python.errors import CallInDoubt, ClientError, MeshPanic, unit_advice
@@ -71,12 +72,13 @@ def _send(target: Target, function: Any, values: list[Any], options: argparse.Na
     if target.kind in (Kind.SHARDED_CALL, Kind.SHARDED_CAST):
         from meshrt.cluster.sharding.definition import request_key
 
-        values = [function, *values]
+        values = [function, ONLY_KEY, *values] if target.is_keyless else [function, *values]
         function = request_key
+    elif target.is_keyless:
+        values = [None, *values]
     keywords = {"timeout": options.timeout_ms, "id": options.id, "after": options.after_ms}
     request = entity_request(function, **{k: v for k, v in keywords.items() if v is not None})
-    arguments = [None, *values] if target.is_keyless else values
-    return in_cluster(_unchanged, request, *arguments)
+    return in_cluster(_unchanged, request, *values)
 
 
 def _unchanged(value: Any) -> Any:

@@ -43,7 +43,7 @@ class Target(NamedTuple):
         name: The name within its module, such as `Order.place`.
         definition: The key of its Python name in the compiled module.
         parameters: The name and the type of each argument on the command line.
-        is_keyless: Whether it belongs to an entity with a single instance.
+        is_keyless: Whether it belongs to an entity or a sharded service with a single instance.
     """
 
     module: TypedModule

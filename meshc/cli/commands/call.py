@@ -33,8 +33,8 @@ _CONNECT_TIMEOUT_MS: Final = 5000
 
 # The kinds of target that each option applies to.
 _OPTION_KINDS: Final = {
-    "id": (Kind.ENTITY_CALL, Kind.ENTITY_CAST),
-    "after_ms": (Kind.ENTITY_CAST,),
+    "id": (Kind.ENTITY_CALL, Kind.ENTITY_CAST, Kind.SHARDED_CALL, Kind.SHARDED_CAST),
+    "after_ms": (Kind.ENTITY_CAST, Kind.SHARDED_CAST),
     "name": (Kind.SERVICE_CALL, Kind.SERVICE_CAST),
     "wait": (Kind.WORKFLOW,),
 }

@@ -58,13 +58,13 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--id",
         type=non_empty_text,
-        help="for an entity: apply the request only once, however often it is sent with this id",
+        help="for an entity or a sharded service: apply the request only once for this id",
     )
     parser.add_argument(
         "--after-ms",
         type=_MILLISECONDS,
         metavar="N",
-        help="for a cast to an entity: deliver it after N milliseconds",
+        help="for a cast to an entity or a sharded service: deliver it after N milliseconds",
     )
     parser.add_argument("--name", type=non_empty_text, help="for a plain service: its global name")
     parser.add_argument(

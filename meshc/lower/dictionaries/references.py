@@ -61,6 +61,7 @@ from meshc.types.terms.term import (
     free_variables,
 )
 from meshrt.library.functions import LibraryFunction
+from meshrt.library.key_functions import ONLY_KEY
 from meshrt.library.types import LIBRARY_TYPES
 
 TYPED = "meshrt.values.typed"
@@ -119,10 +120,10 @@ def bare_reference(f: Lowerer, node: tree.Name | tree.Field) -> tuple[ast.expr, 
         return value, False
     if isinstance(ref, ClientRef) and service_of(f, ref).is_keyless:
         py = f.py
-        process = [f.names.claim("process")] if suspends(f, ref) else []
+        leading = [f.names.claim("process")] if suspends(f, ref) else []
         names = [f.names.claim("argument") for _ in range(ref.arity)]
-        call = py.call(value, [*map(py.name, process), py.constant(None), *map(py.name, names)])
-        value = py.lambda_(py.arguments([*process, *names]), call)
+        call = py.call(value, [*map(py.name, leading), only_key(f, ref), *map(py.name, names)])
+        value = py.lambda_(py.arguments([*leading, *names]), call)
     dictionaries = dictionaries_of(f, node)
     # An actor takes `me` even if it never suspends.
     colour = suspends(f, ref) or isinstance(ref, ActorRef)
@@ -132,6 +133,11 @@ def bare_reference(f: Lowerer, node: tree.Name | tree.Field) -> tuple[ast.expr, 
     elif dictionaries:
         value = applied(f, arity_of(f, node), value, dictionaries, colour)
     return value, colour
+
+
+def only_key(f: Lowerer, ref: ClientRef) -> ast.expr:
+    """Return the key that the runtime expects for a service with a single instance."""
+    return f.py.constant(ONLY_KEY if service_of(f, ref).sharding else None)
 
 
 def service_of(f: Lowerer, ref: ClientRef) -> ServiceInfo:

@@ -50,7 +50,7 @@ def documented_items(module: TypedModule) -> Iterator[DocItem]:
             if info is not None and info.definition is item:
                 header = text[item.name_span.start : item.span.end].partition("\n")[0]
                 lines[0] = f"{service_decorators(info)}service {header.partition(' do')[0]}"
-                if (keyed := info.entity or info.sharding) and keyed.key is not None:
+                if (keyed := info.entity or info.sharding) and keyed.key and not info.is_keyless:
                     lines.insert(1, f"  fn init(key :: {show(keyed.key)})")
                 lines += [f"  {line}" for line in (view_lines(info.entity) if info.entity else ())]
             yield DocItem(item.name, "\n".join(lines), item.doc or "")

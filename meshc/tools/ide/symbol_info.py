@@ -16,7 +16,7 @@ from meshc.tools.ide.workspace import Analysis
 from meshc.tools.library_index import type_declaration
 from meshc.types.environment.declarations import BUILT_IN_SUMS, Interface, StructInfo, SumInfo
 from meshc.types.environment.functions import Overload
-from meshc.types.expressions.request_options import entity_options
+from meshc.types.expressions.request_options import keyed_options
 from meshc.types.terms.print import show, show_header, show_scheme
 from meshc.types.terms.term import Scheme, TCon, TFun, Type, monotype
 from meshc.types.typed import DurableFunction, TypedModule
@@ -151,13 +151,14 @@ def signatures(analysis: Analysis, symbol: Symbol) -> list[Signature]:
                 [] if service.is_keyless else ["service" if service.definition.has_start else "key"]
             )
             names = address + _names(client.handler.params)
-            if service.entity:
-                options = ", ".join(f"`{option}:`" for option in entity_options(client.handler))
+            if not service.definition.has_start:
+                options = ", ".join(f"`{name}:`" for name in keyed_options(service, client.handler))
                 doc = f"{doc}\n\nOptions: {options}.".lstrip()
         elif service.entity:
             names, doc = ["after", "limit"], "Return up to `limit` stored keys after `after`."
         elif client.ref.is_monitor:
-            names, doc = ["key", "message"], "Start a key, and receive `message` when it stops."
+            names = ["message"] if service.is_keyless else ["key", "message"]
+            doc = "Start a key, and receive `message` when it stops."
         elif service.sharding:
             names, doc = [], "Return the running keys of all nodes."
         else:

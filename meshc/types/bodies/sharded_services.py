@@ -23,7 +23,7 @@ from meshc.types.resolution.sendable import (
 from meshc.types.resolution.stored_types import Declared, check_known
 from meshc.types.terms.print import show
 from meshc.types.terms.schemes import is_only_printed
-from meshc.types.terms.term import ERROR, INT, TFun, Type, list_of, resolve
+from meshc.types.terms.term import INT, TFun, Type, list_of, resolve
 
 
 class ShardedChecking(KeyedChecking):
@@ -35,15 +35,26 @@ class ShardedChecking(KeyedChecking):
         super().__init__(cx, service)
 
     def _declare_address(self, cx: Context) -> tuple[Type, ...]:
-        """Declare `keys` and `monitor`, and return the key parameter."""
-        key = self.sharding.key = self._init_params[0] if self._init_params else ERROR
+        """Declare `keys` and `monitor`, and return the key parameter if the service has one."""
+        if not self._init_params:
+            self.service.clients["monitor"].type = TFun((cx.fresh(),), INT)
+            return ()
+        key = self.sharding.key = self._init_params[0]
         self.service.clients["keys"].type = TFun((), list_of(key))
         self.service.clients["monitor"].type = TFun((key, cx.fresh()), INT)
         return (key,)
 
     def infer_body(self, cx: Context) -> None:
-        """Check `resume` last. It runs in the key's process, like a handler."""
-        super().infer_body(cx)
+        """Check all bodies, in which `Service.key` has this service's key type."""
+        cx.sharded = self.service
+        try:
+            super().infer_body(cx)
+            self._resume(cx)
+        finally:
+            cx.sharded = None
+
+    def _resume(self, cx: Context) -> None:
+        """Check `resume`, which runs in the key's process like a handler."""
         if clauses := self.sharding.resume:
             frame = function_frame(cx, clauses[0], None)
             frame.kind, frame.mailbox = "handler", self._mailbox
@@ -59,7 +70,7 @@ class ShardedChecking(KeyedChecking):
         sharding.state = resolve(self.state)
         sharding.message = self.message and resolve(self.message)
         # An earlier error may be the reason why a type is unknown.
-        if cx.errors == self._errors and self._check_key(cx, "E0096"):
+        if cx.errors == self._errors and (self.service.is_keyless or self._check_key(cx, "E0096")):
             state, *requests = self._declared_values()
             _check_moved(cx, state, "loses its state")
             for value in requests:

@@ -21,12 +21,12 @@ from meshc.types.durable.step_requests import StepRequests
 from meshc.types.durable.views import check_index_placement
 from meshc.types.environment.declarations import ServiceInfo
 from meshc.types.environment.refs import ClientRef, LibraryRef, Ref, SupervisorRef, library_name
+from meshrt.library.key_functions import CANCEL_FUNCTIONS, DELETE_FUNCTIONS
 
-_TURN_FUNCTIONS = ("Entity.delete", "Entity.cancel")
 _WAITING_ITERATORS = ("Iter.batch", "Workflow.read")
 _EFFECTS = {
-    "Entity.delete": "deletes the entity",
-    "Entity.cancel": "cancels a timer",
+    **dict.fromkeys(DELETE_FUNCTIONS, "deletes the entity"),
+    **dict.fromkeys(CANCEL_FUNCTIONS, "cancels a timer"),
     "Group.publish": "publishes a message",
     "Workflow.start": "starts a run",
     "Workflow.signal": "sends a signal",
@@ -74,7 +74,7 @@ def _check_members(cx: Context, service: ServiceInfo) -> None:
     # Type inference reports `self()` in `init` and `upgrade`.
     for node in (node for handler in definition.handlers for node in descendants(handler)):
         if isinstance(node, tree.SelfPid):
-            help_ = "`Entity.key()` returns the key that addresses this entity"
+            help_ = "`Service.key()` returns the key that addresses this entity"
             _report_no_process(cx, "use `self()`", node.span, help_)
 
 
@@ -132,29 +132,43 @@ def _may_wait(cx: Context, use: Use) -> bool:
 
 
 def _check_turn_operations(cx: Context) -> None:
-    """Report operations on the current entity in code that cannot run in its handlers."""
-    if "Entity" not in cx.source.text and not cx.typed.timed_calls:
+    """Report operations on the current entity or key in code that cannot run in its handlers."""
+    if not ("Entity" in cx.source.text or "Service" in cx.source.text or cx.typed.timed_calls):
         return
     for item in cx.scope.tree.items:
         if isinstance(item, tree.ServiceDef) and item.is_entity:
             _check_operations(cx, item.functions, None)
             _check_operations(cx, item.handlers, item.name)
+        elif isinstance(item, tree.ServiceDef) and item.sharded:
+            # `init` and `resume` run in the key's process, so they can set its timers.
+            starts = [f for f in item.functions if f.name in ("init", "resume")]
+            _check_operations(cx, starts, item.name, may_delete=False)
+            _check_operations(cx, filter(None, (*item.handlers, item.messages)), item.name)
+            others = (*(f for f in item.functions if f not in starts), item.terminate)
+            _check_operations(cx, filter(None, others), None)
         elif isinstance(item, tree.ServiceDef | tree.ActorDef | tree.SupervisorDef) or (
             isinstance(item, tree.FunctionDef) and item.name == "main" and not item.clause.params
         ):
             _check_operations(cx, [item], None)
 
 
-def _check_operations(cx: Context, roots: Iterable[tree.Node], entity: str | None) -> None:
-    """Check code that runs in the handlers of `entity`, or outside all handlers if it is None."""
+def _check_operations(
+    cx: Context, roots: Iterable[tree.Node], owner: str | None, *, may_delete: bool = True
+) -> None:
+    """Check code that runs for a key of the service `owner`, or for no key if that is None."""
+    forbidden = (
+        *(() if owner else CANCEL_FUNCTIONS),
+        *(() if owner and may_delete else DELETE_FUNCTIONS),
+    )
     for node in (node for root in roots for node in descendants(root)):
         ref = cx.refs.get(node)
-        if entity is None and isinstance(ref, LibraryRef) and ref.function.name in _TURN_FUNCTIONS:
+        if isinstance(ref, LibraryRef) and ref.function.name in forbidden:
             cx.error(
                 "E0059",
-                f"`{ref.function.name}` is allowed only in a handler of an entity",
+                f"`{ref.function.name}` is allowed only in a handler of a sharded service or an "
+                "entity",
                 node.span,
-                label="there is no current entity here",
+                label="this is not in such a handler",
                 helps=["add a handler that does this, and call it"],
             )
         if not isinstance(node, tree.Call) or node.callee not in cx.typed.timed_calls:
@@ -163,12 +177,12 @@ def _check_operations(cx: Context, roots: Iterable[tree.Node], entity: str | Non
         if not isinstance(ref, ClientRef):
             continue
         for keyword in node.keywords:
-            if keyword.name == "timer" and (ref.module, ref.service) != (cx.scope.name, entity):
+            if keyword.name == "timer" and (ref.module, ref.service) != (cx.scope.name, owner):
                 cx.error(
                     "E0059",
                     f"`timer:` is allowed only in a handler of `{ref.service}`",
                     keyword.name_span,
-                    label="an entity can name only its own timers",
+                    label="a key can name only its own timers",
                     helps=[f"remove `timer:`, or set the timer in a handler of `{ref.service}`"],
                 )
 

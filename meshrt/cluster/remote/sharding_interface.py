@@ -55,8 +55,10 @@ class Keys(Protocol):
 
     name: str
 
-    def target(self, key: str | int, handler: tuple[str, str, str]) -> Pid:
-        """Return the target of a request. Raises ValueError if the build lacks it."""
+    def target(
+        self, key: str | int, handler: tuple[str, str, str], id_: object, delay: object
+    ) -> Pid:
+        """Return the target of a request with its options. Raises ValueError if it is invalid."""
 
     def keys(self, me: Process, timeout: int) -> Generator[Any, Any, object]:
         """Return the list of the running keys within `timeout` milliseconds for each host."""

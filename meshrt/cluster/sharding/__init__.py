@@ -12,8 +12,12 @@
     recovery         the linked processes of a key, and the backoff of `resume`
     trial            the readiness of a new node, and the return of its keys
     instance         dormant and blocked keys, which have no process
+    stand_in         handlers that decide in the key's process whether a request runs
+    delayed_casts    the casts with `after:` that wait in a key
+    request_ids      the values of `id:` that a key has handled, with their replies
     key_server       the process of a key
     watches          the polls that wait in a key for a change of its state
+    request_options  the effect of `id:` and `after:` on a request
     instances        the keys of one service on this node, and the effect of each entry
     pids             the operations on the pids of keys
     transfer         slots as messages, and the flow control of a move

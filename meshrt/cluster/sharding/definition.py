@@ -3,12 +3,18 @@
 Room = ShardedService("Main.Room", Room_on_message)
 Room.shard(Room_init, "String", "Main.Board", "Main.Event", idle=60000)
 Room_join = Room.call("join", Room_on_join, "(String) -> Bool")    # Room.join("red", player)
+
+The client function of a cast takes its options by keyword. A call with options goes through
+`call_within` or `request_key`.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Generator, Mapping
 from dataclasses import dataclass
+from functools import partial
+from math import inf
+from time import monotonic
 from typing import Any
 
 from meshrt.cluster.clients.client.current import current_client, is_client
@@ -18,16 +24,25 @@ from meshrt.cluster.node.api import program_node
 from meshrt.cluster.remote.service_requests import DELIVERY
 from meshrt.cluster.remote.sharding_interface import KEYS_OF, ON_NODE_START, SHARDING
 from meshrt.cluster.sharding.driver import Driver
+from meshrt.cluster.sharding.images import DelayedCast
 from meshrt.cluster.sharding.key_monitors import KeyMonitor
 from meshrt.cluster.sharding.key_server import KeyServer
 from meshrt.cluster.sharding.metrics import samples
-from meshrt.cluster.sharding.protocol.entries import ClientCast, HandlerName, Invoke
+from meshrt.cluster.sharding.operation_codec import are_valid_options
+from meshrt.cluster.sharding.protocol.entries import (
+    MAX_ID_BYTES,
+    ClientCast,
+    HandlerName,
+    Invoke,
+    InvokeWithOptions,
+    Operation,
+)
 from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.router import checked_shard
-from meshrt.cluster.sharding.services import SERVICES, Sharded, StateFunction
+from meshrt.cluster.sharding.services import NO_KEY, SERVICES, Sharded, StateFunction
 from meshrt.cluster.sharding.watches import ShardedWatch
 from meshrt.cluster.watches.definition import Watch
-from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.process.behaviours.call_failure import REJECTED, CallFailed
 from meshrt.process.behaviours.service import (
     CALL_OBSERVERS,
     CALL_TIMEOUT,
@@ -36,11 +51,14 @@ from meshrt.process.behaviours.service import (
     Service,
 )
 from meshrt.process.behaviours.service_receive import ReceivingService
+from meshrt.process.core.key_role import key_role
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import FAST_SEND, Process, current
+from meshrt.process.core.scheduler import scheduler
 from meshrt.process.observe.runtime_metrics import collector
 from meshrt.values import Panic
 from meshrt.values.collections.list import List
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 
 def program_driver() -> Driver:
@@ -66,11 +84,19 @@ class KeyTarget(Pid):
 
     service: str
     key: Key
+    id: str | None
+    delay: int | None
 
     def call(
         self, me: Any, handler: HandlerName, arguments: tuple[Any, ...], ms: int | None
     ) -> Generator[Any, Any, tuple[Any, str | None]]:
-        operation = ClientCast(arguments) if handler == DELIVERY else Invoke(handler, arguments)
+        operation: Operation
+        if handler != DELIVERY:
+            operation = _invocation(handler, arguments, self.id, self.delay)
+        elif len(arguments) == 2 and (self.id, self.delay) != (None, None):
+            operation = _invocation(arguments[0], arguments[1], self.id, self.delay)
+        else:
+            operation = ClientCast(arguments)
         router = program_driver().router
         try:
             reply = yield from router.call(me, self.service, self.key, operation, handler, ms)
@@ -89,7 +115,7 @@ class ShardedService(ReceivingService):
 
     def shard(
         self,
-        init: Callable[..., Any],
+        init: Callable[..., Any] | None,
         key_type: str,
         state_type: str,
         message_type: str,
@@ -100,7 +126,12 @@ class ShardedService(ReceivingService):
         upgrades: Mapping[str, StateFunction] | None = None,
         resume: StateFunction | None = None,
     ) -> None:
-        """Register the service. `unreadable` is `keep` or `discard`. See `Sharded`."""
+        """Register the service. `unreadable` is `keep` or `discard`. See `Sharded`.
+
+        The `init` of a single instance takes no key. If it is None, the first state is 0.
+        """
+        if init is None or key_type == NO_KEY:
+            init = partial(_init_single, init)
         self.key_type = key_type
         SERVICES[self.stored_name] = Sharded(
             self,
@@ -128,11 +159,27 @@ class ShardedService(ReceivingService):
         super().cast(name, *arguments, **options)
         handler = self.handlers[name]
 
-        def client(key: Key, *values: Any) -> None:
+        def client(
+            key: Key,
+            *values: Any,
+            id: str | None = None,
+            after: int | None = None,
+            timer: str | None = None,
+        ) -> None:
+            if (
+                after is not None
+                and id is None
+                and self._delay_own(key, handler, values, after, timer)
+            ):
+                return
             if is_client():
-                _routed(self, key).cast(handler.full_name, values)
+                _routed(self, key, id, after).cast(handler.full_name, values)
             else:
-                invoke = Invoke(handler.full_name, values)
+                invoke = (
+                    Invoke(handler.full_name, values)
+                    if id is None and after is None
+                    else _invocation(handler.full_name, values, id, after)
+                )
                 program_driver().router.cast(self.stored_name, key, checked_shard(key), invoke)
 
         client.handler = handler  # type: ignore[attr-defined]
@@ -154,6 +201,21 @@ class ShardedService(ReceivingService):
         self._add(definition.handler(self), source_name or name)
         return definition.client
 
+    def _delay_own(
+        self, key: Key, handler: Handler, values: tuple[Any, ...], ms: int, timer: str | None
+    ) -> bool:
+        """Add a delayed cast to the running key, or return False if it is for another key."""
+        server = key_role(scheduler.running)
+        if not (isinstance(server, KeyServer) and server.service is self and server.key == key):
+            if timer is not None:
+                raise Panic("a key can use `timer:` only in a cast to itself")
+            return False
+        # The next `init` repeats its casts, so a key with one of those could never be deleted.
+        outlives_deletion = timer is None and server.has_state
+        due = monotonic() + max(ms, 0) / 1000
+        server.casts.add(DelayedCast(due, handler.full_name, values, timer, outlives_deletion))
+        return True
+
     def keys(self, me: Process, timeout: int | None = None) -> Generator[Any, Any, List]:
         """Return the keys that run in the cluster, sorted. Panics if a host does not answer."""
         name, ms = self.stored_name, CALL_TIMEOUT if timeout is None else timeout
@@ -162,7 +224,7 @@ class ShardedService(ReceivingService):
         keys: List = decode_reply((yield from ask(me, client, "service.keys", (name,), ms / 1000)))
         return keys
 
-    def target(self, key: Key, handler: HandlerName) -> KeyTarget:
+    def target(self, key: Key, handler: HandlerName, id_: Any, delay: Any) -> KeyTarget:
         """Return the target of a client's request. Raises ValueError if this build rejects it."""
         sharded, found = SERVICES[self.stored_name], self.handlers.get(handler[1])
         # This also excludes the stop handler.
@@ -170,7 +232,9 @@ class ShardedService(ReceivingService):
             raise ValueError(f"{sharded.name} has no handler {handler[1]}{handler[2]} on the node")
         if not sharded.is_key(key):
             raise ValueError(f"the keys of {sharded.name} have the type {sharded.key_type}")
-        return KeyTarget(self.stored_name, key)
+        if not are_valid_options(id_, delay) or (found.replies and delay is not None):
+            raise ValueError(f"the request for {sharded.name} has an invalid id or delay")
+        return KeyTarget(self.stored_name, key, id_, delay)
 
     def monitor(self, key: Key, message: object) -> int:
         """Start `key`, and send the caller `message` once it stops or loses its state.
@@ -181,6 +245,13 @@ class ShardedService(ReceivingService):
             raise Panic("a client cannot monitor a key. Do that in a service on a node")
         router = program_driver().router
         return current().watch(KeyMonitor(router, self.stored_name, key, None), message)
+
+
+@preemptible_in_callback
+def _init_single(
+    init: Callable[..., Any] | None, me: Process, _key: Key
+) -> Generator[Any, Any, Any]:
+    return 0 if init is None else (yield from init(me))
 
 
 def _requester(handler: Handler) -> Callable[..., Generator[Any, Any, Any]]:
@@ -241,18 +312,49 @@ def call_within(
 
 
 def request_key(
-    me: Process, client: Any, key: Key, *arguments: Any, timeout: int | None = None
+    me: Process,
+    client: Any,
+    key: Key,
+    *arguments: Any,
+    id: str | None = None,
+    timeout: Any = None,
+    after: int | None = None,
 ) -> Generator[Any, Any, Any]:
-    """Perform a call or a cast for Python code, which also learns of a cast that fails."""
+    """Perform a request with options. In a client, the caller also learns of a cast that fails.
+
+    `timeout` is in milliseconds, or `inf`, or None for the default. Raises `CallFailed`.
+    """
     handler, ms = client.handler, CALL_TIMEOUT if timeout is None else timeout
-    if handler.replies:
-        return (yield from call_within(me, ms, client, key, *arguments))
+    name, limit = handler.full_name, None if ms == inf else ms
     if is_client():
-        pid = _routed(handler.service, key)
-        return (yield from pid.deliver(me, handler.full_name, arguments, ms))
-    return client(key, *arguments)
+        pid = _routed(handler.service, key, id, after)
+        if handler.replies:
+            return (yield from pid.request(me, name, arguments, limit))
+        return (yield from pid.deliver(me, name, arguments, ms))
+    if not handler.replies:
+        return client(key, *arguments, id=id, after=after)
+    invoke = _invocation(name, arguments, id, None)
+    return (yield from program_driver().router.call(me, name[0], key, invoke, name, limit))
 
 
-def _routed(service: Service, key: Key) -> RoutedPid:
+def _invocation(
+    handler: HandlerName, arguments: tuple[Any, ...], id_: str | None, after: int | None
+) -> Invoke:
+    if id_ is None and after is None:
+        return Invoke(handler, arguments)
+    return InvokeWithOptions(handler, arguments, *_checked_options(id_, after))
+
+
+def _checked_options(id_: str | None, after: int | None) -> tuple[str | None, int | None]:
+    """Return the id and the delay of a request. Raises `CallFailed` if the id is too long."""
+    if id_ is not None and (size := len(id_.encode(errors="surrogatepass"))) > MAX_ID_BYTES:
+        raise CallFailed(f"{REJECTED}: the id has {size} bytes, but the limit is {MAX_ID_BYTES}")
+    return id_, None if after is None else max(after, 0)
+
+
+def _routed(
+    service: Service, key: Key, id_: str | None = None, after: int | None = None
+) -> RoutedPid:
     checked_shard(key)
-    return RoutedPid(f"{service.name.removeprefix('Main.')}({key})", key)
+    options = () if id_ is None and after is None else _checked_options(id_, after)
+    return RoutedPid(f"{service.name.removeprefix('Main.')}({key})", key, options)

@@ -81,5 +81,5 @@ def _size(host: Instances, instance: Instance) -> int:
     assert isinstance(instance, Dormant | KeyServer)
     state = instance.image.state if isinstance(instance, Dormant) else instance.state
     with suppress(Unsendable):
-        return len(host.node.terms.pack_view(state))
+        return len(host.node.terms.pack_view(state)) + instance.id_bytes
     return 0

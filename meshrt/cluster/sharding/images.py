@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from time import monotonic, time_ns
 from typing import Any, Final
 
+from meshrt.cluster.sharding.protocol.entries import HandlerName
 from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.services import Sharded, StateFunction
 from meshrt.cluster.terms.codec import TermCodec, UnknownType, Unsendable
@@ -26,6 +27,7 @@ MAX_STATE: Final = 32_000_000
 """The maximum size in bytes of a serialized image."""
 
 _TRAP_EXIT, _LIMIT, _OWN_TIMER, _TIMER, _MONITOR, _KEY_MONITOR, _FEED, _NODE_MONITOR = range(8)
+_CAST, _KNOWN_ID, _OPEN_ID = range(8, 11)
 _WATCH: Final = 16
 
 
@@ -123,6 +125,39 @@ class Watching:
     known: bytes
 
 
+@dataclass(slots=True, eq=False)
+class DelayedCast:
+    """A cast that waits in the key until the monotonic time `due`. `name` is that of its timer."""
+
+    due: float
+    handler: HandlerName
+    arguments: tuple[Any, ...]
+    name: str | None
+    outlives_deletion: bool
+
+
+@dataclass(slots=True)
+class KnownId:
+    """An `id:` with the digest of its request, and its serialized reply if the key has that."""
+
+    id: str
+    digest: bytes
+    reply: bytes | None
+
+
+@dataclass(slots=True)
+class OpenId:
+    """The `id:` of a call that awaits a later reply at the address with the ID `number`.
+
+    `callers` has the reply addresses of the call and of its repetitions.
+    """
+
+    id: str
+    digest: bytes
+    number: int
+    callers: tuple[Pid, ...]
+
+
 Resource = (
     TrapExit
     | MailboxLimit
@@ -133,6 +168,9 @@ Resource = (
     | Subscribed
     | NodeMonitor
     | Watching
+    | DelayedCast
+    | KnownId
+    | OpenId
 )
 
 
@@ -212,11 +250,25 @@ def _encode(resource: Resource) -> tuple[Any, ...]:
             return _NODE_MONITOR, name, is_connected, *_optional(replacement)
         case Watching(watch, data, wrap, known):
             return _WATCH, *watch, data, wrap(None), known
+        case DelayedCast(due, handler, arguments, timer, outlives_deletion):
+            return _CAST, max(due - monotonic(), 0.0), handler, arguments, timer, outlives_deletion
+        case KnownId(id_, digest, reply):
+            return _KNOWN_ID, id_, digest, reply
+        case OpenId(id_, digest, number, callers):
+            return _OPEN_ID, id_, digest, number, callers
 
 
 def _decode(resource: Any) -> Resource:
     tag, *fields = resource
     match fields:
+        case [str(id_), bytes(digest), bytes() | None as reply] if tag == _KNOWN_ID:
+            return KnownId(id_, digest, reply)
+        case [str(id_), bytes(digest), int(number), tuple(callers)] if tag == _OPEN_ID:
+            if all(isinstance(address, Pid) for address in callers):
+                return OpenId(id_, digest, number, callers)
+        case [float(left), tuple(handler), tuple(values), str() | None as timer, bool(outlives)]:
+            if tag == _CAST and left >= 0 and [*map(type, handler)] == [str] * 3:
+                return DelayedCast(monotonic() + left, handler, values, timer, outlives)
         case [] if tag == _TRAP_EXIT:
             return TrapExit()
         case [int(messages)] if tag == _LIMIT and messages > 0:

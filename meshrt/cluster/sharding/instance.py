@@ -9,13 +9,21 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Protocol
 
 from meshrt.cluster.sharding.callers import Watcher
-from meshrt.cluster.sharding.images import Image, MailboxLimit, OwnTimer, TrapExit
+from meshrt.cluster.sharding.images import (
+    DelayedCast,
+    Image,
+    KnownId,
+    MailboxLimit,
+    OwnTimer,
+    TrapExit,
+)
 from meshrt.cluster.sharding.memberships import Memberships
 from meshrt.cluster.sharding.protocol.agreement import Agreement
 from meshrt.cluster.sharding.protocol.entries import Entry
 from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.protocol.region import Instance, Region
 from meshrt.cluster.sharding.protocol.slots import Saved, Snapshot, Stopped
+from meshrt.cluster.sharding.request_ids import DeletedIds
 from meshrt.cluster.sharding.router import Router
 from meshrt.cluster.sharding.services import Sharded
 from meshrt.cluster.sharding.trial import Trial
@@ -31,6 +39,8 @@ CONFLICT = Reason("custom", "conflict")
 
 MOVED = Reason("custom", "moved")
 """The exit reason of the process of a key that moves. A monitor sees it if the state is lost."""
+
+_DORMANT_RESOURCES = OwnTimer | DelayedCast | KnownId | TrapExit | MailboxLimit
 
 
 class KeyInstance(Instance, Protocol):
@@ -55,6 +65,13 @@ class KeyHost(Protocol):
     sharded: Sharded
     region: Region
     memberships: Memberships
+    deleted_ids: DeletedIds
+
+    def pid_of(self, key: Key, id_: int) -> KeyPid:
+        """Return the pid of the key `key` with the ID `id_`."""
+
+    def refuse(self, entry: Entry, reason: str) -> None:
+        """Fail a call with `reason`, or report that a cast or a message is dropped."""
 
     def save(self, instance: KeyInstance, image: Image) -> Snapshot:
         """Return the snapshot of a key that moves. It is `Lost` if `image` cannot be sent."""
@@ -117,7 +134,9 @@ class Dormant(_Passive):
         _Passive.__init__(self, host, key, shard, saved)
         self.image = image
         self._timer = None
-        if times := [item.due for item in image.resources if isinstance(item, OwnTimer)]:
+        if times := [
+            item.due for item in image.resources if isinstance(item, OwnTimer | DelayedCast)
+        ]:
             self._timer = scheduler.timers.start(min(times), self._on_timer)
 
     def _on_timer(self, _timer: object) -> None:
@@ -128,8 +147,19 @@ class Dormant(_Passive):
         """Return whether a key with `image` needs no process until its next entry or timer."""
         return image.upgrade is None and (
             not image.resources
-            or all(isinstance(item, OwnTimer | TrapExit | MailboxLimit) for item in image.resources)
+            or all(isinstance(item, _DORMANT_RESOURCES) for item in image.resources)
         )
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether no delayed cast waits in the key."""
+        return not any(isinstance(item, DelayedCast) for item in self.image.resources)
+
+    @property
+    def id_bytes(self) -> int:
+        """The approximate size of the key's request ids and their replies."""
+        ids = (item for item in self.image.resources if isinstance(item, KnownId))
+        return sum(len(item.id) + len(item.digest) + len(item.reply or b"") for item in ids)
 
     def release(self) -> Image:
         """Cancel the timer that would wake the key, and return the image."""

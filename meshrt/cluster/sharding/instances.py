@@ -9,11 +9,11 @@ from functools import partial
 from time import monotonic, time_ns
 from typing import TYPE_CHECKING, Final
 
-from meshrt.cluster.remote.service_requests import accept_ask, accept_delivery
+from meshrt.cluster.remote.service_requests import MAX_BACKLOG, accept_ask, accept_delivery
 from meshrt.cluster.sharding.callers import Callers, KeyCaller, Watcher
 from meshrt.cluster.sharding.images import Image, UnreadableState, decode_image, encode_image
 from meshrt.cluster.sharding.instance import Blocked, Dormant, KeyInstance, stopped
-from meshrt.cluster.sharding.key_server import KeyServer
+from meshrt.cluster.sharding.key_server import KeyServer, PollHandler
 from meshrt.cluster.sharding.memberships import Memberships
 from meshrt.cluster.sharding.protocol import entries as ops
 from meshrt.cluster.sharding.protocol.agreement import Agreement
@@ -21,13 +21,16 @@ from meshrt.cluster.sharding.protocol.entries import Entry
 from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key
 from meshrt.cluster.sharding.protocol.region import Instance, Loss, Region
 from meshrt.cluster.sharding.protocol.slots import Lost, Saved, Snapshot
+from meshrt.cluster.sharding.request_ids import DeletedIds, OpenRequest
+from meshrt.cluster.sharding.request_options import WithOptions
 from meshrt.cluster.sharding.router import Router
 from meshrt.cluster.sharding.services import Sharded
 from meshrt.cluster.sharding.trial import Trial
 from meshrt.cluster.terms.codec import Unsendable
 from meshrt.cluster.wire.peer_log import Reporter
-from meshrt.process.behaviours.call_failure import BlockedRefusal, CallFailed
-from meshrt.process.behaviours.delayed_messages import Delivery
+from meshrt.process.behaviours.ask import refusal_of
+from meshrt.process.behaviours.call_failure import BlockedRefusal, CallFailed, Refusal
+from meshrt.process.behaviours.delayed_messages import Delivery, schedule
 from meshrt.process.behaviours.service import STOP, DeferredRequest, accept
 from meshrt.process.core.dead_letters import DEAD_LETTERS
 from meshrt.process.core.key_pid import KeyPid
@@ -82,6 +85,7 @@ class Instances:
         self.sharded = sharded
         self.region = Region(agreement, agreement.table(sharded.identity), self)
         self.memberships = Memberships(self.region)
+        self.deleted_ids = DeletedIds()
         self.losses = Counter[Loss]()
         self.blocked = 0
         self.report = Reporter()
@@ -266,21 +270,44 @@ class Instances:
         elif not isinstance(instance, KeyServer | Dormant | Blocked) or (
             isinstance(operation, ops.PidOperation) and operation.id != instance.id
         ):
-            if entry.request is not None:
+            number = operation.id if isinstance(operation, ops.PidOperation) else 0
+            if isinstance(instance, KeyServer) and (request := instance.open_request(number)):
+                self._accept_at_address(instance, request, entry)
+            elif entry.request is not None:
                 has_run = isinstance(operation, ops.OpenCall)
                 self.refuse(entry, "exit: the key has lost its state" if has_run else NOPROC.text)
         elif isinstance(operation, ops.Start):
             instance.is_used = True
             self._callers.of(entry, 0).reply(instance.id)
         elif isinstance(operation, ops.Watch):
-            if (caller := self._callers.of(entry, 0)).is_waiting:
-                if instance.watchers is None:
-                    instance.watchers = {}
-                Watcher(caller, instance.watchers)
+            self._add_watcher(instance, entry)
         elif isinstance(instance, Blocked):
             self._accept_blocked(instance, entry)
         else:
             self._perform(self.wake(instance) if isinstance(instance, Dormant) else instance, entry)
+
+    def _add_watcher(self, instance: KeyInstance, entry: Entry) -> None:
+        if (caller := self._callers.of(entry, 0)).is_waiting:
+            if instance.watchers is None:
+                instance.watchers = {}
+            Watcher(caller, instance.watchers)
+
+    def _accept_at_address(self, server: KeyServer, request: OpenRequest, entry: Entry) -> None:
+        """Perform an entry for the reply address of a call with an `id:`."""
+        address = request.address
+        match entry.operation:
+            case ops.Message(_, message):
+                address.send(message)
+            case ops.DelayedMessage(number, delay, message):
+                schedule(self.pid_of(server.key, number), delay, 0, message, 0)
+            case ops.Delivery(_, fields):
+                self._confirm(entry, accept_delivery(address, fields, entry.context))
+            case ops.Exit(_, sender, kind, text):
+                address.exit(sender, Reason(kind, text), linked=False)  # type: ignore[arg-type]
+            case ops.Watch():
+                self._add_watcher(server, entry)
+            case _:
+                self.refuse(entry, "noproc: the process is a reply address")
 
     def _invoke(self, server: KeyServer, entry: Entry, invoke: ops.Invoke) -> None:
         process = server.process
@@ -288,10 +315,20 @@ class Instances:
         handler = server.service.handlers.get(invoke.handler[1])
         # A call whose caller has left has no number, and its reply goes nowhere.
         is_call = entry.request is not None or (handler is not None and handler.replies)
+        wrap = reason = None
+        if isinstance(invoke, ops.InvokeWithOptions):
+            wrap = partial(WithOptions, server, invoke)
+            is_call = handler is not None and handler.replies and invoke.delay is None
+            if isinstance(handler, PollHandler):
+                reason = Refusal("refused: the poll of a watch takes no options")
+            elif entry.request is not None and not is_call:
+                # A client must not get around its backlog by delaying its casts.
+                reason = refusal_of(process, MAX_BACKLOG - len(server.casts))
         caller = self._callers.of(entry, process.number) if is_call else None
-        reason = accept(process, invoke.handler, invoke.arguments, caller, entry.context)
-        if reason is not None:
-            self.refuse(entry, reason)
+        if reason is None:
+            reason = accept(process, invoke.handler, invoke.arguments, caller, entry.context, wrap)
+        if reason is not None or (entry.request is not None and not is_call):
+            self._confirm(entry, reason)
         elif caller is not None and not caller.is_waiting:
             self.node.cancel_call(None, 0)
         elif scheduler.running is process and not server.has_state and process.mailbox:
@@ -425,9 +462,10 @@ class Instances:
     def _stop_if_idle(self, instance: KeyServer | Dormant | Blocked) -> None:
         if isinstance(instance, Blocked):
             self._stop_blocked(instance, NORMAL)
+        elif not instance.is_idle:
+            return
         elif isinstance(instance, KeyServer):
-            if instance.is_idle:
-                instance.stop()
+            instance.stop()
         elif self.sharded.service.terminate is None:
             instance.stop(NORMAL)
         else:

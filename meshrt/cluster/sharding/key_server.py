@@ -17,14 +17,17 @@ from typing import Any, Final
 
 from meshrt.cluster.sharding import migration
 from meshrt.cluster.sharding.callers import KeyCaller, Watcher
-from meshrt.cluster.sharding.images import Image
+from meshrt.cluster.sharding.delayed_casts import DelayedCasts
+from meshrt.cluster.sharding.images import DelayedCast, Image, KnownId, OpenId, Resource
 from meshrt.cluster.sharding.instance import CONFLICT, MOVED, KeyHost, stopped
 from meshrt.cluster.sharding.protocol import entries as ops
 from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.protocol.publications import Group
 from meshrt.cluster.sharding.protocol.slots import Saved, Snapshot
 from meshrt.cluster.sharding.recovery import Backoff, stop_linked
-from meshrt.process.behaviours.call_failure import exit_failure
+from meshrt.cluster.sharding.request_ids import OpenRequest, RequestIds
+from meshrt.cluster.sharding.stand_in import Rejection, StandIn
+from meshrt.process.behaviours.call_failure import exit_failure, panic_failure
 from meshrt.process.behaviours.service import (
     STOP,
     DeferredRequest,
@@ -88,9 +91,11 @@ class _Extras:
         stopping: The linked processes that have been told to stop.
         is_failing: Whether the last run of `resume` has panicked.
         is_overdue: Whether a move must no longer wait for linked processes and sockets.
+        deletion: The stop request of `Service.delete`, if a handler has called that.
     """
 
     __slots__ = (
+        *("casts", "deletion", "ids"),
         *("attached", "backoff", "exits", "is_failing", "is_overdue", "needs_resume", "stopping"),
         *("panic_callbacks", "timer_limit", "timers"),
     )
@@ -103,6 +108,9 @@ class _Extras:
         self.panic_callbacks: dict[Callable[[Process], object], None] = {}
         self.stopping: list[Process] = []
         self.backoff = Backoff()
+        self.casts: DelayedCasts | None = None
+        self.ids: RequestIds | None = None
+        self.deletion: Request | None = None
         self.needs_resume = self.is_failing = self.is_overdue = False
 
 
@@ -160,8 +168,9 @@ class KeyServer(Server):
 
     @property
     def is_idle(self) -> bool:
-        """Whether the key has no unanswered or unread request. Its timers may keep it busy."""
+        """Whether the key has no open, unread or delayed request. Its timers may keep it busy."""
         has_casts = any(isinstance(message, Request) for message in self.process.mailbox)
+        has_casts |= self._extras is not None and bool(self._extras.casts)
         return self.has_state and not (self.is_closing or self.requests or has_casts)
 
     @property
@@ -189,6 +198,7 @@ class KeyServer(Server):
             self._image, self.clock_offset = image, image.clock_offset
             if image.resources:
                 migration.restore_trap_exit(process, image.resources)
+                self._restore_requests(image.resources)
                 if saved is None:
                     # After a move, the limit must wait until the key has its old mailbox back.
                     migration.restore_limit(process, image.resources)
@@ -291,9 +301,17 @@ class KeyServer(Server):
     def _recover(self, me: Process, failure: BaseException) -> bool:
         """Fail the request that has raised `failure`. Return whether the key can continue."""
         request, self._failed = self._failed, None
+        if isinstance(failure, Rejection):
+            assert isinstance(request, Request)
+            if request in self.requests:
+                self.forget(request)
+                request.fail(str(failure))
+            return True
         if (reason := self._report_failure(me, failure)) is None:
             return False
         me.stop_timer()
+        if not (isinstance(request, Request) and request.handler.is_control):
+            self._cancel_deletion()
         for callback in [*self._extras.panic_callbacks] if self._extras else ():
             callback(me)
         if not isinstance(request, Request):
@@ -307,7 +325,7 @@ class KeyServer(Server):
             self._request_resume()
         elif request in self.requests:
             self.forget(request)
-            request.fail(exit_failure(reason))
+            request.fail(panic_failure(reason))
         return True
 
     def interrupt_handler(self) -> None:
@@ -453,6 +471,79 @@ class KeyServer(Server):
         self.extras.attached.pop(resource, None)
         self.wake()
 
+    # ------------------------------------------------------------- delayed casts, ids, deletion
+
+    @property
+    def casts(self) -> DelayedCasts:
+        """The delayed casts that wait in the key."""
+        extras = self.extras
+        if extras.casts is None:
+            extras.casts = DelayedCasts(self.process, self.host.refuse)
+        return extras.casts
+
+    @property
+    def ids(self) -> RequestIds:
+        """The ids of the requests that the key has handled."""
+        extras, host = self.extras, self.host
+        if extras.ids is None:
+            extras.ids = host.deleted_ids.take(self.key) or RequestIds(host.node.terms)
+            extras.ids.on_closed = self._on_address_exit
+        return extras.ids
+
+    @property
+    def id_bytes(self) -> int:
+        """The approximate size of the key's request ids and their replies."""
+        return self._extras.ids.size if self._extras and self._extras.ids else 0
+
+    def open_request(self, number: int) -> OpenRequest | None:
+        """Return the call with an `id:` whose reply address has the ID `number`, if it is open."""
+        ids = None if self._extras is None else self._extras.ids
+        return None if ids is None else ids.addresses.get(number)
+
+    def _on_address_exit(self, number: int, reason: Reason) -> None:
+        for watcher in [*(self.watchers or ())]:
+            if watcher.caller.entry.operation == ops.Watch(number):
+                watcher.notify(reason)
+
+    def _restore_requests(self, resources: list[Resource]) -> None:
+        """Restore the casts and ids before the process runs, because entries may need them."""
+        for resource in resources:
+            if isinstance(resource, DelayedCast):
+                self.casts.add(resource)
+            elif isinstance(resource, KnownId | OpenId):
+                if self.extras.ids is None:
+                    # The key has run elsewhere since its deletion on this node.
+                    self.host.deleted_ids.take(self.key)
+                self.ids.restore(resource)
+
+    def cancel_timer(self, name: str) -> None:
+        """Cancel the delayed cast with the timer `name`, if there is one."""
+        if self._extras is not None and self._extras.casts:
+            self._extras.casts.cancel(name)
+
+    def delete(self) -> None:
+        """Stop after the current handler, unless that panics."""
+        if self.extras.deletion is None:
+            self.extras.deletion = Request(self.service.handlers[STOP[0]], (), None)
+            self.process.send_first(self.extras.deletion)
+
+    def _cancel_deletion(self) -> None:
+        if self._extras is not None and self._extras.deletion is not None:
+            self.process.mailbox.remove(self._extras.deletion)
+            self._extras.deletion = None
+
+    def _release_requests(self, extras: _Extras, mailbox: list[ops.Entry]) -> None:
+        """Release the casts and ids of the process, and keep those that outlive a deletion."""
+        if extras.casts is not None:
+            if extras.deletion is not None:
+                mailbox[:0] = extras.casts.after_deletion()
+            extras.casts.close()
+        if extras.ids is not None:
+            extras.ids.release()
+            if extras.deletion is not None:
+                self.host.deleted_ids.add(self.key, extras.ids)
+        extras.casts = extras.ids = None
+
     # ---------------------------------------------------------------------------- move and stop
 
     def move(self) -> None:
@@ -499,6 +590,9 @@ class KeyServer(Server):
         attached = () if extras is None else [*extras.attached]
         subscriptions = [item for item in attached if isinstance(item, Subscription)]
         resources = migration.capture(self.host.node, me, timers, subscriptions)
+        if extras is not None:
+            resources += extras.casts or ()
+            resources += extras.ids.capture() if extras.ids else ()
         snapshot = self.host.save(self, Image(self.state, resources, self.clock_offset))
         if isinstance(snapshot, Saved):
             snapshot.is_failing = extras is not None and extras.is_failing
@@ -549,6 +643,8 @@ class KeyServer(Server):
                 # Only a stop that was sent to the pid concerns the key, and not just this process.
                 if is_saved and isinstance(getattr(message, "client", None), KeyCaller):
                     self._mailbox.append(self._entry_of(message))
+            elif isinstance(message.handler, StandIn) and message.handler.operation is None:
+                continue
             elif not isinstance(message.handler, ControlHandler):
                 self._mailbox.append(self._entry_of(message))
 
@@ -561,6 +657,8 @@ class KeyServer(Server):
         handler, caller = request.handler, getattr(request, "client", None)
         context = handler.record_requeue(request.arguments)
         if not isinstance(caller, KeyCaller):
+            if isinstance(handler, StandIn) and handler.operation is not None:
+                return ops.Entry(handler.operation, context=context)
             invoke = ops.Invoke(handler.full_name, request.arguments[handler.hidden :])
             return ops.Entry(invoke, context=context)
         entry = caller.entry
@@ -583,6 +681,8 @@ class KeyServer(Server):
         super().on_exit(process)
         snapshot = self._snapshot or stopped(self, [])
         snapshot.mailbox = self._mailbox or []
+        if self._extras is not None:
+            self._release_requests(self._extras, snapshot.mailbox)
         self._loop = self._snapshot = self._mailbox = self._image = None
         self.host.on_exit(self, snapshot, reason)
 

@@ -14,6 +14,7 @@ from meshrt.process.core.reason import KINDS
 # Each kind with its class, and with the classes that a peer's fields must have.
 _KINDS: Final[dict[str, tuple[type[ops.Operation], tuple[type, ...]]]] = {
     "invoke": (ops.Invoke, (tuple, tuple)),
+    "invoke_with_options": (ops.InvokeWithOptions, (tuple, tuple, object, object)),
     "client_cast": (ops.ClientCast, (tuple,)),
     "start": (ops.Start, ()),
     "cancel": (ops.Cancel, (int, bool)),
@@ -53,8 +54,16 @@ def decode_operation(kind: str, values: object) -> ops.Operation:
     raise ProtocolError("malformed operation on a key")
 
 
+def are_valid_options(id_: object, delay: object) -> bool:
+    """Return whether the values of a peer or a client can be those of `InvokeWithOptions`."""
+    is_id = id_ is None or (isinstance(id_, str) and len(id_) <= ops.MAX_ID_BYTES)
+    return is_id and (delay is None or (isinstance(delay, int) and delay >= 0))
+
+
 def _is_valid(operation: ops.Operation) -> bool:
     match operation:
+        case ops.InvokeWithOptions(id=id_, delay=delay) if not are_valid_options(id_, delay):
+            return False
         case ops.Invoke(handler=handler):
             return [*map(type, handler)] == [str] * 3
         case ops.Exit(kind=kind) | ops.Down(kind=kind):

@@ -21,10 +21,12 @@ from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import STOP
 from meshrt.process.core.dead_letters import record_dead_letter
 from meshrt.process.core.key_pid import KeyPid, PassiveKey
+from meshrt.process.core.key_role import key_role
 from meshrt.process.core.message_types import TypedMessage, portable, without_type
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import NOPROC, Reason
+from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
 
 if TYPE_CHECKING:
@@ -54,6 +56,13 @@ class KeyPids:
         instance = None if host is None else host.region.running.get(pid.key)
         return instance if instance is not None and instance.id == pid.id else None
 
+    def _address(self, pid: KeyPid) -> Process | None:
+        """Return the process of `pid` if it is the reply address of an open call on this node."""
+        host = self._hosts.get(pid.service)
+        server = None if host is None else host.region.running.get(pid.key)
+        request = server.open_request(pid.id) if isinstance(server, KeyServer) else None
+        return None if request is None else request.address
+
     # ---------------------------------------------------------------------------------- queries
 
     def process_of(self, pid: KeyPid) -> Process | None:
@@ -61,7 +70,7 @@ class KeyPids:
         instance = self._instance(pid)
         if isinstance(instance, Dormant):
             instance = self._hosts[pid.service].wake(instance)
-        return instance.process if isinstance(instance, KeyServer) else None
+        return instance.process if isinstance(instance, KeyServer) else self._address(pid)
 
     def node_of(self, pid: KeyPid) -> str:
         """Return the name of the node that has the key or should get it, or "" if none does."""
@@ -75,6 +84,8 @@ class KeyPids:
         """Return `local`, `blocked`, `ended`, or `remote` for a key that may be on another node."""
         if (instance := self._instance(pid)) is not None:
             return "blocked" if isinstance(instance, Blocked) else "local"
+        if self._address(pid) is not None:
+            return "local"
         if (shard := self._shard(pid)) is None:
             return "ended"
         region = self._hosts[pid.service].region
@@ -114,7 +125,12 @@ class KeyPids:
         elif isinstance(server, KeyServer) and server.id == pid.id and self._router.has_shortcuts:
             server.process.send(message)
             return
-        if (shard := self._shard(pid)) is None:
+        role: object = key_role(scheduler.running)
+        is_own = role is not None and host is not None and host.region.running.get(pid.key) is role
+        if is_own and (address := self._address(pid)) is not None:
+            # An entry would come too late if the key is about to stop.
+            address.send(without_type(message))
+        elif (shard := self._shard(pid)) is None:
             record_dead_letter(pid, "unknown_service")
         else:
             self._router.cast(
@@ -180,7 +196,7 @@ class KeyPids:
         own = me.key_pid
         if own is not None and (own.service, own.key) == (pid.service, pid.key):
             # A key that has started again may still have its earlier pid.
-            if own.id != pid.id:
+            if own.id != pid.id and self._address(pid) is None:
                 return None, NOPROC.text
             if handler == DELIVERY and not arguments:
                 return None, None

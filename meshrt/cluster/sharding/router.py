@@ -243,7 +243,7 @@ class Router:
             self.regions[service].deliver(key, shard, entry)
             return
         message: Message
-        if not isinstance(operation, Invoke):
+        if type(operation) is not Invoke:
             kind, fields = encode_operation(operation)
             message = ShardOperation(number, sender, service, key, kind, fields, context)
         elif context:

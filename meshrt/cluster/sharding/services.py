@@ -6,12 +6,16 @@ from collections.abc import Callable, Generator, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 
+from meshrt.library.key_functions import ONLY_KEY
 from meshrt.process.behaviours.service import Service
 from meshrt.process.core.process import Process
 from meshrt.process.observe.value_preview import preview
 
 StateFunction = Callable[[Process, Any], Any]
 """A function from a process and a state to a new state. It returns a generator if it suspends."""
+
+NO_KEY: Final = "()"
+"""The key type of a service with a single instance."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -20,7 +24,7 @@ class Sharded:
 
     Attributes:
         init: The generator function that takes the process and the key, and returns the state.
-        key_type: `String` or `Int`.
+        key_type: `String` or `Int`, or `()` for a single instance, whose key is `ONLY_KEY`.
         state_type: The printed type of the state.
         message_type: The printed type of the messages, or "" without a `receive` block.
         idle: The milliseconds without a request after which a key may stop, or 0 for no limit.
@@ -53,10 +57,12 @@ class Sharded:
 
     def title(self, key: object) -> str:
         """Return the name of a key for messages, such as `Room("red")`."""
-        return f"{self.name}({preview([key])})"
+        return self.name if self.key_type == NO_KEY else f"{self.name}({preview([key])})"
 
     def is_key(self, value: object) -> bool:
         """Return whether a peer's value has the type of the keys."""
+        if self.key_type == NO_KEY:
+            return value == ONLY_KEY
         return isinstance(value, str) if self.key_type == "String" else value.__class__ is int
 
 

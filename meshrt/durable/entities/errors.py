@@ -6,8 +6,8 @@ from typing import Final
 
 from meshrt.cluster.wire.statuses import FORBIDDEN, INCOMPATIBLE, UNAUTHENTICATED
 from meshrt.durable.entities.rules import protocol
-from meshrt.values import entity_error
-from meshrt.values.panic import CallPanic
+from meshrt.values import call_error, entity_error
+from meshrt.values.panic import RequestPanic
 
 _REFUSALS: Final = (protocol.REFUSED, INCOMPATIBLE, UNAUTHENTICATED, FORBIDDEN)
 
@@ -20,6 +20,11 @@ _WITHOUT_TEXT: Final = {
     protocol.UNAVAILABLE: entity_error.Unavailable,
     protocol.UNKNOWN: entity_error.Unknown,
 }
+_CALL_ERRORS: Final = {
+    protocol.OVERLOADED: call_error.Overloaded,
+    protocol.UNAVAILABLE: call_error.NoProcess,
+    protocol.UNKNOWN: call_error.Timeout,
+}
 _SUMMARIES: Final = {
     protocol.PANICKED: "panicked",
     **dict.fromkeys(_REFUSALS, "was refused"),
@@ -29,7 +34,7 @@ _SUMMARIES: Final = {
 }
 
 
-class EntityCallFailed(CallPanic):
+class EntityCallFailed(RequestPanic):
     """The panic of a process whose call of `target`, such as `Account.balance`, failed.
 
     Attributes:
@@ -46,6 +51,9 @@ class EntityCallFailed(CallPanic):
         self.text = str(text)
         variant = _WITH_TEXT.get(status)
         self.error = _WITHOUT_TEXT[status] if variant is None else variant(str(text))
+        self.entity_error = self.error
+        summary = f"refused: {text}" if status in _REFUSALS else self.text
+        self.call_error = _CALL_ERRORS.get(status) or call_error.Crashed(summary)
         self.crash_site = getattr(text, "crash_site", "")
         target = target.removeprefix("Main.")
         super().__init__(f"entity call failed: {target} {_SUMMARIES[status]}: {text}")

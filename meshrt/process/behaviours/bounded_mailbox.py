@@ -19,7 +19,7 @@ from typing import Any, Final
 
 from meshrt.process.behaviours.call_failure import OVERLOADED
 from meshrt.process.behaviours.flow_control import CountedMessages, Window
-from meshrt.process.behaviours.service import Request, Server, StopHandler
+from meshrt.process.behaviours.service import Request, Server
 from meshrt.process.core.mailbox import CustomMailbox, Signal, Skipped
 from meshrt.process.core.process import OBSERVERS, Process, current
 from meshrt.process.core.scheduler import scheduler
@@ -126,7 +126,7 @@ class _BoundedSkipped(Skipped):
 def _is_system(message: Any) -> bool:
     """Return whether `message` is a stop, an exit or comes from the runtime, and is never lost."""
     if isinstance(message, Request):
-        return isinstance(message.handler, StopHandler) or message.handler.is_control
+        return message.handler.ignores_limit or message.handler.is_control
     return isinstance(message, SystemMessage | Signal)
 
 

@@ -8,27 +8,37 @@ The reason of a failure is a string, which has the same form locally and between
     noconnection     The node is unreachable or was lost. The handler may have run.
     overloaded       The mailbox is full. The handler did not run.
     exit: TEXT       The service exited with the reason TEXT before it replied.
+    panicked: TEXT   The handler of a key has panicked, and the key has its earlier state.
+    rejected: TEXT   The key has not run the handler, because of the request's `id:`.
 
 The prefix `exit: ` keeps a program's own exit reason, such as `noproc`, from being mistaken for one
-of the other failures. Any other reason, such as a signature mismatch, is classified as `exit`.
+of the other failures. The last two, and any other reason such as a signature mismatch, are
+classified as `exit`.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
-from typing import Any, Final
+from typing import Any, Final, TypeVar
 
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
-from meshrt.values import Err, Ok, Variant
+from meshrt.values import Err, Ok, Variant, entity_error
 from meshrt.values.call_error import Crashed, NoConnection, NoProcess, Overloaded, Timeout
-from meshrt.values.panic import CallPanic
+from meshrt.values.panic import CallPanic, RequestPanic
 from meshrt.values.preemption_marks import preemptible_in_callback
+
+Failure = TypeVar("Failure", bound=CallPanic)
 
 OVERLOADED: Final = "overloaded"
 """The reason of a call that a full mailbox rejected."""
+
+REJECTED: Final = "rejected"
+"""The prefix of the reason of a call whose `id:` cannot be used."""
+
+_PANICKED: Final = "panicked"
 
 _MAX_SITE: Final = 4096
 
@@ -38,7 +48,7 @@ _ERRORS: Final[dict[str, Variant]] = {
     "noconnection": NoConnection,
     OVERLOADED: Overloaded,
 }
-_KINDS: Final = (*_ERRORS, "exit")
+_PREFIXES: Final = (*_ERRORS, "exit", _PANICKED, REJECTED)
 
 
 class CrashReason(str):
@@ -75,32 +85,50 @@ def exit_failure(reason: Reason) -> str:
     return with_crash_site(f"exit: {reason.text}", reason.crash_site)
 
 
-class CallFailed(CallPanic):
+def panic_failure(reason: Reason) -> str:
+    """Return the reason of a call whose own handler has panicked in a key."""
+    return with_crash_site(f"{_PANICKED}: {reason.text}", reason.crash_site)
+
+
+class CallFailed(RequestPanic):
     """The panic of a process whose service call failed with `reason`.
 
     Attributes:
+        prefix: The prefix of the reason, or `exit` if it has no known one.
         kind: `timeout`, `noproc`, `noconnection`, `overloaded` or `exit`.
         text: The reason without its prefix.
     """
 
     def __init__(self, reason: str) -> None:
         self.reason = reason
-        kind, colon, text = reason.partition(": ")
-        self.kind = kind if kind in _KINDS else "exit"
-        self.text = text if colon and kind in _KINDS else str(reason)
+        prefix, colon, text = reason.partition(": ")
+        self.prefix = prefix if prefix in _PREFIXES else "exit"
+        self.kind = prefix if prefix in _ERRORS else "exit"
+        self.text = text if colon and prefix in _PREFIXES else str(reason)
         self.crash_site = getattr(reason, "crash_site", "")
         self.error = Crashed(self.text) if self.kind == "exit" else _ERRORS[self.kind]
+        self.call_error, self.entity_error = self.error, self._as_entity_error()
         self.by_shutdown = scheduler.stopping and self.text in ("noproc", "shutdown")
         detail = " (the process exited without replying)" if reason == "exit: normal" else ""
         super().__init__(f"service call failed: {self.text}{detail}")
 
+    def _as_entity_error(self) -> Variant:
+        if self.prefix == REJECTED or isinstance(self.reason, Refusal):
+            return entity_error.Refused(self.text.removeprefix("refused: "))
+        if self.prefix == _PANICKED:
+            return entity_error.Panicked(self.text)
+        if self.kind == OVERLOADED:
+            return entity_error.Overloaded
+        # After any other exit, the handler may have finished.
+        return entity_error.Unavailable if self.kind == "noproc" else entity_error.Unknown
+
 
 @preemptible_in_callback
 def catch_failed_call(
-    me: Process, function: Callable[..., Any], kind: type[CallPanic]
+    me: Process, function: Callable[..., Any], kind: type[Failure], error: Callable[[Failure], Any]
 ) -> Generator[Any, Any, Variant]:
-    """Return `Ok(function())`, or `Err(failure.error)` if it panics with a `kind`."""
+    """Return `Ok(function())`, or `Err(error(failure))` if it panics with a `kind`."""
     try:
         return Ok((yield from call(me, function)))
     except kind as failure:
-        return Err(failure.error)
+        return Err(error(failure))

@@ -36,6 +36,14 @@ class KeyRole(Protocol):
     has_state: bool
     """Whether the key has a state. It has none during `init` and `upgrade`."""
 
+    key: str | int
+
+    def delete(self) -> None:
+        """Stop after the current handler, unless that panics."""
+
+    def cancel_timer(self, name: str, /) -> None:
+        """Cancel the delayed cast with the timer `name`, if there is one."""
+
     @property
     def can_move(self) -> bool:
         """Whether another node would take the key if this one stopped."""

@@ -43,15 +43,22 @@ class RoutedPid(Pid):
 
     A name is resolved for each request. It also works in a program that is not a client.
     With `key`, it is a key of a sharded service in a client, and `target` only describes it.
+    `options` may then have the id and the delay of the request.
     """
 
-    __slots__ = ("key", "target")
+    __slots__ = ("key", "options", "target")
 
     is_routed = True
 
-    def __init__(self, target: PidTriple | KeyPid | str, key: str | int | None = None) -> None:
+    def __init__(
+        self,
+        target: PidTriple | KeyPid | str,
+        key: str | int | None = None,
+        options: tuple[object, ...] = (),
+    ) -> None:
         self.target = target
         self.key = key
+        self.options = options
 
     def __str__(self) -> str:
         target = self.target
@@ -136,7 +143,8 @@ class RoutedPid(Pid):
 
     def _fields(self, handler: HandlerName | None, arguments: tuple[Any, ...]) -> tuple[Any, ...]:
         target = self.target if isinstance(self.target, str) else self
-        return encode(target) if self.key is None else self.key, handler, encode(arguments)
+        receiver = encode(target) if self.key is None else self.key
+        return receiver, handler, encode(arguments), *self.options
 
     def call(
         self, me: Pid, handler: HandlerName, arguments: tuple[Any, ...], ms: int | None

@@ -111,7 +111,9 @@ def _service_request(
     match request.args:
         case (bytes(target), (str(), str(), str()) | None as handler, bytes(data)):
             is_pid = not _is_name(target)
-        case (str() | int() as target, (str(), str(), str()) as handler, bytes(data)):
+        case (str() | int() as target, (str(), str(), str()) as handler, bytes(data), *options):
+            if len(options) not in (0, 2):
+                raise malformed(request)
             is_pid = False
         case _:
             raise malformed(request)
@@ -127,7 +129,7 @@ def _service_request(
     else:
         assert handler is not None
         try:
-            receiver = _sharded(handler[0]).target(target, handler)
+            receiver = _sharded(handler[0]).target(target, handler, *options or (None, None))
         except ValueError as error:
             raise _incompatible(str(error)) from None
     if claims and (size := decoded_size(data, count_elements(data))) > _SMALL_VALUE:
@@ -153,7 +155,8 @@ def _reporting(steps: Steps) -> Steps:
     try:
         return (yield from steps)
     except CallFailed as failure:
-        reason = failure.kind if failure.text == failure.kind else f"{failure.kind}: {failure.text}"
+        prefix = failure.prefix
+        reason = prefix if failure.text == prefix else f"{prefix}: {failure.text}"
         raise RequestFailed(failure.status or PANICKED, reason) from None
     except Panic as failure:
         raise RequestFailed(PANICKED, f"exit: {failure.message}") from None

@@ -7,12 +7,15 @@ the same slot during a move, and therefore keep the order of their sender.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Any, ClassVar
+from typing import Any, ClassVar, Final
 
 from meshrt.cluster.wire.messages import Incarnation
 
 HandlerName = tuple[str, str, str]
 """The stored names of a service and a handler, and the handler's signature."""
+
+MAX_ID_BYTES: Final = 512
+"""The maximum size of an `id:`, which is the same as for an entity."""
 
 
 class Operation:
@@ -33,6 +36,17 @@ class Invoke(Operation):
     handler: HandlerName
     arguments: tuple[Any, ...]
     starts_key = True
+
+
+@dataclass(slots=True)
+class InvokeWithOptions(Invoke):
+    """A request with an `id:`, or a cast with a `delay` in milliseconds, or both.
+
+    If a cast expects a reply, it is a client's, and the reply confirms that it is in the mailbox.
+    """
+
+    id: str | None
+    delay: int | None
 
 
 @dataclass(slots=True)

@@ -320,7 +320,7 @@ def commit(me: Process) -> Later:
 def attempt(me: Process, function: Callable[[], Any]) -> Later:
     """Implement `Workflow.attempt`."""
     current_execution("Workflow.attempt")
-    return catch_failed_call(me, function, StepFailed)
+    return catch_failed_call(me, function, StepFailed, lambda failure: failure.error)
 
 
 # The functions of a step.

@@ -261,6 +261,29 @@ test("a build can add a first receive block, and a variant of the messages") do
   end)
 end
 
+test("delayed casts and ids move to another build") do
+  Sim.run(fn ->
+    start(["a"])
+    on_web(fn ->
+      Room.add(1, 1, id: "x")
+      Room.push(1, 10, after: 4000)
+    end)
+    force("a", "b", Sim.build(".extended"))
+    Timer.sleep(4000)
+    assert_eq(on_web(fn -> (Room.add(1, 1, id: "x"), Room.add(1, 0)) end), (1, 11))
+  end)
+end
+
+test("a delayed cast is a dead letter on a build that lacks its handler") do
+  Sim.run(fn ->
+    start(["a"])
+    on_web(fn -> Room.push(1, 10, after: 4000) end)
+    force("a", "b", Sim.build(".reduced"))
+    Timer.sleep(4000)
+    assert_eq(on_web(fn -> Room.add(1, 0) end), 0)
+  end)
+end
+
 test("a call that the new build refuses fails at once, also if it has moved with its key") do
   Sim.run(fn ->
     start(["a"])

@@ -33,6 +33,7 @@ ROOM = Sharded(Service("Main.Room"), unused, "String", "Int", "Atom", 0, "", Fal
 
 OPERATIONS = [
     ops.Invoke(("Main.Room", "add", "(Int) -> Int"), (1,)),
+    ops.InvokeWithOptions(("Main.Room", "put", "(Int)"), (1,), "id", 0),
     ops.ClientCast((1,)),
     ops.Start(),
     ops.Cancel(3, True),
@@ -67,6 +68,11 @@ def test_every_operation_survives_serialization() -> None:
         ("stop", ()),
         ("stop", ("7",)),
         ("invoke", (("Main.Room", "add"), ())),
+        *(
+            ("invoke_with_options", (("Main.Room", "put", "()"), (), *options))
+            for options in [(1, None), ("x" * 513, None), (None, -1), (None, 0.5)]
+        ),
+        ("invoke_with_options", (("Main.Room", "put"), (), "id", None)),
         ("exit", (7, PID, "other", "text")),
         ("down", (7, 3, 5, "normal", "normal")),
         ("delayed_message", (7, float("nan"), None)),
@@ -105,6 +111,9 @@ def test_resources_survive_serialization() -> None:
         images.StartingMonitor(5, "Main.Room", "blue", "text"),
         images.Subscribed(("news", "Int"), Ok, Err, [PID]),
         images.NodeMonitor("b", False, NO_REPLACEMENT),
+        images.KnownId("x", b"digest", None),
+        images.KnownId("y", b"digest", b"reply"),
+        images.OpenId("z", b"digest", 9, (PID,)),
     ]
     image = decode_image(TERMS, ROOM, encode_image(TERMS, ROOM, Image(9, resources, 0)))
     assert (image.state, image.resources, image.upgrade) == (9, resources, None)
@@ -139,6 +148,8 @@ def test_build_can_add_a_first_receive_block_but_cannot_change_its_type() -> Non
             ("Int", "Atom", 9, List.adopt([resource]), 0, 0)
             for resource in [(), (99,), (1, 0), (2, -1.0, 0.0, 0, None), (4, 0, PID), (6, 1, Ok(1))]
         ),
+        ("Int", "Atom", 9, List.adopt([(8, 1.0, ("Main.Room",), (), None, True)]), 0, 0),
+        ("Int", "Atom", 9, List.adopt([(10, "x", b"digest", 9, (5,))]), 0, 0),
     ],
 )
 def test_malformed_image_is_unreadable(value: object) -> None:

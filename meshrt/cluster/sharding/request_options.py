@@ -1,0 +1,127 @@
+"""The options `id:` and `after:` of a request, which take effect when the key reaches it."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from time import monotonic
+from typing import Any, Final
+
+from meshrt.cluster.sharding.callers import KeyCaller
+from meshrt.cluster.sharding.images import DelayedCast, OpenId
+from meshrt.cluster.sharding.key_server import KeyServer
+from meshrt.cluster.sharding.protocol.entries import Entry, InvokeWithOptions
+from meshrt.cluster.sharding.request_ids import MAX_IDS
+from meshrt.cluster.sharding.stand_in import Rejection, StandIn
+from meshrt.cluster.terms.codec import UnknownType, Unsendable
+from meshrt.cluster.terms.digest import HASH_SIZE, content_digest, hash_value, is_same_content
+from meshrt.cluster.terms.primitives import ProtocolError
+from meshrt.cluster.wire.statuses import REUSED_REQUEST_ID
+from meshrt.process.behaviours.call_failure import REJECTED
+from meshrt.process.behaviours.service import Handler
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import ExitSignal
+from meshrt.process.core.unique_ids import new_id
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+_NO_REPLY: Final = "exit: the request has already taken effect, but its reply cannot be returned"
+
+
+class WithOptions(StandIn):
+    """The handler of the request `operation`, which has just arrived for `server`."""
+
+    operation: InvokeWithOptions
+
+    def __init__(self, server: KeyServer, operation: InvokeWithOptions, plain: Handler) -> None:
+        super().__init__(plain)
+        self.operation = operation
+        self._server = server
+        self._arrival = monotonic()
+
+    @preemptible_in_callback
+    def function(self, me: Process, state: object, *arguments: Any) -> Generator[Any, Any, Any]:
+        server, id_ = self._server, self.operation.id
+        if id_ is None:
+            return (yield from self._perform(me, state, arguments))
+        ids = server.ids
+        try:
+            digest = self._digest()
+            if (first := ids.digest_of(id_)) is not None:
+                self._check_repetition(first, digest)
+                return self._repeat(id_, state, arguments)
+        except Rejection as rejection:
+            if self.replies:
+                raise
+            self.record_failure(arguments, str(rejection))
+            server.host.refuse(Entry(self.operation), str(rejection))
+            return state
+        if not self.defers:
+            result = yield from self._perform(me, state, arguments)
+            ids.add(id_, digest, ids.serialize(result[1]) if self.replies else None)
+            return result
+        if len(ids.open) >= 2 * (MAX_IDS + len(server.requests)):
+            # A handler need not ever reply, and the key must not keep such calls without limit.
+            callers = (getattr(request, "client", None) for request in server.requests)
+            ids.drop_abandoned({item.address() for item in callers if isinstance(item, KeyCaller)})
+        address = server.host.pid_of(server.key, new_id())
+        ids.begin(OpenId(id_, digest, address.id, arguments[:1]))
+        try:
+            return (yield from self._perform(me, state, (address, *arguments[1:])))
+        except (Exception, ExitSignal):
+            ids.forget(id_)
+            raise
+
+    @preemptible_in_callback
+    def _perform(
+        self, me: Process, state: object, arguments: tuple[Any, ...]
+    ) -> Generator[Any, Any, Any]:
+        operation = self.operation
+        if operation.delay is None:
+            return (yield from super().function(me, state, *arguments))
+        due = self._arrival + operation.delay / 1000
+        self._server.casts.add(DelayedCast(due, operation.handler, operation.arguments, None, True))
+        self.record_reply(arguments)
+        return state
+
+    @preemptible_in_callback
+    def _digest(self) -> bytes:
+        """Return the digest of the handler, the delay and the arguments, and then the signature."""
+        operation = self.operation
+        _, name, signature = operation.handler
+        try:
+            data = self._server.host.node.terms.pack([*operation.arguments[: self.arity]])
+        except Unsendable as error:
+            raise Rejection(
+                f"{REJECTED}: a request with an id cannot contain {error.kind}"
+            ) from None
+        return content_digest(data, (name, operation.delay)) + hash_value(signature)
+
+    def _check_repetition(self, first: bytes, digest: bytes) -> None:
+        """Raise `Rejection` unless the request with `digest` can get the reply of the `first`."""
+        if not is_same_content(first[:-HASH_SIZE], digest[:-HASH_SIZE]):
+            raise Rejection(f"{REJECTED}: {REUSED_REQUEST_ID}")
+        if self.replies and first[-HASH_SIZE:] != digest[-HASH_SIZE:]:
+            raise Rejection(f"{_NO_REPLY}: the id was used by a build with another signature")
+
+    def _repeat(self, id_: str, state: object, arguments: tuple[Any, ...]) -> Any:
+        """Return the result for a known id, without running the handler. Raises `Rejection`."""
+        ids = self._server.ids
+        if not self.replies:
+            self.record_reply(arguments)
+            return state
+        if not self.defers:
+            reply = self._kept_reply(id_)
+            self.record_reply(arguments)
+            return state, reply
+        if id_ in ids.open:
+            ids.open[id_].add_caller(arguments[0])
+        else:
+            arguments[0].send(self._kept_reply(id_))
+        return state
+
+    def _kept_reply(self, id_: str) -> object:
+        if (data := self._server.ids.replies.get(id_)) is None:
+            raise Rejection(f"{_NO_REPLY}: the key does not have it")
+        try:
+            return self._server.host.node.terms.decode(data)
+        except (UnknownType, ProtocolError):
+            raise Rejection(f"{_NO_REPLY}: this build cannot read it") from None

@@ -1,0 +1,145 @@
+"""A program that stays within the common subset behaves the same under `@sharded` and `@entity`."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+import pytest
+
+from tests.support import forking
+
+PROGRAM = """\
+fn events() -> Group<String> = Group.of("events")
+
+fn next_event() -> String do
+  receive do
+    text -> text
+  end
+end
+
+ATTRIBUTE service Counter do
+  fn init(_name :: String) = 0
+
+  call Add(amount :: Int) :: Int do |count|
+    (count + amount, count + amount)
+  end
+
+  call Divide(by :: Int) :: Int do |count|
+    (count / by, count / by)
+  end
+
+  cast Push(amount :: Int) do |count|
+    count + amount
+  end
+
+  call Take() :: Int do |count|
+    Service.delete()
+    (count, count)
+  end
+
+  call FailToDelete() :: Int do |_count|
+    Service.delete()
+    panic("kept")
+  end
+
+  cast Ring(text :: String) do |count|
+    Group.publish(events(), "${Service.key()} ${text} ${count}")
+    count
+  end
+
+  cast Replace() do |count|
+    Counter.ring(Service.key(), "first", after: 0, timer: "alarm")
+    Counter.ring(Service.key(), "second", after: 1, timer: "alarm")
+    count
+  end
+
+  cast Cancel() do |count|
+    Counter.ring(Service.key(), "cancelled", after: 0, timer: "alarm")
+    Service.cancel("alarm")
+    Counter.ring(Service.key(), "other", after: 1)
+    count
+  end
+
+  cast Leave() do |count|
+    Counter.ring(Service.key(), "named", after: 0, timer: "alarm")
+    Counter.ring(Service.key(), "unnamed", after: 1)
+    Service.delete()
+    count
+  end
+end
+
+ATTRIBUTE service Total do
+  fn init() = 10
+
+  cast Add(amount :: Int) do |total|
+    total + amount
+  end
+
+  call Read() :: Int do |total|
+    (total, total)
+  end
+end
+
+ATTRIBUTE service Plain do
+  call Next() :: Int do |count|
+    (count + 1, count + 1)
+  end
+end
+
+fn main() do
+  Group.join(events(), self())
+  println("ids: ${Counter.add("a", 1, id: "x")} ${Counter.add("a", 1, id: "x", timeout: 9000)}")
+  Counter.push("a", 5, id: "y")
+  Counter.push("a", 5, id: "y")
+  println("casts: ${Counter.add("a", 0)} ${Counter.add("b", 1, id: "x")}")
+  println("reused: ${Entity.attempt(fn -> Counter.add("a", 2, id: "x") end)}")
+  println("long: ${Entity.attempt(fn -> Counter.add("a", 2, id: "x".repeat(513)) end)}")
+  println("panic: ${Service.attempt(fn -> Counter.divide("a", 0, id: "z") end)}")
+  println("after it: ${Counter.divide("a", 2, id: "z")}")
+  println("not deleted: ${Entity.attempt(fn -> Counter.fail_to_delete("a") end)}")
+  println("deleted: ${Counter.take("a", id: "take")} ${Counter.add("a", 1)}")
+  println("once: ${Counter.take("a", id: "take")} ${Counter.add("a", 1)}")
+  Counter.replace("a")
+  println(next_event())
+  Counter.cancel("a")
+  println(next_event())
+  Counter.leave("a")
+  println(next_event())
+  Counter.ring("c", "delayed", after: 1, id: "ring")
+  Counter.ring("c", "delayed", after: 1, id: "ring")
+  println(next_event())
+  Counter.ring("c", "last", after: -5)
+  println(next_event())
+  Counter.ring("c", "never", after: 3600000)
+  [1, 2].map(Total.add)
+  Total.add(4, id: "x")
+  println("single: ${Total.read()} ${Plain.next(id: "x")} ${Plain.next(timeout: :infinity)}")
+end
+"""
+
+OUTPUT = """\
+ids: 1 1
+casts: 6 1
+reused: Err(Refused(the id was used with another handler or other arguments))
+long: Err(Refused(the id has 513 bytes, but the limit is 512))
+panic: Err(Crashed(division by zero))
+after it: 3
+not deleted: Err(Panicked(kept))
+deleted: 3 1
+once: 3 2
+a second 2
+a other 2
+a unnamed 0
+c delayed 0
+c last 0
+single: 17 1 2
+"""
+
+
+@pytest.mark.parametrize("attribute", ["@sharded", "@entity"])
+def test_program_has_the_same_output(tmp_path: Path, attribute: str) -> None:
+    (tmp_path / "main.mpl").write_text(PROGRAM.replace("ATTRIBUTE", attribute))
+    environment = {**os.environ, "XDG_CACHE_HOME": str(tmp_path / ".cache")}
+    done = forking.meshc(["run", "."], tmp_path, environment, late_preemption=True)
+    assert (done.stdout, done.returncode) == (OUTPUT, 0), done.stderr
