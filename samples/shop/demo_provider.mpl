@@ -8,7 +8,7 @@ from Payments import Payment
   fn init(_cart :: String) -> Map<String, Int> = %{}
 
   call Charge(key :: String, cents :: Int) :: Int do |statuses|
-    DemoAccount.forget(Entity.key(), after: 3600000, timer: "forget")
+    DemoAccount.forget(Service.key(), after: 3600000, timer: "forget")
     case statuses.has_key(key) do
       true -> (statuses, statuses.get(key))
       false when cents > 2000 and statuses == %{} -> (statuses.put(key, 402), 504)
@@ -17,7 +17,7 @@ from Payments import Payment
   end
 
   cast Forget() do |statuses|
-    Entity.delete()
+    Service.delete()
     statuses
   end
 end

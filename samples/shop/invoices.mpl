@@ -13,12 +13,12 @@ pub fn render(order :: String, items :: List<String>, cents :: Int) -> String
   end
 
   cast Save(page :: String, retention_ms :: Int) do |_old|
-    Invoice.forget(Entity.key(), after: retention_ms, timer: "forget")
+    Invoice.forget(Service.key(), after: retention_ms, timer: "forget")
     Some(page)
   end
 
   cast Forget() do |page|
-    Entity.delete()
+    Service.delete()
     page
   end
 end

@@ -78,7 +78,7 @@ end deriving(Row)
 
   cast Reserve(cart :: String) do |shelf|
     let taken = shelf.serials.take(1)
-    Cart.deliver(cart, Entity.key(), taken)
+    Cart.deliver(cart, Service.key(), taken)
     %{shelf | serials: shelf.serials.drop(1), reserved: shelf.reserved + taken.length()}
   end
 
@@ -144,8 +144,8 @@ end
       (cart, Ok(cart))
     else
       # The cart must still exist when the stock answers. `Deliver` starts the timer again.
-      Entity.cancel("expiry")
-      Stock.reserve(product, Entity.key())
+      Service.cancel("expiry")
+      Stock.reserve(product, Service.key())
       let next = %{cart | requested: cart.requested.append(product)}
       (next, Ok(next))
     end
@@ -155,7 +155,7 @@ end
   cast Deliver(product :: String, serials :: List<Int>) do |cart|
     let requested = cart.requested.filter(fn other -> other != product end)
     if requested == [] do
-      Cart.expire(Entity.key(), after: reservation_ms, timer: "expiry")
+      Cart.expire(Service.key(), after: reservation_ms, timer: "expiry")
     end
     let items = for serial in serials do
       Item {
@@ -177,9 +177,9 @@ end
       (cart, Err("the cart is empty or has expired"))
     else
       # A counter would not be unique, because a client can reuse the id of a deleted cart.
-      let id = "${Entity.key()}.${Crypto.uuid4()}"
+      let id = "${Service.key()}.${Crypto.uuid4()}"
       let cents = cart.items.map(fn item -> prices().get(item.product) end).sum()
-      Workflow.start(id, pay, Entity.key(), cents)
+      Workflow.start(id, pay, Service.key(), cents)
       let next = %{cart | status: Paying(id), cents: cents}
       (announce(next), Ok(next))
     end
@@ -190,35 +190,35 @@ end
     if cart.status != Paying(id) do
       cart
     else if is_paid do
-      Entity.cancel("expiry")
+      Service.cancel("expiry")
       for item in cart.items do
         Stock.sell(item.product)
       end
       Till.add(cart.cents)
       let lines = cart.items.map(fn item -> "${item.product} no. ${item.serial}" end)
-      Workflow.start(id, issue_invoice, Entity.key(), lines, cart.cents, retention_ms)
-      Cart.forget(Entity.key(), after: retention_ms)
+      Workflow.start(id, issue_invoice, Service.key(), lines, cart.cents, retention_ms)
+      Cart.forget(Service.key(), after: retention_ms)
       announce(%{cart | status: Ordered, placed_ms: DateTime.to_unix_ms(DateTime.utc_now())})
     else
-      Cart.expire(Entity.key(), after: reservation_ms, timer: "expiry")
+      Cart.expire(Service.key(), after: reservation_ms, timer: "expiry")
       announce(%{cart | status: Declined})
     end
   end
 
   cast Expire() do |cart|
     if awaits_payment(cart.status) do
-      Cart.expire(Entity.key(), after: reservation_ms, timer: "expiry")
+      Cart.expire(Service.key(), after: reservation_ms, timer: "expiry")
     else
       for item in cart.items do
         Stock.release(item.product, item.serial)
       end
-      Entity.delete()
+      Service.delete()
     end
     cart
   end
 
   cast Forget() do |order|
-    Entity.delete()
+    Service.delete()
     order
   end
 end

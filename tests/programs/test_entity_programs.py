@@ -15,7 +15,7 @@ SEATS = """\
 
   call Hold(customer :: String) :: Bool do |holder|
     if holder == "" do
-      Seat.expire(Entity.key(), after: 600000, timer: "hold")
+      Seat.expire(Service.key(), after: 600000, timer: "hold")
       (customer, true)
     else
       (holder, false)
@@ -23,7 +23,7 @@ SEATS = """\
   end
 
   cast Paid() do |holder|
-    Entity.cancel("hold")
+    Service.cancel("hold")
     holder
   end
 

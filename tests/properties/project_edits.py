@@ -48,7 +48,7 @@ pub fn apply(action) = action(«1¦2»)
 «¦impl Hash for Mode do\n  fn hash(self) -> Int = 1\nend»
 «¦impl Display for Mode do\n  fn to_string(self) -> String = "mode"\nend»
 «¦pub fn scale(a, b, c) = a¦fn helper() = 1¦pub fn class() = 1»
-pub fn next(n :: Int) -> Int = «n + 1¦n¦!Entity.key()»
+pub fn next(n :: Int) -> Int = «n + 1¦n¦!Service.key()»
 pub fn stamp() -> Int = «1¦DateTime.to_unix_ms(DateTime.utc_now())»
 fn remote() -> Int = 1
 

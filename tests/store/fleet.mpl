@@ -27,7 +27,7 @@ end
   }
 
   call Put(item :: String, cents :: Int) :: Int do |basket|
-    Cart.remind(Entity.key(), after: 8640000000, timer: "reminder")
+    Cart.remind(Service.key(), after: 8640000000, timer: "reminder")
     let total = basket.cents + cents
     (%{basket | cents: total, items: basket.items ++ [item]}, total)
   end

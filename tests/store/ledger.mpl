@@ -52,7 +52,7 @@ end
   fn view(balance) -> Funded? do
     if balance.cents > 0 do
       Some(Funded {
-        owner: Entity.key(),
+        owner: Service.key(),
         cents: balance.cents * factor,
         half: Float.from(balance.cents) / 3.0,
         is_even: balance.cents % 2 == 0,
@@ -70,7 +70,7 @@ end
   end
 
   call Deposit(cents :: Int) :: Int do |balance|
-    Account.expire(Entity.key(), cents, after: 86400000, timer: "expiry")
+    Account.expire(Service.key(), cents, after: 86400000, timer: "expiry")
     (Balance { cents: balance.cents + cents }, cents)
   end
 

@@ -21,12 +21,12 @@ end
   fn init(_topic :: String) = ()
 
   cast Submit(tenant :: String, name :: String, ms :: Int) do |_|
-    Debouncer.fire(Entity.key(), tenant, name, after: ms, timer: "fire")
+    Debouncer.fire(Service.key(), tenant, name, after: ms, timer: "fire")
   end
 
   cast Fire(tenant :: String, name :: String) do |_|
     Workflow.start(Crypto.uuid4(), process, tenant, name, 0, tags: %{"tenant" => tenant})
-    Entity.delete()
+    Service.delete()
   end
 end
 

@@ -71,7 +71,7 @@ fn with_order(purchases :: Purchases, order :: Order) = Purchases {
   end
 
   call Reorder(ms :: Int, order :: Order) :: Int do |purchases|
-    Customer.accept(Entity.key(), %{order | id: Crypto.uuid4()}, after: ms)
+    Customer.accept(Service.key(), %{order | id: Crypto.uuid4()}, after: ms)
     (with_order(purchases, order), total(order))
   end
 end

@@ -19,7 +19,7 @@ end deriving(Row)
   end
 
   cast Plan() do |count|
-    Shelf.restock(Entity.key(), after: delay(), timer: "restock")
+    Shelf.restock(Service.key(), after: delay(), timer: "restock")
     count
   end
 

@@ -151,7 +151,7 @@ end
   end
 
   cast Remove() do |total|
-    Entity.delete()
+    Service.delete()
     total
   end
 end
@@ -164,7 +164,7 @@ fn wall_clock() = DateTime.to_unix_ms(DateTime.utc_now())
 
   # Returns the number of timers that have fired so far.
   call Set(delay :: Int) :: Int do |rings|
-    Alarm.ring(Entity.key(), wall_clock() + delay, after: delay, timer: "ring")
+    Alarm.ring(Service.key(), wall_clock() + delay, after: delay, timer: "ring")
     (rings, rings.length())
   end
 
@@ -173,8 +173,8 @@ fn wall_clock() = DateTime.to_unix_ms(DateTime.utc_now())
   end
 
   cast Sabotage() do |rings|
-    Alarm.explode(Entity.key())
-    Alarm.ring(Entity.key(), wall_clock())
+    Alarm.explode(Service.key())
+    Alarm.ring(Service.key(), wall_clock())
     rings
   end
 

@@ -54,7 +54,7 @@ fn transfers() -> Group<(String, Int)> = Group.of("transfers")
   fn init(_key :: String) = Book {}
 
   call Transfer(name :: String, behaviour :: String) :: Int do |book|
-    let key = Entity.key()
+    let key = Service.key()
     let count = book.count + 1
     let amount = Random.int(1..300)
     Account.credit(next(key), amount, count)

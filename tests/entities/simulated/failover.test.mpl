@@ -12,7 +12,7 @@ fn wall_clock() = DateTime.to_unix_ms(DateTime.utc_now())
   fn init(_key :: Int) -> List<Int> = []
 
   call Add(item :: Int) :: Int do |items|
-    Group.publish(changes(), "${Entity.key()}:${item}")
+    Group.publish(changes(), "${Service.key()}:${item}")
     (items.append(item), items.length() + 1)
   end
 
@@ -25,13 +25,13 @@ fn wall_clock() = DateTime.to_unix_ms(DateTime.utc_now())
   end
 
   cast Set(delay :: Int) do |items|
-    Log.ring(Entity.key(), delay, wall_clock() + delay, after: delay, timer: "ring")
+    Log.ring(Service.key(), delay, wall_clock() + delay, after: delay, timer: "ring")
     items
   end
 
   cast Cancel(wait :: Int) do |items|
     Timer.sleep(wait)
-    Entity.cancel("ring")
+    Service.cancel("ring")
     items
   end
 

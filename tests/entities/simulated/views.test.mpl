@@ -30,7 +30,7 @@ end deriving(Row)
   end
 
   call Remove() :: Int do |count|
-    Entity.delete()
+    Service.delete()
     (count, 0)
   end
 

@@ -49,7 +49,7 @@ end
   end
 
   call Remove() :: Stock? do |stock|
-    Entity.delete()
+    Service.delete()
     (stock, None)
   end
 end

@@ -21,17 +21,17 @@ from Support import confirm, confirmed, crash, late, long, release, until
   end
 
   call Forward(text :: String, ms :: Int) :: Bool do |state|
-    Document.note(Entity.key(), text, after: ms, timer: "note")
+    Document.note(Service.key(), text, after: ms, timer: "note")
     (state, true)
   end
 
   call Cancel() :: Bool do |state|
-    Entity.cancel("note")
+    Service.cancel("note")
     (state, true)
   end
 
   call Delete() :: Bool do |state|
-    Entity.delete()
+    Service.delete()
     (state, true)
   end
 

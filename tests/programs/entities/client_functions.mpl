@@ -12,7 +12,7 @@
   end
 
   cast Start() do |notes|
-    let _ = List.map([1, 2], fn n -> Total.add(n * Entity.key()) end)
+    let _ = List.map([1, 2], fn n -> Total.add(n * Service.key()) end)
     report(100)
     notes
   end

@@ -14,7 +14,7 @@ end
   fn init(_user :: String) = 0
 
   call Check() :: String do |visits|
-    (visits, Session.token(Entity.key()))
+    (visits, Session.token(Service.key()))
   end
 end
 

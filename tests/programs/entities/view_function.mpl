@@ -30,7 +30,7 @@ end
     let weight = 6 / List.last(items)
     let count = weight * List.length(padded(items, 2))
     Some(Tally {
-      owner: Entity.key(),
+      owner: Service.key(),
       count
     })
   end

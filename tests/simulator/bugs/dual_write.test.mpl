@@ -25,7 +25,7 @@ end
   # The reply says whether the order is new.
   call Place() :: Bool do |placed|
     if fixed and not placed do
-      Warehouse.ship(Entity.key())
+      Warehouse.ship(Service.key())
     end
     (true, not placed)
   end

@@ -15,7 +15,7 @@ fn charge(order :: Int, key :: String) = Sim.note("charge", "${order} ${key}")
 
   call Pay() :: Bool do |paid|
     if not paid do
-      charge(Entity.key(), if fixed do
+      charge(Service.key(), if fixed do
         "order"
       else
         "${Random.int(0..1000000000)}"

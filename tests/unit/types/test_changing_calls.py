@@ -247,8 +247,8 @@ def callee(initial: str, body: str) -> str:
         ("%{0 => 0}", "(n |> Map.put(k, k), 0)"),
         ("0", 'A.touch("k")\n(n, n)'),
         ("0", "arm()\n(n, n)"),
-        ("0", "if k > 0 do\nEntity.delete()\nend\n(n, n)"),
-        ("0", 'Entity.cancel("t")\n(n, n)'),
+        ("0", "if k > 0 do\nService.delete()\nend\n(n, n)"),
+        ("0", 'Service.cancel("t")\n(n, n)'),
         ("0", 'Group.publish(Group.of("g"), k)\n(n, n)'),
     ],
 )

@@ -85,7 +85,7 @@ REJECTED = [
     (viewing('A.get("a")'), "E0087", "`A.get` uses an entity"),
     (viewing('A.put("a", 1)'), "E0087", "`A.put` uses an entity"),
     (viewing("Entity.attempt(fn -> 1 end)"), "E0087", "uses entities"),
-    (viewing("f()", "fn f() = Entity.delete()"), "E0087", "deletes the entity"),
+    (viewing("f()", "fn f() = Service.delete()"), "E0087", "deletes the entity"),
     (viewing("home", 'let home = Env.get("HOME", "")'), "E0087", "reads the environment"),
     (viewing("items", "let items = Iter.from([1])"), "E0087", "iterator that all turns share"),
 ]
@@ -114,7 +114,7 @@ def test_only_a_view_that_cannot_loop_is_inline() -> None:
         + entity(
             "call View() :: Int do |n| (n, n) end",
             "@index(b, a) @index(a)",
-            "fn view(n) = R { a: view(n), b: Some(Entity.key()) }",
+            "fn view(n) = R { a: view(n), b: Some(Service.key()) }",
         )
         + '@stored("Main.Kept") struct Q do a :: Int end deriving(Row)\n'
         + entity("fn view(n) = Q { a: down(n) }", name="B", init="")

@@ -6,7 +6,7 @@ let hour = 3600000
   fn init(_name :: String) -> List<String> = []
 
   call Enrol(text :: String) :: () do |runs|
-    Workflow.schedule("sync/${Entity.key()}", sync, Entity.key(), cron: text)
+    Workflow.schedule("sync/${Service.key()}", sync, Service.key(), cron: text)
     (runs, ())
   end
 

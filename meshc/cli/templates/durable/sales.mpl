@@ -15,7 +15,7 @@ end deriving(Row)
   call Sell(order :: String) :: Bool do |available|
     if available > 0 do
       # The run is committed together with the sale, and makes the slow call outside the handler.
-      Workflow.start(Crypto.uuid4(), ship, Entity.key(), order)
+      Workflow.start(Crypto.uuid4(), ship, Service.key(), order)
       (available - 1, true)
     else
       (available, false)

@@ -1,4 +1,4 @@
-"""Deletion of entities by an operator, with the effect of `Entity.delete()`.
+"""Deletion of entities by an operator, with the effect of `Service.delete()`.
 
 An owner may have the entity in memory, so the way depends on the claim of the entity's shard:
 

@@ -30,7 +30,7 @@ fn nested_cast(key :: String) = Counter.add(key, 1)
   call Slow(ms :: Int) :: String do |count|
     Timer.sleep(ms)
     nested_cast("other")
-    (count + 1, Entity.key())
+    (count + 1, Service.key())
   end
 
   cast Add(amount :: Int) do |count|
@@ -39,7 +39,7 @@ fn nested_cast(key :: String) = Counter.add(key, 1)
 
   cast Countdown(left :: Int) do |count|
     if left > 0 do
-      Counter.countdown(Entity.key(), left - 1)
+      Counter.countdown(Service.key(), left - 1)
     else
       println("counted ${count}")
     end
@@ -68,7 +68,7 @@ fn nested_cast(key :: String) = Counter.add(key, 1)
   end
 
   cast Remove() do |count|
-    Entity.delete()
+    Service.delete()
     count
   end
 

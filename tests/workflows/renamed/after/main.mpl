@@ -35,7 +35,7 @@ end
   end
 
   @stored("Remind") cast Mark(phase :: Phase) do |basket|
-    Purchase.remind(Entity.key(), phase, after: 3600000, timer: "reminder")
+    Purchase.remind(Service.key(), phase, after: 3600000, timer: "reminder")
     basket
   end
 
