@@ -1,7 +1,8 @@
 """The contract of a build, for `meshc compat`.
 
 A contract is the schema that the generated code registers, with the positions of its definitions,
-and with the definitions on which only other nodes depend: services, functions, names and groups.
+and with the definitions on which only other nodes depend: services, watches, functions, names and
+groups.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ from meshc.lower.expressions.remote_entry_points import entry_points, wire_name
 from meshc.lower.function_identity import confined_functions, typed_source
 from meshc.lower.schema.definitions import Definitions
 from meshc.lower.schema.types import TypeTable
+from meshc.modules.naming import stored_name_of
 from meshc.syntax import tree
 from meshc.syntax.walk import descendants
 from meshc.types.declarations.local_bindings import captures, visible_parts
@@ -36,6 +38,10 @@ def contract_of(modules: Sequence[TypedModule], *, only_stored: bool = False) ->
             services = [definitions.service(s) for s in module.services if s.entity is None]
             part = Schema(
                 services={service.stored_name: service for service in services},
+                watches={
+                    stored_name_of(module.name, service.definition): definitions.watches(service)
+                    for service in module.services
+                },
                 names=definitions.addresses("Name"),
                 groups=definitions.addresses("Group"),
             )

@@ -47,6 +47,7 @@ from meshrt.durable.schema.versions import result_type_of
 
 _NOT_STORED = Use()
 _AFTER_ROLLOUT = "use it only after all nodes run the new build"
+_SUBSCRIBERS_WAIT = "Otherwise its old subscribers receive nothing from the new build"
 
 
 def differences(
@@ -109,6 +110,7 @@ class _Comparison:
                 subject = f"entity {after.source_name}"
                 replies = self._journals._replace(replies=frozenset({name}))
                 self._handlers(name, subject, before, after, rows, replies)
+                self._watches(subject, name, successors.get(name, name))
                 self._key(subject, before, after, rows)
                 self._states(name, subject, before, after, rows)
                 self._view(subject, before, after)
@@ -136,6 +138,7 @@ class _Comparison:
                 )
             elif name in new:
                 self._handlers(name, subject, before, new[name], _NOT_STORED, _NOT_STORED)
+                self._watches(subject, name, name)
                 if before.sharded and (after_keys := new[name].sharded):
                     compare_sharding(report, subject, before.sharded, after_keys)
             elif name in self._new.entities:
@@ -179,6 +182,30 @@ class _Comparison:
         for key, after in new.handlers.items():
             if key not in old.handlers and key not in successors.values():
                 text = f"handler {after.source_name} of {owner} was added"
+                report.add(after, "staged", text, _AFTER_ROLLOUT)
+
+    def _watches(self, owner: str, old_name: str, new_name: str) -> None:
+        report = self._report
+        old, new = self._old.watches.get(old_name, {}), self._new.watches.get(new_name, {})
+        successors = self._renames.successors(
+            "watch", old, new, self._renames.has_same_signature, old_name
+        )
+        for key, before in old.items():
+            subject = f"watch {new.get(key, before).source_name} of {owner}"
+            after = new.get(successors.get(key, key))
+            if after is None:
+                advice = f"keep the watch until no node or client uses it. {_SUBSCRIBERS_WAIT}"
+                report.add(before, "breaking", f"{subject} was removed", advice)
+                continue
+            if key in successors:
+                others = successors.others.get(key, ())
+                report.add_rename("watch", subject, before, after, (), others=others)
+            advice = f"keep the watch as it was, and add one with another name. {_SUBSCRIBERS_WAIT}"
+            if report.compare_endpoints(subject, before, after, advice):
+                report.follow(before, after, _NOT_STORED, _NOT_STORED)
+        for key, after in new.items():
+            if key not in old and key not in successors.values():
+                text = f"watch {after.source_name} of {owner} was added"
                 report.add(after, "staged", text, _AFTER_ROLLOUT)
 
     def _key(self, subject: str, old: Entity, new: Entity, rows: Use) -> None:

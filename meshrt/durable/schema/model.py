@@ -205,6 +205,7 @@ class Schema:
 
     Attributes:
         structs, sums: The types that the other members reach.
+        watches: The watches of each entity type and sharded service, by their names in requests.
         functions: The functions and actors, by descriptions such as `function price/1`.
         closures: The closures that may be sent, by digest. Each accepts its captures too.
     """
@@ -217,6 +218,7 @@ class Schema:
     structs: dict[str, Struct] = field(default_factory=dict)
     sums: dict[str, Sum] = field(default_factory=dict)
     services: dict[str, Service] = field(default_factory=dict, metadata=LOCAL)
+    watches: dict[str, dict[str, Endpoint]] = field(default_factory=dict, metadata=LOCAL)
     functions: dict[str, Endpoint] = field(default_factory=dict, metadata=LOCAL)
     closures: dict[str, Endpoint] = field(default_factory=dict, metadata=LOCAL)
     names: Addresses = field(default_factory=dict, metadata=LOCAL)

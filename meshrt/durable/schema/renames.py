@@ -14,7 +14,9 @@ from typing import Literal, NamedTuple, TypeVar
 from meshrt.durable.schema.model import Definition, Endpoint, Entity, Field, Schema, Struct, Sum
 
 D = TypeVar("D", bound=Definition)
-Kind = Literal["entity", "workflow", "step", "signal", "type", "field", "variant", "handler"]
+Kind = Literal[
+    "entity", "workflow", "step", "signal", "type", "field", "variant", "handler", "watch"
+]
 TypeRenames = dict[str, str]
 """The new stored name of each struct or sum type that appears renamed, by its old one."""
 
