@@ -12,6 +12,15 @@ end deriving(Json, Eq)
 
 @sharded(idle: 60000) service Room do
   fn init(_name :: String) = 0
+
+  watch Size() :: Int do |size, _names :: List<String>|
+    let watch = size
+    watch + 1
+  end
+
+  @stored("Empty") watch IsEmpty() do |size|
+    size == 0
+  end
 end
 
 @entity("Old.Seat") service Seat do

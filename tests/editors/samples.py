@@ -23,6 +23,7 @@ CONTEXTUAL_KEYWORDS = {
     "from",
     "deriving",
     "child",
+    "watch",
     "test",
     "describe",
     "setup",

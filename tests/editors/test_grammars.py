@@ -17,6 +17,7 @@ from pygments.lexers import get_lexer_by_name
 from pygments.token import Comment, Keyword, Name, Number, String
 
 from meshc.syntax.token_kinds import KEYWORDS
+from meshc.tools.docsite.highlight import highlight_code
 from meshc.tools.highlighting import token_classes
 from meshc.tools.highlighting.pygments_lexer import MeshLexer
 from tests.editors.generators import treesitter, vim
@@ -165,3 +166,10 @@ def test_neovim_highlighting_matches_the_lexer(tmp_path: Path) -> None:
 def test_unicode_escape_is_highlighted_as_one_token() -> None:
     found = [text for kind, text in lex(r'"a\u{e9}b\n"', MeshLexer()) if kind is String.Escape]
     assert found == [r"\u{e9}", r"\n"]
+
+
+def test_watch_is_a_keyword_only_before_the_name_of_a_watch() -> None:
+    code = "watch Page() do |watch|\nwatch\nend"
+    kinds = [kind for kind, text in lex(code, MeshLexer()) if text == "watch"]
+    assert kinds == [Keyword.Declaration, Name, Name]
+    assert highlight_code(code).count('<span class="k">watch</span>') == 1

@@ -23,8 +23,9 @@
 ((identifier) @keyword . (block) (#any-of? @keyword "setup" "teardown"))
 ((identifier) @keyword . (identifier) . (block) (#any-of? @keyword "child"))
 ((identifier) @keyword . (parentheses) (#any-of? @keyword "deriving"))
-((identifier) @keyword . (type) (#any-of? @keyword "from" "as"))
+((identifier) @keyword . (type) (#any-of? @keyword "from" "as" "watch"))
 ((identifier) @keyword . (identifier) (#any-of? @keyword "as"))
+((annotated (identifier) @keyword .) . (type) (#eq? @keyword "watch"))
 ("receive" . (identifier) @keyword.operator (#eq? @keyword.operator "matching"))
 (comment) @comment
 (block_comment) @comment

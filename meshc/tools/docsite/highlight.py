@@ -19,6 +19,7 @@ _CLASSES: Final = {
     **dict.fromkeys(("INT", "FLOAT"), "n"),
     "ATOM": "a",
 }
+_WATCH: Final = re.compile(r"watch[ \t]+[A-Z]")
 _COMMENT: Final = re.compile(r"#=.*?=#|#[^\n]*", re.DOTALL)
 
 
@@ -49,6 +50,8 @@ def highlight_code(code: str) -> str:
             cls = "t"
         elif NAME[kind] == "FROM" and not import_follows(tokens.kinds, index):
             cls = ""
+        elif _WATCH.match(code, start):
+            cls = "k"
         parts.append(f'<span class="{cls}">{escape(text)}</span>' if cls and text else escape(text))
         at = end
     return "".join(parts) + _between(code[at:])

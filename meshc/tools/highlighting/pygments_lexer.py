@@ -50,6 +50,7 @@ class MeshLexer(RegexLexer):  # type: ignore[misc]
             (rf"(?:{'|'.join(known.AROUND_TESTS)})(?=\s+do\b)", Keyword.Declaration),
             (r"(receive)(\s+)(matching)\b", bygroups(Keyword, Text, Keyword)),
             (r"deriving(?=\s*\()", Keyword.Declaration),
+            (r"watch(?=[ \t]+[A-Z])", Keyword.Declaration),
             (r"(?:from|as)(?=\s+[A-Z])", Keyword.Namespace),
             (r"\.\.", Operator),
             (r"(\.)([a-z_]\w*)(?=\s*\()", bygroups(Punctuation, Name.Function)),

@@ -45,7 +45,9 @@ def documented_items(module: TypedModule) -> Iterator[DocItem]:
         elif isinstance(item, (tree.ActorDef, tree.ServiceDef, tree.SupervisorDef)):
             parts = item.handlers if isinstance(item, tree.ServiceDef) else ()
             lines = [_first_line(text, item)]
-            lines += (f"  {stored_prefix(part.stored)}{_first_line(text, part)}" for part in parts)
+            for part in parts:
+                lines += (f"  ## {line}".rstrip() for line in (part.doc or "").splitlines())
+                lines.append(f"  {stored_prefix(part.stored)}{_first_line(text, part)}")
             info = module.interface.services.get(item.name)
             if info is not None and info.definition is item:
                 header = text[item.name_span.start : item.span.end].partition("\n")[0]

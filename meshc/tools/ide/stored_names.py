@@ -45,7 +45,8 @@ def keep_stored_name(
     if isinstance(node, tree.FunctionDef):
         is_stored = node.durable is not None
     elif isinstance(node, tree.Handler):
-        is_stored = analysis.typed.interface.services[symbol.owner].entity is not None
+        service = analysis.typed.interface.services[symbol.owner]
+        is_stored = service.entity is not None and node.kind != "watch"
     else:
         modules = [
             other.typed for name, other in workspace.analyses().items() if not is_test_file(name)

@@ -151,7 +151,10 @@ def signatures(analysis: Analysis, symbol: Symbol) -> list[Signature]:
                 [] if service.is_keyless else ["service" if service.definition.has_start else "key"]
             )
             names = address + _names(client.handler.params)
-            if not service.definition.has_start:
+            doc = client.handler.doc or doc
+            if client.presence is not None:
+                doc = f"{doc}\n\nOption: `as:`, of type `{show(client.presence)}`.".lstrip()
+            elif not (service.definition.has_start or client.ref.is_watch):
                 options = ", ".join(f"`{name}:`" for name in keyed_options(service, client.handler))
                 doc = f"{doc}\n\nOptions: {options}.".lstrip()
         elif service.entity:
@@ -286,6 +289,8 @@ def _client(analysis: Analysis, interface: Interface, symbol: Symbol) -> Descrip
     parameters = signature.parameters[client.ref.arity - len(handler.params) :]
     listed = ", ".join(f"{name} :: {type_}" for name, type_ in parameters)
     result = f" :: {signature.result}" if handler.kind == "call" else ""
+    if client.ref.is_watch:
+        result = f" :: {signature.result.removeprefix('Watch<').removesuffix('>')}"
     header = f"{stored_prefix(handler.stored)}{handler.kind} {handler.name}({listed}){result}"
     return Description(header, signature.doc)
 

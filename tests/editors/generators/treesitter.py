@@ -15,7 +15,7 @@ _SOFT_KEYWORDS: Final = {
     "(block)": token_classes.AROUND_TESTS,
     "(identifier) . (block)": ("child",),
     "(parentheses)": ("deriving",),
-    "(type)": ("from", "as"),
+    "(type)": ("from", "as", "watch"),
     "(identifier)": ("as",),
 }
 """The soft keywords, keyed by the query pattern that must follow them."""
@@ -68,6 +68,7 @@ def highlights() -> str:
             f"(#any-of? @keyword {' '.join(_quote_words(group))}))"
             for behind, group in _SOFT_KEYWORDS.items()
         ),
+        '((annotated (identifier) @keyword .) . (type) (#eq? @keyword "watch"))',
         '("receive" . (identifier) @keyword.operator (#eq? @keyword.operator "matching"))',
         "(comment) @comment",
         "(block_comment) @comment",

@@ -49,6 +49,7 @@ def syntax() -> str:
         ("Control", r"^\s*\zsfrom\ze\s\+\u"),
         ("Control", r"\<as\ze\s\+\u"),
         ("Operator", r"\%(\<receive\s\+\)\@<=matching"),
+        ("Declaration", r"\<watch\ze\s\+\u"),
         ("Declaration", r"\<deriving\ze\s*("),
         ("Declaration", rf"^\s*\zs\%({_or(token_classes.TESTS)}\)\ze\s*(.*)\s*do\>"),
         ("Declaration", rf"^\s*\zs\%({_or(token_classes.AROUND_TESTS)}\)\ze\s\+do\>"),

@@ -123,6 +123,9 @@ def _items(view: View, words: TokenIndex, start: int) -> Iterator[dict[str, Any]
     yield from _library(view)
     yield from _elsewhere(view)
     yield from (_item(word, _KEYWORD, 8) for word in KEYWORDS)
+    *_, innermost = None, *_around(view.analysis.module.tree, start)
+    if isinstance(innermost, tree.ServiceDef) and not innermost.has_start:
+        yield _item("watch", _KEYWORD, 8)
 
 
 def _item(label: str, kind: int, rank: int, detail: str = "", doc: str = "") -> dict[str, Any]:

@@ -20,7 +20,7 @@ _TYPE = 1
 
 
 def inlay_hints(view: View, within: Span) -> list[dict[str, Any]]:
-    """Return type hints for unannotated function results and non-literal `let` values."""
+    """Return type hints for unannotated function results, presences and non-literal `let`s."""
     candidates = []
     items = [
         item
@@ -29,7 +29,10 @@ def inlay_hints(view: View, within: Span) -> list[dict[str, Any]]:
     ]
     for node in (node for item in reversed(items) for node in descendants(item)):
         if isinstance(node, tree.Let) and node.annotation is None:
-            candidates.append(_let(view, node))
+            if not isinstance(node.value, _LITERALS):
+                candidates.append(_binding(view, node.pattern))
+        elif isinstance(node, tree.Handler) and node.presence and not node.presence.annotation:
+            candidates.append(_binding(view, node.presence.pattern))
         elif isinstance(node, tree.FunctionDef) and node.result is None:
             candidates.append(_result(view, node))
     hints = [hint for hint in candidates if hint is not None]
@@ -42,18 +45,14 @@ def _hint(view: View, offset: int, label: str) -> dict[str, Any]:
     return {"position": view.positions.position(offset), "label": label, "kind": _TYPE}
 
 
-def _let(view: View, node: tree.Let) -> dict[str, Any] | None:
-    type_ = view.analysis.typed.types.get(node.pattern)
-    if (
-        not isinstance(node.pattern, tree.PName)
-        or isinstance(node.value, _LITERALS)
-        or type_ is None
-    ):
+def _binding(view: View, pattern: tree.Pattern) -> dict[str, Any] | None:
+    type_ = view.analysis.typed.types.get(pattern)
+    if not isinstance(pattern, tree.PName) or type_ is None:
         return None
     text = show(type_)
     if "?" in text or "<error>" in text:
         return None
-    return _hint(view, node.pattern.span.end, f" :: {text}")
+    return _hint(view, pattern.span.end, f" :: {text}")
 
 
 def _result(view: View, node: tree.FunctionDef) -> dict[str, Any] | None:

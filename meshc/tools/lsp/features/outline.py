@@ -69,7 +69,11 @@ def _symbol(view: View, node: tree.Node, name: str, kind: int, selection: Span) 
         lsp_symbol["detail"] = child_summary(node, view.text)
     elif isinstance(node, tree.ServiceDef) and not node.has_start:
         lsp_symbol["detail"] = "entity" if node.is_entity else "sharded"
-    elif isinstance(node, tree.FunctionDef) and node.kind:
+    elif isinstance(node, tree.FunctionDef | tree.Handler) and node.kind not in (
+        "",
+        "call",
+        "cast",
+    ):
         lsp_symbol["detail"] = node.kind
     return lsp_symbol
 
