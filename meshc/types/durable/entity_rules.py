@@ -76,6 +76,9 @@ def _check_members(cx: Context, service: ServiceInfo) -> None:
         if isinstance(node, tree.SelfPid):
             help_ = "`Service.key()` returns the key that addresses this entity"
             _report_no_process(cx, "use `self()`", node.span, help_)
+        elif library_name(cx.refs.get(node)) == "Watch.unsubscribe":
+            help_ = "an entity has no subscriptions; read a watch once with `Watch.get`"
+            _report_no_process(cx, "use `Watch.unsubscribe`", node.span, help_)
 
 
 def _report_no_process(cx: Context, action: str, span: Span, help_: str) -> None:
@@ -235,7 +238,8 @@ def _check_changing_calls(
     """
     # A handler cannot store or return a function, so it mentions one only to have it run. A job
     # is repeated together with the handler that starts it.
-    reached = uses(cx.typed, service.definition.handlers, modules, with_values=True)
+    handlers = (handler for handler in service.definition.handlers if handler.kind != "watch")
+    reached = uses(cx.typed, handlers, modules, with_values=True)
     for use in _without_id(reached):
         ref = use.ref
         handler = _entity_handler(cx, ref)

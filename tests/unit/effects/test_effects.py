@@ -229,7 +229,7 @@ LOCAL_MODULES = frozenset(
         *("Job", "Lease", "Log", "Migration", "Name", "Node", "Orm", "Pg", "Pool", "Process"),
         *("Query", "Repo", "Request", "Response", "Service", "Sqlite", "Supervisor", "Test"),
         *("Health", "Metric", "Signal", "Sim", "Singleton", "Stream", "Timer", "Trace"),
-        *("Tcp", "Workflow", "Ws"),
+        *("Tcp", "Watch", "Workflow", "Ws"),
     }
 )
 

@@ -30,7 +30,7 @@ from meshrt.library.key_functions import CANCEL_FUNCTIONS, DELETE_FUNCTIONS, KEY
 _ACTIONS: Final = {
     "Entity": "uses entities",
     **dict.fromkeys(CANCEL_FUNCTIONS, "cancels a timer"),
-    **dict.fromkeys(DELETE_FUNCTIONS, "deletes the entity"),
+    **dict.fromkeys(DELETE_FUNCTIONS, "deletes the key"),
     "Metric": "uses metrics",
     "Timer": "uses a timer or the clock",
     "Trace": "uses traces",
