@@ -10,10 +10,13 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
+    from meshrt.cluster.watches.definition import Watch
     from meshrt.process.api import Process
     from meshrt.values import Map
     from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
+    from meshrt.web.http.request_parser import Request
     from meshrt.web.http.routes import Router
+    from meshrt.web.websocket.options import Options
 
 
 @mesh("HTTP.router", "() -> Router", process=True)
@@ -148,6 +151,51 @@ def stream_bytes(status: int, headers: Map, function: Callable[..., Any]) -> Res
     from meshrt.web.http.streams import Streamed
 
     return Streamed(status, tuple(headers.items()), function, binary=True)
+
+
+@mesh(
+    "HTTP.watch",
+    "(Request, Watch<T>) -> Response where T: ToJson",
+    process=True,
+    options=("options",),
+)
+def watch(
+    request: Request,
+    watch: Watch,
+    encode: Callable[[Any], str] | None = None,
+    options: Options | None = None,
+) -> Response:
+    """Create a response that sends the current value of a watch, and then its changes.
+
+    The response accepts a WebSocket if the request is a handshake, and otherwise sends server-sent
+    events. Each message is a JSON Patch (RFC 6902), and the first one replaces the root. A slow
+    client skips values, and gets the last one. `HTTP.watch_script` serves a client for browsers.
+
+    The status is 403 if the request comes from a page of another origin. `options:` takes origins
+    and subprotocols from `Ws.options`. If the watch panics or its value contains NaN or an
+    infinity, the connection closes with an error. `HTTP.dispatch` returns only the first event.
+
+    Example: HTTP.on_get(router, "/board", fn r -> HTTP.watch(r, Board.page("red")) end)
+    """
+    from meshrt.values.json.encode import json_value
+    from meshrt.web.watches.route import watch_response
+    from meshrt.web.websocket.options import for_owner
+
+    return watch_response(request, watch, encode or json_value, for_owner("HTTP.watch", options))
+
+
+@mesh("HTTP.watch_script", "(Request) -> Response", process=True)
+def watch_script(request: Request) -> Response:
+    """Serve the JavaScript module with which a page follows a route of `HTTP.watch`.
+
+    The module exports `watch(url, onValue, onStatus)`, which reconnects by itself, and
+    `post(url, body)`, which sends requests in order and repeats them with an `Idempotency-Key`.
+
+    Example: HTTP.on_get(router, "/watch.js", HTTP.watch_script)
+    """
+    from meshrt.web.watches.script import script_response
+
+    return script_response(request)
 
 
 @mesh("HTTP.on_upload", "(Router, String, Int, (Request) -> Response) -> Router", process=True)

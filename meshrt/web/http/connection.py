@@ -95,9 +95,13 @@ class HttpConnection(Connection):
     Attributes:
         process: The process that handles the requests, or None until a request needs one.
         streaming: Whether a streamed response, which may last indefinitely, is being written.
+        is_endless: Whether that response never finishes, so that a shutdown need not wait for it.
     """
 
-    __slots__ = ("_begun", "_body", "_expected", "_request", "process", "server", "streaming")
+    __slots__ = (
+        *("_begun", "_body", "_expected", "_request"),
+        *("is_endless", "process", "server", "streaming"),
+    )
 
     process: Process | None
     _request: Request | None
@@ -112,7 +116,7 @@ class HttpConnection(Connection):
         # Whether part of a head has arrived, and whether the client waits for `100 Continue`.
         self._begun = False
         self._expected = False
-        self.streaming = False
+        self.streaming = self.is_endless = False
         server.connections[self] = None
         # The request has usually arrived already, so read without waiting for an event.
         self.ready(1)

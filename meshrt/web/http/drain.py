@@ -87,7 +87,7 @@ class Drain:
                 handshake.close()
         for connection in list(self._server.connections):
             if connection.streaming:
-                if has_expired(connection, "streaming"):
+                if connection.is_endless or has_expired(connection, "streaming"):
                     connection.close()
             elif _awaits_request(connection) and has_expired(connection, "idle"):
                 # A request may have arrived since the reactor last polled.

@@ -266,13 +266,18 @@ def _read(file: BinaryIO, at: int, size: int) -> bytes:
     return file.read(size)
 
 
+def has_cached(request: Request, tag: str) -> bool:
+    """Return whether the request's `If-None-Match` matches the quoted entity tag `tag`."""
+    tags = request.head.fields.get("if-none-match", "")
+    return tags == "*" or tag in [
+        client_tag.strip().removeprefix("W/") for client_tag in tags.split(",")
+    ]
+
+
 def _is_not_modified(request: Request, tag: str, changed: int) -> bool:
     """Return whether the client's cached copy is current, according to its conditional headers."""
-    tags = request.head.fields.get("if-none-match")
-    if tags is not None:
-        return tags == "*" or tag in [
-            client_tag.strip().removeprefix("W/") for client_tag in tags.split(",")
-        ]
+    if "if-none-match" in request.head.fields:
+        return has_cached(request, tag)
     try:
         since = parsedate_to_datetime(request.head.fields.get("if-modified-since", ""))
     except (ValueError, OverflowError):

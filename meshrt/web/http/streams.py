@@ -25,6 +25,23 @@ if TYPE_CHECKING:
 _HIGH_WATER_MARK: Final = 65536
 
 
+def start_stream(response: Response, connection: HttpConnection, request: Request) -> bool:
+    """Send the head of a response of unknown length, and return whether its body is chunked.
+
+    HTTP/1.0 has no chunked coding, so for such a client, closing the connection ends the body.
+    """
+    chunked = not request.head.old
+    if not chunked:
+        request.closing = True
+    connection.send(start_of(response, request, "Transfer-Encoding: chunked" if chunked else ""))
+    return chunked
+
+
+def chunk(data: bytes) -> bytes:
+    """Return `data` in the chunked coding. An empty chunk ends the body."""
+    return b"%x\r\n%b\r\n" % (len(data), data)
+
+
 class Streamed(Deferred):
     """A response whose body `function(write)` writes, as bytes if `binary` and else as strings."""
 
@@ -40,24 +57,18 @@ class Streamed(Deferred):
     def follow(
         self, me: Process, connection: HttpConnection, request: Request
     ) -> Generator[Any, Any, object]:
-        """Send the head, and then the body that the callback writes.
-
-        HTTP/1.0 has no chunked coding, so for such a client, closing the connection ends the body.
-        """
+        """Send the head, and then the body that the callback writes."""
         if self.status in BODILESS:
             connection.respond(request, Response(self.status, "", self.fields))
             return False
-        chunked = not request.head.old
-        if not chunked:
-            request.closing = True
-        connection.send(start_of(self, request, "Transfer-Encoding: chunked" if chunked else ""))
+        chunked = start_stream(self, connection, request)
         if request.head.method == "HEAD":
             return False
 
         def write(me: Process, piece: str | bytes) -> Generator[Any, Any, bool]:
             data = encode_text(piece)
             if data:
-                connection.send(b"%x\r\n%b\r\n" % (len(data), data) if chunked else data)
+                connection.send(chunk(data) if chunked else data)
             if len(connection.unsent) > _HIGH_WATER_MARK:
                 yield from connection.wait_flushed(me)
             return not connection.closed
@@ -74,5 +85,5 @@ class Streamed(Deferred):
         finally:
             connection.streaming = False
         if chunked:
-            connection.send(b"0\r\n\r\n")
+            connection.send(chunk(b""))
         return connection.closed

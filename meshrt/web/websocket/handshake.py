@@ -45,6 +45,16 @@ def check(head: Head, options: Options, is_tls: bool) -> Rejection | None:
     """Return why the request must be rejected, or None if it is an acceptable handshake."""
     if reason := _syntax_error(head):
         return Rejection(HTTPStatus.BAD_REQUEST, reason)
+    return check_origin(head, options, is_tls)
+
+
+def is_requested(head: Head) -> bool:
+    """Return whether the client asks for a WebSocket, even if its handshake is malformed."""
+    return "websocket" in _options(head.fields.get("upgrade", ""))
+
+
+def check_origin(head: Head, options: Options, is_tls: bool) -> Rejection | None:
+    """Return the rejection of a request from a page whose origin is not allowed, or None."""
     origin = head.fields.get("origin")
     host = head.fields.get("host", "")
     # Browsers always send the header. Other clients could put anything into it.
@@ -64,7 +74,7 @@ def _syntax_error(head: Head) -> str:
         head.field_lines.decode()
     except UnicodeDecodeError:
         return "a header is not valid UTF-8"
-    if "websocket" not in _options(fields.get("upgrade", "")):
+    if not is_requested(head):
         return "missing or invalid Upgrade header"
     if "upgrade" not in _options(fields.get("connection", "")):
         return "missing or invalid Connection header"

@@ -1,0 +1,104 @@
+"""A watch as server-sent events, with one JSON Patch in the `data` of each event."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from contextlib import closing
+from time import monotonic
+from typing import TYPE_CHECKING, Any, Final
+
+from meshrt.process.core.scheduler import scheduler
+from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.web.http.connection import HttpConnection
+from meshrt.web.http.response import Deferred, Response, WrongResponse
+from meshrt.web.http.streams import chunk, start_stream
+from meshrt.web.watches.messages import Patches
+
+if TYPE_CHECKING:
+    from meshrt.cluster.watches.definition import Watch
+    from meshrt.process.core.process import Process
+    from meshrt.process.core.timers import Timer
+    from meshrt.web.http.request_parser import Request
+    from meshrt.web.watches.json_patch import Encoder
+
+KEEP_ALIVE_INTERVAL: Final = 30.0
+"""The seconds between two comments, which keep a proxy from closing an idle connection."""
+
+_FIELDS: Final = (
+    ("Content-Type", "text/event-stream"),
+    ("Cache-Control", "no-store"),
+    # nginx would otherwise hold back the events until its buffer is full.
+    ("X-Accel-Buffering", "no"),
+)
+
+
+class WatchEvents(Deferred):
+    """The response that streams the values of `watch`."""
+
+    __slots__ = ("_encode", "_watch")
+
+    def __init__(self, watch: Watch, encode: Encoder) -> None:
+        super().__init__(200, "", _FIELDS)
+        self._watch = watch
+        self._encode = encode
+
+    @preemptible_in_callback
+    def follow(self, me: Process, connection: Any, request: Request) -> Generator[Any, Any, object]:
+        """Send events until the client disconnects. `HTTP.dispatch` gets only the first one."""
+        if request.head.method == "HEAD":
+            start_stream(self, connection, request)
+            return False
+        with closing(Patches(me, self._watch, self._encode)) as patches:
+            if isinstance(connection, HttpConnection):
+                is_chunked = start_stream(self, connection, request)
+                yield from _EventStream(connection, is_chunked).serve(me, patches)
+                return True
+            if (patch := (yield from patches.take(me))) is None:
+                raise WrongResponse("the watch has panicked, or its value has no JSON form")
+            connection.respond(request, Response(self.status, _event(patch), self.fields))
+            return False
+
+
+def _event(patch: str) -> bytes:
+    return b"data: %b\n\n" % patch.encode()
+
+
+class _EventStream:
+    """The body of a response, with its events and its regular comments."""
+
+    __slots__ = ("_connection", "_is_chunked", "_timer")
+
+    def __init__(self, connection: HttpConnection, is_chunked: bool) -> None:
+        self._connection = connection
+        self._is_chunked = is_chunked
+
+    @preemptible_in_callback
+    def serve(self, me: Process, patches: Patches) -> Generator[Any, Any, None]:
+        connection = self._connection
+        connection.streaming = connection.is_endless = True
+        self._start_timer()
+        try:
+            if connection.at_eof or connection.closed:
+                # The client has disconnected while the handler ran.
+                return
+            while (patch := (yield from patches.take(me))) is not None:
+                self._write(_event(patch))
+                # An idle connection must not keep its last message.
+                del patch
+                yield from connection.wait_flushed(me)
+        finally:
+            scheduler.timers.cancel(self._timer)
+            connection.streaming = False
+            # Without the final chunk, the client sees an incomplete body.
+            connection.close()
+
+    def _write(self, data: bytes) -> None:
+        self._connection.send(chunk(data) if self._is_chunked else data)
+
+    def _start_timer(self) -> None:
+        self._timer = scheduler.timers.start(monotonic() + KEEP_ALIVE_INTERVAL, self._keep_alive)
+
+    def _keep_alive(self, _timer: Timer) -> None:
+        self._start_timer()
+        if not self._connection.unsent:
+            self._write(b":\n\n")

@@ -1,0 +1,93 @@
+"""The messages for a client of `HTTP.watch`, which all clients of a watch on this node share."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from typing import TYPE_CHECKING, Any
+
+from meshrt.cluster.watches.feeds import Watcher, WatchFailed
+from meshrt.system.crash.report import report
+from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.web.watches.json_patch import Encoder, json_patch, root_patch
+
+if TYPE_CHECKING:
+    from meshrt.cluster.watches.definition import Watch
+    from meshrt.cluster.watches.feeds import Update
+    from meshrt.process.core.process import Process
+
+
+class _SharedPatch:
+    """The patch for one update, which the first client that needs it encodes.
+
+    The other clients wait if that process is preempted, or each would encode a large value again.
+    """
+
+    __slots__ = ("_is_done", "_text", "_waiting")
+
+    def __init__(self, _update: Update) -> None:
+        self._text: str | None = None
+        self._is_done = False
+        # This is None unless a process is encoding.
+        self._waiting: list[Process] | None = None
+
+    @preemptible_in_callback
+    def get(self, me: Process, update: Update, encode: Encoder) -> Generator[Any, Any, str | None]:
+        while self._waiting is not None:
+            self._waiting.append(me)
+            me.awaiting = self
+            yield
+        if not self._is_done:
+            waiting = self._waiting = []
+            try:
+                self._text = _encode(update, encode)
+                self._is_done = True
+            finally:
+                # If this client has disconnected, the next one takes over.
+                self._waiting = None
+                for process in waiting:
+                    process.resume(self, None)
+        return self._text
+
+
+@preemptible_in_callback
+def _encode(update: Update, encode: Encoder) -> str | None:
+    try:
+        if update.changes is None:
+            patch = root_patch(update.value, encode)
+        else:
+            patch = json_patch(update.value, update.changes, encode)
+    except Exception as failure:
+        report(failure, title="[mesh-rt] HTTP.watch could not encode a value")
+        return None
+    # A `Json` keeps its whitespace, and a line break would end a server-sent event.
+    return patch.replace("\n", " ").replace("\r", " ")
+
+
+class Patches:
+    """The subscription of one client. It ends at `close`, or when the process `me` exits.
+
+    Raises `Panic` if the arguments or the presence of the watch are too large.
+    """
+
+    __slots__ = ("_encode", "_watcher")
+
+    def __init__(self, me: Process, watch: Watch, encode: Encoder) -> None:
+        self._watcher = Watcher(me, watch)
+        self._encode = encode
+
+    @preemptible_in_callback
+    def take(self, me: Process) -> Generator[Any, Any, str | None]:
+        """Wait for a new value, and return the patch from the last one taken, as one line.
+
+        Return None after a failure of the watch or of its encoding, which is already reported.
+        """
+        try:
+            update = yield from self._watcher.take(me)
+        except WatchFailed:
+            return None
+        # Each request brings a new `encode`, but all have the type of the watch.
+        return (yield from update.shared(_SharedPatch).get(me, update, self._encode))
+
+    def close(self) -> None:
+        """End the subscription."""
+        self._watcher.close()

@@ -1,0 +1,30 @@
+"""The response of `HTTP.watch`: the choice of a transport."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from meshrt.web.watches.events import WatchEvents
+from meshrt.web.watches.sockets import WatchSocket
+from meshrt.web.websocket import handshake
+from meshrt.web.websocket.route import rejection_response
+
+if TYPE_CHECKING:
+    from meshrt.cluster.watches.definition import Watch
+    from meshrt.web.http.request_parser import Request
+    from meshrt.web.http.response import Response
+    from meshrt.web.watches.json_patch import Encoder
+    from meshrt.web.websocket.options import Options
+
+
+def watch_response(request: Request, watch: Watch, encode: Encoder, options: Options) -> Response:
+    """Return the response that serves `watch`, or that rejects a bad handshake or origin."""
+    response: Response
+    if handshake.is_requested(request.head):
+        rejection = handshake.check(request.head, options, request.secure)
+        response = WatchSocket(watch, encode, options)
+    else:
+        # A foreign page could not read the events, but it would appear in the presence.
+        rejection = handshake.check_origin(request.head, options, request.secure)
+        response = WatchEvents(watch, encode)
+    return response if rejection is None else rejection_response(rejection)

@@ -1,0 +1,172 @@
+"""The connections of `HTTP.watch`. The tests deliver all events, and step the process by hand."""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Callable, Generator, Iterator
+from contextlib import ExitStack
+from typing import Any
+from unittest.mock import Mock
+
+import pytest
+
+from meshrt.cluster.watches.feeds import Update
+from meshrt.values.json.encode import json_value
+from meshrt.web.http.connection import HttpConnection, Server
+from meshrt.web.http.drain import Drain
+from meshrt.web.http.request_parser import Request, RequestParser
+from meshrt.web.http.routes import Router, Routes
+from meshrt.web.watches import events, messages, sockets
+from meshrt.web.watches.route import watch_response
+from meshrt.web.websocket.connection_ids import PEERS
+from meshrt.web.websocket.options import DEFAULTS
+from tests.support.websocket_frames import client_frame
+from tests.web.http_client import request
+from tests.web.websocket_client import handshake
+
+TAKING = object()
+LARGE = Update("x" * (1 << 20), None)
+
+both_transports = pytest.mark.parametrize("head", [handshake(), request("/")], ids=["ws", "sse"])
+
+
+class FakeWatcher:
+    """A watcher whose `take` yields `TAKING`, and returns the update that the test sends."""
+
+    def __init__(self, _owner: object, _watch: object) -> None:
+        pass
+
+    def take(self, _me: object) -> Generator[object, Update, Update]:
+        return (yield TAKING)
+
+    def close(self) -> None:
+        pass
+
+
+class Exchange:
+    """A request for a watch. `steps` sends the response, and `peer` is the client's socket."""
+
+    def __init__(self, stack: ExitStack, head: bytes, encode: Callable[[Any], str]) -> None:
+        ours, self.peer = map(stack.enter_context, socket.socketpair())
+        ours.setblocking(False)
+        self.reactor = sockets.current_reactor()  # type: ignore[attr-defined]
+        parser = RequestParser(Routes(Router()).find)
+        self.http = HttpConnection(Server(self.reactor, parser), ours)
+        self.me = self.http.process = Mock()
+        parsed = parser.read(head)
+        assert parsed is not None
+        incoming = Request(parsed[0], self.http)
+        response: Any = watch_response(incoming, Mock(), encode, DEFAULTS)
+        self.steps = response.follow(self.me, self.http, incoming)
+        stack.callback(self.steps.close)
+
+    @property
+    def connection(self) -> Any:
+        """The server's connection, which an upgrade replaces."""
+        return self.reactor.add.call_args.args[1]
+
+
+Connect = Callable[..., Exchange]
+
+
+@pytest.fixture
+def connect(monkeypatch: pytest.MonkeyPatch) -> Iterator[Connect]:
+    monkeypatch.setattr(messages, "Watcher", FakeWatcher)
+    monkeypatch.setattr(messages, "report", Mock())
+    monkeypatch.setattr(events, "scheduler", Mock())
+    monkeypatch.setattr(sockets, "shutdown", Mock(AWAY=1001))
+    monkeypatch.setattr(sockets, "current_reactor", Mock())
+    with ExitStack() as stack:
+        yield lambda head, encode=json_value: Exchange(stack, head, encode)
+    assert not PEERS
+
+
+@both_transports
+def test_no_value_is_taken_while_a_patch_is_unsent(connect: Connect, head: bytes) -> None:
+    exchange = connect(head)
+    assert next(exchange.steps) is TAKING
+    assert exchange.steps.send(LARGE) is not TAKING
+    while exchange.connection.unsent:
+        exchange.peer.recv(1 << 20)
+        exchange.connection.ready(4)
+    exchange.me.resume.assert_called()
+    assert next(exchange.steps) is TAKING
+
+
+@both_transports
+def test_client_that_does_not_read_is_dropped(connect: Connect, head: bytes) -> None:
+    exchange = connect(head)
+    next(exchange.steps)
+    exchange.steps.send(LARGE)
+    exchange.connection.overdue(exchange.connection.due)
+    assert exchange.connection.closed
+    exchange.me.interrupt.assert_called_once()
+
+
+@both_transports
+def test_clients_share_one_encoding_and_one_report(connect: Connect, head: bytes) -> None:
+    update, encode = Update(1, None), Mock(side_effect=ValueError)
+    for _ in range(3):
+        exchange = connect(head, lambda value: encode(value))
+        next(exchange.steps)
+        with pytest.raises(StopIteration):
+            exchange.steps.send(update)
+        assert exchange.connection.finishing
+    encode.assert_called_once()
+    messages.report.assert_called_once()  # type: ignore[attr-defined]
+
+
+def test_client_waits_for_a_preempted_encoding_and_takes_it_over(connect: Connect) -> None:
+    update, waiting = Update(7, None), connect(request("/"))
+
+    def interrupted_encode(_value: object) -> str:
+        assert waiting.steps.send(update) is not TAKING
+        raise KeyboardInterrupt
+
+    first = connect(request("/"), interrupted_encode)
+    assert next(waiting.steps) is next(first.steps) is TAKING
+    with pytest.raises(KeyboardInterrupt):
+        first.steps.send(update)
+    waiting.me.resume.assert_called_once()
+    assert next(waiting.steps) is TAKING
+    assert b'"value":7' in waiting.peer.recv(1000)
+
+
+def test_client_that_left_during_the_handler_gets_no_events(connect: Connect) -> None:
+    exchange = connect(request("/"))
+    exchange.http.handle_read(b"")
+    assert list(exchange.steps) == []
+    assert exchange.http.closed
+
+
+def test_drain_closes_an_event_stream_at_once(connect: Connect) -> None:
+    exchange = connect(request("/"))
+    next(exchange.steps)
+    Drain(exchange.http.server, Mock(handshakes=[]), 3).close_expired(0)
+    assert exchange.http.closed
+
+
+def test_event_stream_repeats_a_comment(connect: Connect) -> None:
+    exchange = connect(request("/"))
+    next(exchange.steps)
+    timers = events.scheduler.timers  # type: ignore[attr-defined]
+    timers.start.call_args.args[1](None)
+    assert exchange.peer.recv(1000).endswith(b"\r\n\r\n3\r\n:\n\n\r\n")
+    assert timers.start.call_count == 2
+    exchange.steps.close()
+    timers.cancel.assert_called_once()
+
+
+def test_heartbeat_is_not_answered_before_the_first_value(connect: Connect) -> None:
+    exchange = connect(handshake())
+    next(exchange.steps)
+    exchange.connection.handle_read(client_frame(1, b""))
+    assert exchange.peer.recv(1000).endswith(b"\r\n\r\n")
+
+
+def test_messages_do_not_resume_reading_while_pongs_are_unsent(connect: Connect) -> None:
+    exchange = connect(handshake())
+    next(exchange.steps)
+    exchange.steps.send(LARGE)
+    exchange.connection.handle_read(client_frame(9, b"ping") + client_frame(1, b""))
+    assert not exchange.connection.reading

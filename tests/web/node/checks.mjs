@@ -1,0 +1,157 @@
+// The behaviour of `watch` and `post`. The program prints the name of each check before it runs.
+
+import assert from "node:assert/strict";
+import { nextTimer, requests, settle, sockets, timers } from "./fakes.mjs";
+import { post, watch } from "./watch.mjs";
+
+async function check(name, body) {
+  console.log(name);
+  sockets.length = requests.length = 0;
+  timers.clear();
+  await body();
+}
+
+const root = (value) => ({ op: "replace", path: "", value });
+
+function follow(url = "/board") {
+  const values = [];
+  const statuses = [];
+  const stop = watch(url, (value) => values.push(value), (status) => statuses.push(status));
+  return { values, statuses, stop };
+}
+
+await check("a URL is relative to the page", () => {
+  follow("board?name=ann#top");
+  follow("https://other.example/board");
+  assert.deepEqual(
+    sockets.map(({ url }) => url),
+    ["ws://shop.example/app/board?name=ann", "wss://other.example/board"],
+  );
+});
+
+await check("unchanged parts keep their identity, also across a reconnection", async () => {
+  const { values } = follow();
+  sockets[0].deliver(root({ a: [{ n: 1 }, { n: 2 }], b: { n: 3 } }));
+  sockets[0].deliver({ op: "replace", path: "/a/1/n", value: 4 });
+  sockets[0].drop();
+  await nextTimer();
+  sockets[1].deliver(root({ a: [{ n: 1 }, { n: 4 }], b: { n: 5 } }));
+  const [first, second, third] = values;
+  assert.deepEqual(first.a, [{ n: 1 }, { n: 2 }]);
+  assert.ok(second.b === first.b && second.a[0] === first.a[0] && second.a !== first.a);
+  assert.ok(third.a === second.a && third.b.n === 5);
+});
+
+await check("keys are ordinary members, in the order of their code points", () => {
+  const { values } = follow();
+  sockets[0].deliver(root({ b: 0, "\uffff": 0 }));
+  const paths = ["/\u{10000}", "/a", "/__proto__", "/~01"];
+  sockets[0].deliver(...paths.map((path) => ({ op: "add", path, value: {} })));
+  sockets[0].deliver({ op: "add", path: "/__proto__/polluted", value: 1 });
+  assert.deepEqual(Object.keys(values[2]), ["__proto__", "a", "b", "~1", "\uffff", "\u{10000}"]);
+  assert.equal(values[2].polluted ?? {}.polluted, undefined);
+});
+
+await check("the delay grows to a limit, has jitter, and is reset by a value", async () => {
+  const { statuses } = follow();
+  const delays = [];
+  for (let failures = 0; failures < 12; failures++) {
+    sockets.at(-1).drop();
+    delays.push(await nextTimer());
+  }
+  assert.ok(delays[0] <= 250 && delays.slice(5).every((delay) => delay >= 2500 && delay <= 5001));
+  assert.ok(new Set(delays.slice(5)).size > 1);
+  sockets.at(-1).deliver(root(1));
+  sockets.at(-1).drop();
+  assert.ok((await nextTimer()) <= 251);
+  assert.deepEqual(statuses, [false, true, false]);
+});
+
+await check("a silent connection is replaced unless it answers a heartbeat", async () => {
+  const { values, statuses } = follow();
+  sockets[0].deliver(root(null));
+  await nextTimer();
+  sockets[0].deliver();
+  await nextTimer();
+  assert.deepEqual([sockets[0].sent, values, statuses], [["", ""], [null], [true]]);
+  await nextTimer();
+  await nextTimer();
+  assert.deepEqual([sockets[0].readyState, sockets.length, statuses], [3, 2, [true, false]]);
+});
+
+await check("stop ends the connection, the timers and the callbacks", () => {
+  const { values, statuses, stop } = follow();
+  stop();
+  sockets[0].deliver(root(1));
+  sockets[0].drop();
+  const stopAtOnce = watch("/", () => stopAtOnce(), assert.fail);
+  sockets[1].deliver(root(1));
+  const stopAtLoss = watch("/", assert.fail, () => stopAtLoss());
+  sockets[2].drop();
+  assert.deepEqual([values, statuses, timers.size, sockets[1].readyState], [[], [], 0, 3]);
+});
+
+await check("a callback that throws loses no change", () => {
+  let latest;
+  watch("/", (value) => assert.notEqual((latest = value).length, 1));
+  assert.throws(() => sockets[0].deliver(root([1])));
+  sockets[0].deliver({ op: "add", path: "/1", value: 2 });
+  assert.deepEqual(latest, [1, 2]);
+});
+
+await check("a post is repeated with its key, and the next one waits", async () => {
+  const card = { text: "milk" };
+  const responses = [post("cards", card), post("cards", "tea")];
+  card.text = "changed later";
+  await settle();
+  for (const status of [502, 503, 504]) {
+    requests.at(-1).respond(status);
+    await nextTimer();
+  }
+  requests.at(-1).reject(new TypeError("network error"));
+  await nextTimer();
+  assert.equal(Math.round(await nextTimer()), 30_000);
+  await nextTimer();
+  requests.at(-1).respond(500);
+  await settle();
+  requests.at(-1).respond(204);
+  assert.deepEqual(await Promise.all(responses), [{ status: 500 }, { status: 204 }]);
+  const sent = requests.map(({ method, url, body, key }) => `${method} ${url} ${body} ${key}`);
+  assert.deepEqual(sent.slice(0, 6), Array(6).fill(sent[0]));
+  assert.match(sent[0], /^POST http:..shop.example.app.cards {"text":"milk"} [0-9a-f]{32}$/);
+  assert.ok(sent.length === 7 && requests[6].body === "tea" && requests[6].key !== requests[0].key);
+  assert.equal(timers.size, 0);
+});
+
+await check("a post fails at its deadline, and later ones are sent", async () => {
+  const failure = post("/", 1, { timeout: 100_000 }).catch((error) => error);
+  const invalid = post("/", 1n).catch((error) => error);
+  const later = post("/", 2);
+  let passed = 0;
+  while (requests.at(-1)?.body !== "2") passed += await nextTimer();
+  assert.equal(Math.round(passed), 100_000);
+  assert.match((await failure).message, /outcome is unknown/);
+  assert.ok((await invalid) instanceof TypeError);
+  requests.at(-1).respond(200);
+  assert.deepEqual(await later, { status: 200 });
+});
+
+await check("a body is JSON unless fetch can send it", async () => {
+  const form = new FormData();
+  for (const [body, expected, type] of [
+    [undefined, undefined, null],
+    [form, form, null],
+    [null, "null", "application/json"],
+    [[1], "[1]", "application/json"],
+  ]) {
+    const response = post("/", body, { headers: { Authorization: "secret" } });
+    await settle();
+    const { headers, body: actual, respond } = requests.at(-1);
+    assert.deepEqual([actual, headers.get("Content-Type")], [expected, type]);
+    assert.equal(headers.get("Authorization"), "secret");
+    respond(204);
+    await response;
+  }
+});
+
+console.log("passed");

@@ -1,0 +1,68 @@
+// A page's environment, with a virtual clock and a network that the test controls.
+
+globalThis.location = { href: "http://shop.example/app/index.html" };
+
+export const sockets = [];
+
+globalThis.WebSocket = class {
+  static OPEN = 1;
+  readyState = 1;
+  sent = [];
+
+  constructor(url) {
+    this.url = url;
+    sockets.push(this);
+  }
+
+  send(text) {
+    this.sent.push(text);
+  }
+
+  close() {
+    this.readyState = 3;
+  }
+
+  deliver(...patch) {
+    this.onmessage?.({ data: JSON.stringify(patch) });
+  }
+
+  drop() {
+    this.close();
+    this.onclose?.();
+  }
+};
+
+export const requests = [];
+
+globalThis.fetch = (url, request) =>
+  new Promise((resolve, reject) => {
+    request.signal.onabort = () => reject(request.signal.reason);
+    const key = request.headers.get("Idempotency-Key");
+    requests.push({ ...request, url: `${url}`, key, reject, respond: (status) => resolve({ status }) });
+  });
+
+let now = 0;
+export const timers = new Set();
+
+Object.defineProperty(globalThis, "performance", { value: { now: () => now } });
+globalThis.clearTimeout = (timer) => timers.delete(timer);
+globalThis.setTimeout = (action, delay) => {
+  const timer = { action, due: now + delay };
+  timers.add(timer);
+  return timer;
+};
+
+/** Runs the pending callbacks of promises. */
+export const settle = () => new Promise(setImmediate);
+
+/** Runs the next timer, and returns the milliseconds that have passed. */
+export async function nextTimer() {
+  await settle();
+  const [timer] = [...timers].sort((a, b) => a.due - b.due);
+  const passed = timer.due - now;
+  now = timer.due;
+  timers.delete(timer);
+  timer.action();
+  await settle();
+  return passed;
+}
