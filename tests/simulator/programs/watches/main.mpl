@@ -1,0 +1,3 @@
+import Boards
+
+fn main() = Node.start_from_env().unwrap()

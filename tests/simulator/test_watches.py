@@ -1,0 +1,73 @@
+"""The rules of watches and presence, under both attributes.
+
+The assertions are in `programs/watches`. This module adds those about log lines.
+"""
+
+from __future__ import annotations
+
+import shutil
+
+import pytest
+
+from tests.simulator.running import PROGRAMS, project, traces
+
+BOARD = "@sharded pub service Board"
+
+# The other builds, each as its replacements in boards.mpl.
+BUILDS = {
+    ".changed": [
+        ("Share(parts :: Int) ::", "Share(parts :: Int, _more :: Int) ::"),
+        ("Board.share(id, 1)", "Board.share(id, 1, 0)"),
+    ],
+    ".extended": [
+        ("  total :: Int\n", "  total :: Int\n  size :: Int = 0\n"),
+        ("total: state.count }", "total: state.count, size: state.cards.size() }"),
+    ],
+}
+
+# For each file, a part of a test's name and the lines that the test must log.
+LOGS: dict[str, dict[str, list[str]]] = {
+    "mailbox": {"init panics": ["the subscribers of Boards.Board.share are waiting", "cursed"]},
+    "cluster": {"wait for a build": ["the subscribers of Boards.Board.share are waiting"]},
+    "keys": {"whose watch panics": ["loses its subscription: the watch Boards.Board.ratio has"]},
+}
+
+CASES = [
+    *((subject, "sharded") for subject in LOGS),
+    *((subject, "entity") for subject in ("mailbox", "cluster")),
+]
+
+
+def run(subject: str, attribute: str, *options: str) -> dict[str, str]:
+    """Assert that the tests of a file pass, and return the trace of each on one line."""
+    file = f"watches/{subject}.test.mpl"
+    root = project(file)
+    source = (PROGRAMS / "watches" / "boards.mpl").read_text()
+    source = source.replace(BOARD, BOARD.replace("sharded", attribute))
+    (root / "boards.mpl").write_text(source)
+    for name, replacements in BUILDS.items():
+        text = source
+        for old, new in replacements:
+            assert text.count(old) == 1, old
+            text = text.replace(old, new)
+        (root / name).mkdir(exist_ok=True)
+        (root / name / "boards.mpl").write_text(text)
+        for other in ("mesh.toml", "main.mpl"):
+            shutil.copy(root / other, root / name)
+    # The variable only keeps the cached results of the two attributes apart.
+    found = traces(file, *options, ATTRIBUTE=attribute)
+    return {name: " ".join(trace.split()) for name, trace in found.items()}
+
+
+@pytest.mark.parametrize(("subject", "attribute"), CASES)
+def test_rules_hold_and_are_logged(subject: str, attribute: str) -> None:
+    found = run(subject, attribute, "--sim-seed", "0")
+    for part, lines in LOGS[subject].items():
+        (trace,) = (trace for name, trace in found.items() if part in name)
+        assert [line for line in lines if line not in trace] == [], part
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("subject", "attribute"), CASES)
+def test_rules_hold_with_other_seeds(subject: str, attribute: str) -> None:
+    run(subject, attribute, "--sim-seeds", "4")
