@@ -9,6 +9,7 @@
     admin      the queries of `meshc`, and the cluster's metrics
     node       the running node, which connects all of these on Trio
     placement  rendezvous hashing of keys to nodes
+    watches    values that a key computes, and that other processes follow
     sharding   services with one process for each key
     singleton  processes that run on one node at a time
     launcher   several nodes on one machine

@@ -11,7 +11,7 @@ import pytest
 
 from tests.simulator.running import PROGRAMS, project, traces
 
-BOARD = "@sharded pub service Board"
+BOARD = "@sharded service Board"
 
 # The other builds, each as its replacements in boards.mpl.
 BUILDS = {

@@ -270,7 +270,7 @@ def _requester(handler: Handler) -> Callable[..., Generator[Any, Any, Any]]:
         server = None
         if driver is not None and is_immediate and FAST_SEND and driver.router.has_shortcuts:
             server = driver.router.regions[stored_name].receptive(key)
-        if server.__class__ is not KeyServer or not server.process.waiting:
+        if not isinstance(server, KeyServer) or not server.process.waiting:
             return (yield from call_within(me, CALL_TIMEOUT, client, key, *arguments))
         if server.service is not service:
             # The REPL has redefined the service.

@@ -27,8 +27,7 @@ MAX_STATE: Final = 32_000_000
 """The maximum size in bytes of a serialized image."""
 
 _TRAP_EXIT, _LIMIT, _OWN_TIMER, _TIMER, _MONITOR, _KEY_MONITOR, _FEED, _NODE_MONITOR = range(8)
-_CAST, _KNOWN_ID, _OPEN_ID = range(8, 11)
-_WATCH: Final = 16
+_CAST, _KNOWN_ID, _OPEN_ID, _WATCH = range(8, 12)
 
 
 @dataclass(slots=True)

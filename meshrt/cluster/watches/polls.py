@@ -87,4 +87,5 @@ def encode_reply(reply: Reply) -> tuple[Any, ...]:
 
 def decode_reply(fields: tuple[Any, ...]) -> Reply:
     """Return the reply for a result of `encode_reply`."""
-    return _REPLIES[fields[0]]._make(fields[1:])
+    kind: int = fields[0]
+    return _REPLIES[kind]._make(fields[1:])

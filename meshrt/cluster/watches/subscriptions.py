@@ -68,7 +68,8 @@ class Subscription:
                 self._sent = (value,)
                 continue
             content = sendable((yield from call(me, self.wrap, value)))
-            is_reverted = self._is_unread() and bool(self._read) and not diff(*self._read, value)
+            is_unread = bool(self._read) and self._is_unread()
+            is_reverted = is_unread and not diff(self._read[0], value)
             self._deliver(value, content, is_reverted)
 
     def _deliver(self, value: object, content: object, is_reverted: bool) -> None:

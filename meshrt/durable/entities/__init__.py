@@ -19,6 +19,7 @@
     database       `Entity.database()`, the read-only pool for queries
     view_waits     the wait of its queries for a view that is being filled
     views          the creation, fill, publication and removal of views
+    watches        the long polls that evaluate watches
     backlog        the count of the stored messages
     metrics        the metrics of a member
     memory         the sizes of the active states

@@ -24,7 +24,7 @@ else
   spin(n)
 end
 
-@sharded pub service Board do
+@sharded service Board do
   fn init(id :: Int) do
     if id == 666 do
       panic("cursed")
@@ -80,7 +80,7 @@ end
 end
 
 # A key that follows the board with its own id.
-@sharded pub service Mirror do
+@sharded service Mirror do
   fn init(id :: Int) do
     Watch.subscribe(Board.share(id, 1), Counted)
     []
@@ -109,7 +109,7 @@ end
   end
 end
 
-@sharded(idle: 1000) pub service Cache do
+@sharded(idle: 1000) service Cache do
   fn init(_id :: Int) = 0
 
   call Add(n :: Int) :: Int do |count|

@@ -1,16 +1,16 @@
 # Subscribers on `web` and `app`, while other nodes come and go. Every node has keys.
 
 from Boards import Board, Event
-from Machines import await_last, await_notes, count_watcher, ids, metric, notes, on, page_watcher
-from Machines import settings, start, visitor
+from Machines import await_last, await_notes, count_watcher, dismiss, ids, metric, notes, on
+from Machines import page_watcher, run_on, settings, start, visitor
 
-fn watch_all(machine :: String) = on(machine, fn ->
+fn watch_all(machine :: String) = run_on(machine, fn ->
   ids().map(fn id -> spawn(count_watcher, "${machine} ${id}", id, 1) end)
 end)
 
 fn add_to_all() = on("web", fn -> ids().map(fn id -> Board.add(id, 1) end) end)
 
-fn visit_all(machine :: String) = on(machine, fn ->
+fn visit_all(machine :: String) = run_on(machine, fn ->
   ids().map(fn id -> spawn(visitor, machine, id, 0) end)
 end)
 
@@ -23,7 +23,7 @@ end
 test("a move delivers each value once, and does not change the presence") do
   Sim.run(fn ->
     start(["a", "app", "web"])
-    let counts = on("web", fn -> ids().map(fn id -> spawn(count_watcher, "${id}", id, 1) end) end)
+    run_on("web", fn -> ids().map(fn id -> spawn(count_watcher, "${id}", id, 1) end) end)
     visit_all("app")
     visit_all("web")
     await_all("web", "app,web")
@@ -39,7 +39,6 @@ test("a move delivers each value once, and does not change the presence") do
     end
     Timer.sleep(3000)
     assert_eq(ids().map(fn id -> (notes("web ${id}"), notes("app ${id}")) end), before)
-    assert_eq(counts.length(), 8)
   end)
 end
 
@@ -58,14 +57,15 @@ end
 test("presence has every subscription, whatever its arguments, until it ends") do
   Sim.run(fn ->
     start(["app", "web"])
-    let pids = on("web", fn -> [0, 0, 1].map(fn salt -> spawn(visitor, "web", 1, salt) end) end)
-    let other = on("app", fn -> spawn(visitor, "app", 1, 2) end)
-    await_last("app 1", "app,web,web,web")
-    for (pid, rest) in pids.reverse().zip(["app,web,web", "app,web", "app"]) do
-      on("web", fn -> Process.exit(pid, "kill") end)
+    for (name, salt) in [("ann", 0), ("bob", 0), ("bob", 0), ("cy", 1)] do
+      run_on("web", fn -> spawn(visitor, name, 1, salt) end)
+    end
+    run_on("app", fn -> spawn(visitor, "app", 1, 2) end)
+    await_last("app 1", "ann,app,bob,bob,cy")
+    for (name, rest) in [("cy", "ann,app,bob,bob"), ("bob", "ann,app"), ("ann", "app")] do
+      dismiss(name)
       await_last("app 1", rest)
     end
-    assert(on("app", fn -> Process.alive(other) end))
   end)
 end
 
@@ -89,7 +89,9 @@ test("equal watches share one evaluation, and each node gets only the changes") 
     start(all)
     on("web", fn -> Board.put(1, (0..2000).to_list().map(fn n -> "card ${n}" end), 0) end)
     for machine in all do
-      on(machine, fn -> (0..5).to_list().map(fn n -> spawn(page_watcher, "${machine} ${n}", 1) end) end)
+      for n in 0..5 do
+        run_on(machine, fn -> spawn(page_watcher, "${machine} ${n}", 1) end)
+      end
     end
     Timer.sleep(1000)
     let sent = metric(all, "mesh_watch_sent_bytes_total")
@@ -107,31 +109,18 @@ test("a key keeps a value while it has a subscriber, and not longer") do
   Sim.run(fn ->
     let all = ["app", "web"]
     start(all)
-    let pids = [watch_all("web"), on("app", fn -> [spawn(count_watcher, "half", 1, 2)] end)]
+    watch_all("web")
+    run_on("app", fn -> spawn(count_watcher, "half", 1, 2) end)
     on("app", fn -> Watch.get(Board.share(1, 3)) end)
     Timer.sleep(1000)
     assert_eq(metric(all, "mesh_watch_projections"), 9)
-    on("web", fn -> pids.head().map(fn pid -> Process.exit(pid, "kill") end) end)
+    ids().map(fn id -> dismiss("web ${id}") end)
     Timer.sleep(40000)
     assert_eq((metric(all, "mesh_watch_projections"), metric(all, "mesh_watch_feeds")), (1, 1))
     let evaluations = metric(all, "mesh_watch_evaluations_total")
     add_to_all()
     Timer.sleep(1000)
     assert_eq(metric(all, "mesh_watch_evaluations_total"), evaluations + 1)
-  end)
-end
-
-test("a new subscriber does not get the value that a slow feed has") do
-  Sim.run(fn ->
-    start(["a", "app", "web"])
-    watch_all("app")
-    await_all("app", "0")
-    Sim.delay("app", 300)
-    add_to_all()
-    on("app", fn -> ids().map(fn id -> spawn(count_watcher, "late ${id}", id, 1) end) end)
-    for id in ids() do
-      await_notes("late ${id}", ["1"])
-    end
   end)
 end
 
@@ -153,7 +142,7 @@ test("a subscriber follows a build whose value has another optional field") do
     start(["web"])
     Sim.start("a", settings(), Sim.build(".extended"))
     Timer.sleep(5000)
-    on("web", fn -> ids().map(fn id -> spawn(page_watcher, "web ${id}", id) end) end)
+    run_on("web", fn -> ids().map(fn id -> spawn(page_watcher, "web ${id}", id) end) end)
     await_all("web", "0 0")
     for n in 1..3 do
       on("web", fn -> ids().map(fn id -> Board.put(id, ["${n}"], 1) end) end)

@@ -1,7 +1,7 @@
 # The rules that concern only sharded keys.
 
 from Boards import Board, Cache, Event, Mirror
-from Machines import await_last, ids, on, start, visitor
+from Machines import await_last, ids, on, run_on, start, visitor
 
 fn seen() = on("web", fn -> ids().map(Mirror.seen).uniq() end)
 
@@ -33,7 +33,7 @@ test("the presence of a key follows it") do
   Sim.run(fn ->
     start(["a", "web"])
     on("web", fn -> ids().map(fn id -> Mirror.greet(id, 1) end) end)
-    on("web", fn -> spawn(visitor, "web", 1, 0) end)
+    run_on("web", fn -> spawn(visitor, "web", 1, 0) end)
     Sim.stop("a")
     Timer.sleep(3000)
     await_last("web 1", "mirror,".repeat(8) <> "web")

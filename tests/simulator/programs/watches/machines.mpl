@@ -13,6 +13,17 @@ end
 
 pub fn on(name :: String, function) = Sim.on(name, function).unwrap()
 
+# Like `on`, for a function whose result has pids.
+pub fn run_on(name :: String, function) = on(name, fn ->
+  function()
+  ()
+end)
+
+fn subscribers(name :: String) -> Group<Event> = Group.of(name)
+
+# Let the subscribers with this name on all machines exit.
+pub fn dismiss(name :: String) = on("web", fn -> Group.publish(subscribers(name), Other(0)) end)
+
 pub fn ids() = (0..8).to_list()
 
 pub fn notes(name :: String) = Sim.history(name).map(fn ((_, text)) -> text end)
@@ -25,7 +36,7 @@ pub fn await_notes(name :: String, expected :: List<String>) do
 end
 
 pub fn await_last(name :: String, expected :: String) do
-  Sim.eventually("${name} is ${expected}", 60000, fn -> notes(name).last() == Some(expected) end)
+  Sim.eventually("${name} is ${expected}", 60000, fn -> notes(name).reverse().take(1) == [expected] end)
 end
 
 # Return the sum of a metric over all watches and these machines.
@@ -45,22 +56,24 @@ fn record(name :: String) -> () do
     Counted(n) -> Sim.note(name, "${n}")
     Listed(names) -> Sim.note(name, names.join(","))
     Paged(page) -> Sim.note(name, "${page.cards.size()} ${page.cards.values().sum()}")
-    Other(_) -> ()
+    Other(_) -> return
   end
   record(name)
 end
 
-pub actor count_watcher(name :: String, id :: Int, parts :: Int) do
+actor count_watcher(name :: String, id :: Int, parts :: Int) do
+  Group.join(subscribers(name), self())
   Watch.subscribe(Board.share(id, parts), Counted)
   record(name)
 end
 
-pub actor page_watcher(name :: String, id :: Int) do
+actor page_watcher(name :: String, id :: Int) do
   Watch.subscribe(Board.page(id), Paged)
   record(name)
 end
 
-pub actor visitor(name :: String, id :: Int, salt :: Int) do
+actor visitor(name :: String, id :: Int, salt :: Int) do
+  Group.join(subscribers(name), self())
   Watch.subscribe(Board.names(id, salt, as: name), Listed)
   record("${name} ${id}")
 end

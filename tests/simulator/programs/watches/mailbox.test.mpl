@@ -1,7 +1,7 @@
 # The rules that need no cluster. The simulation only provides the clock.
 
 from Boards import Board, Event
-from Machines import on, start
+from Machines import count_watcher, on, start
 
 fn alone(function) = Sim.run(fn ->
   start(["a"])
@@ -72,6 +72,22 @@ test("a selective receive sees the successor of a value that it has skipped") do
   end)
 end
 
+test("a new subscriber does not get the older value that its node has") do
+  alone(fn ->
+    spawn(count_watcher, "earlier", 1, 1)
+    for n in 1..20 do
+      Timer.sleep(100)
+      Board.bump(1)
+      Watch.subscribe(Board.share(1, 1), Counted)
+      let first = receive do
+        event -> event
+      end
+      assert_eq(first, Counted(n))
+      Watch.unsubscribe(Board.share(1, 1))
+    end
+  end)
+end
+
 test("unsubscribe discards the unread value") do
   alone(fn ->
     Watch.subscribe(Board.share(1, 1), Counted)
@@ -109,7 +125,7 @@ test("a deleted key starts again for its watchers") do
     Watch.subscribe(Board.share(1, 1), Counted)
     for _ in 0..12 do
       Board.add(1, 7)
-      assert_eq(unread().last(), Some(Counted(7)))
+      assert_eq(unread().last(), Counted(7))
       Board.forget(1)
       assert_eq(unread(), [Counted(0)])
     end
@@ -123,14 +139,14 @@ test("a panic in the body crashes only the watchers with those arguments") do
     on("a", fn ->
       Watch.subscribe(Board.share(1, 1), Counted)
       let failure = failure_of(fn ->
-        Process.trap_exit()
+        Process.trap_exit(true)
         Watch.subscribe(Board.share(1, 0), Counted)
         unread()
       end)
       assert(failure.contains("Board.share has failed: division by zero"))
       let result = Service.attempt(fn -> Watch.get(Board.share(1, 0)) end)
       assert_eq(result, Err(Crashed("division by zero")))
-      assert_eq((Board.add(1, 1), unread().last()), (1, Some(Counted(1))))
+      assert_eq((Board.add(1, 1), unread().last()), (1, Counted(1)))
     end)
   end)
 end
@@ -156,7 +172,7 @@ test("a value that grows above 4 MiB counts as a panic") do
       Watch.subscribe(Board.copies(1), fn copies -> Counted(copies.length()) end)
       for n in 1..6 do
         Board.add(1, 1)
-        Sim.note("copies", "${unread().last()}")
+        Sim.note("copies", "${unread()}")
       end
     end) end)
     assert(failure.contains("the value of Boards.Board.copies would take 4500"))
