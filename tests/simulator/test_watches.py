@@ -34,7 +34,8 @@ LOGS: dict[str, dict[str, list[str]]] = {
 
 CASES = [
     *((subject, "sharded") for subject in LOGS),
-    *((subject, "entity") for subject in ("mailbox", "cluster")),
+    ("cluster", "entity"),
+    pytest.param("mailbox", "entity", marks=pytest.mark.slow),
 ]
 
 

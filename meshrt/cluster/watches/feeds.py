@@ -127,6 +127,8 @@ class Feed:
 
     def _fail(self, failure: Panicked) -> None:
         self.failure = failure
+        # The report of the panic is on the key's node.
+        warn(f"the subscribers of {self.watch.definition.title} crash: {failure.text}")
         self._close()
         for watcher in [*self.watchers, *self.joining]:
             watcher.on_failure()

@@ -18,12 +18,6 @@ pub struct State do
   text :: String = ""
 end
 
-fn spin(n :: Int) -> Int = if n < 0 do
-  n
-else
-  spin(n)
-end
-
 @sharded service Board do
   fn init(id :: Int) do
     if id == 666 do
@@ -63,7 +57,10 @@ end
   end
 
   watch Page() :: Page do |state|
-    Page { cards: state.cards, total: state.count }
+    Page {
+      cards: state.cards,
+      total: state.count
+    }
   end
 
   watch Names(_salt :: Int) :: List<String> do |_state, names|
@@ -72,10 +69,6 @@ end
 
   watch Copies() :: List<String> do |state|
     (0..state.count).to_list().map(fn _ -> state.text end)
-  end
-
-  watch Endless() :: Int do |state|
-    spin(state.count)
   end
 end
 

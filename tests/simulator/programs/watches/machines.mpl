@@ -36,7 +36,9 @@ pub fn await_notes(name :: String, expected :: List<String>) do
 end
 
 pub fn await_last(name :: String, expected :: String) do
-  Sim.eventually("${name} is ${expected}", 60000, fn -> notes(name).reverse().take(1) == [expected] end)
+  Sim.eventually("${name} is ${expected}", 60000, fn ->
+    notes(name).reverse().take(1) == [expected]
+  end)
 end
 
 # Return the sum of a metric over all watches and these machines.
@@ -44,7 +46,9 @@ pub fn metric(names :: List<String>, metric :: String) -> Int do
   let bodies = names.map(fn name ->
     Http.send(Http.build(:get, "http://${name}:9464/metrics")).unwrap().body
   end)
-  bodies.join("\n").split("\n")
+  bodies
+    .join("\n")
+    .split("\n")
     .filter(fn line -> line.starts_with("${metric}{") end)
     .map(fn line -> line.split(" ").reverse().head().to_float().unwrap() end)
     .sum()

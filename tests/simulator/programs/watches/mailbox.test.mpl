@@ -155,10 +155,12 @@ test("a panic in the wrapper crashes the subscriber") do
   Sim.run(fn ->
     Sim.allow_panic("bad wrapper")
     start(["a"])
-    let failure = on("a", fn -> failure_of(fn ->
-      Watch.subscribe(Board.share(1, 1), fn _ -> panic("bad wrapper") end)
-      unread()
-    end) end)
+    let failure = on("a", fn ->
+      failure_of(fn ->
+        Watch.subscribe(Board.share(1, 1), fn _ -> panic("bad wrapper") end)
+        unread()
+      end)
+    end)
     assert(failure.contains("bad wrapper"))
   end)
 end
@@ -167,14 +169,16 @@ test("a value that grows above 4 MiB counts as a panic") do
   Sim.run(fn ->
     Sim.allow_panic("the limit is 4194304")
     start(["a"])
-    let failure = on("a", fn -> failure_of(fn ->
-      Board.write(1, "x".repeat(900000))
-      Watch.subscribe(Board.copies(1), fn copies -> Counted(copies.length()) end)
-      for n in 1..6 do
-        Board.add(1, 1)
-        Sim.note("copies", "${unread()}")
-      end
-    end) end)
+    let failure = on("a", fn ->
+      failure_of(fn ->
+        Board.write(1, "x".repeat(900000))
+        Watch.subscribe(Board.copies(1), fn copies -> Counted(copies.length()) end)
+        for n in 1..6 do
+          Board.add(1, 1)
+          Sim.note("copies", "${unread()}")
+        end
+      end)
+    end)
     assert(failure.contains("the value of Boards.Board.copies would take 4500"))
     assert_eq(Sim.history("copies").length(), 4)
   end)

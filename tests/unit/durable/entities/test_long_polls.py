@@ -12,7 +12,7 @@ from meshrt.durable.entities.definition import EntityType
 from meshrt.durable.entities.rules import long_polls, owner
 from meshrt.durable.entities.rules.caller import Call
 from meshrt.durable.entities.rules.protocol import OK, REFUSED, UNAVAILABLE
-from meshrt.durable.entities.rules.turn import Handler, Refusal, Turn
+from meshrt.durable.entities.rules.turn import Handler, Parked, Refusal, Turn
 from meshrt.durable.store.interface import encode_key
 from meshrt.process.api import Process, spawn
 from meshrt.process.behaviours.event_counts import CALL_TIMEOUTS
@@ -55,6 +55,32 @@ def test_poll_sees_a_state_that_the_next_turn_replaces(pair: tuple[Node, Node]) 
     deleted = park(host, caller, None)
     ask(host, "delete")
     assert host.cluster.outcome(deleted) == (OK, ())
+    host.cluster.settle()
+
+
+def test_poll_of_a_watch_runs_after_the_queued_turns(node: Node) -> None:
+    def read_change(_turn: Any, state: Any, length: int) -> Any:
+        if len(state) == length:
+            raise Parked
+        return state, state
+
+    handler = Handler(read_change, "", True, False, False, lambda _state, _length: True, True)
+    node.cluster.types["Box"].handlers["wait"] = handler
+    poll = park(node, node, 0)
+    for item in "xyz":
+        node.call(BOX, "add", item)
+    assert node.cluster.outcome(poll) == (OK, ("x", "y", "z"))
+    node.cluster.settle()
+
+
+def test_owner_frees_a_poll_whose_caller_has_left(pair: tuple[Node, Node]) -> None:
+    host, caller = pair
+    kept = park(host, caller, 1)
+    for node in pair:
+        node.host.abandon(park(host, node, 1))
+        host.cluster.until(lambda: host.host.owner.long_polls.count == 1, 1)
+    ask(host, "add", "x")
+    assert host.cluster.outcome(kept) == (OK, ("x",))
     host.cluster.settle()
 
 

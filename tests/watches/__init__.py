@@ -1,0 +1,1 @@
+"""Watches in real programs, and under random faults."""
