@@ -21,7 +21,7 @@ BUILDS = {
     ],
     ".extended": [
         ("  total :: Int\n", "  total :: Int\n  size :: Int = 0\n"),
-        ("total: state.count }", "total: state.count, size: state.cards.size() }"),
+        ("total: state.count", "total: state.count, size: state.cards.size()"),
     ],
 }
 
