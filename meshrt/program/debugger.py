@@ -153,11 +153,8 @@ class Debugger(pdb.Pdb):
         """
         if scheduler.at_breakpoint:
             return
-        scheduler.at_breakpoint += 1
-        try:
+        with scheduler.stopped_at_breakpoint():
             super().interaction(*where)
-        finally:
-            scheduler.at_breakpoint -= 1
 
 
 def await_turn() -> None:
@@ -236,12 +233,9 @@ def _park_stopped_process() -> None:
         return
     thread = get_current_thread_id(current_thread())
     _, command_event = pydevd.get_global_debugger().get_internal_queue_and_event(thread)
-    scheduler.at_breakpoint += 1
-    try:
+    with scheduler.stopped_at_breakpoint():
         while not command_event.is_set():
             _sleep(_POLL_MS)
-    finally:
-        scheduler.at_breakpoint -= 1
 
 
 def examine(failure: BaseException) -> None:

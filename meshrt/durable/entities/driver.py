@@ -147,7 +147,10 @@ class Driver:
         self._is_node = not TEST_MODE.is_active and is_configured()
         self._sessions: dict[str, object] = {}
         self._logged: dict[str, float] = {}
+        self._turn_timers: dict[Turn, Timer] = {}
         self._expiry: Timer | None = None
+        # The time at breakpoints by which the deadlines of the calls have been extended.
+        self._stopped_seconds = scheduler.breakpoint_seconds
         self._dialled_at = -inf
         self._scope = trio.CancelScope()
         self._sleep: trio.CancelScope | None = None
@@ -408,8 +411,13 @@ class Driver:
     def _expire(self, _timer: Timer) -> None:
         client = self.host.caller
         now = time.monotonic()
+        if (stopped := scheduler.time_at_breakpoints()) > self._stopped_seconds:
+            for call in client.calls.values():
+                call.deadline += stopped - self._stopped_seconds
+            self._stopped_seconds = stopped
         is_candidate = self.host.membership.me.id and not self.admission.is_complete()
-        for call in client.expire(now, self.writer.error or (_CANDIDATE if is_candidate else "")):
+        cause = self.writer.error or (_CANDIDATE if is_candidate else "")
+        for call in () if scheduler.at_breakpoint else client.expire(now, cause):
             if not call.is_long_poll:
                 CALL_TIMEOUTS[call.fields.type] += 1
         due = min((call.deadline for call in client.calls.values()), default=inf)
@@ -543,10 +551,17 @@ class Driver:
             process.pending_exit = None
         RUNNING[process] = turn
         deadline = time.monotonic() + self.host.settings.turn_timeout
-        timer = scheduler.timers.start(deadline, partial(self._time_out, turn))
-        process.at_exit(partial(self._on_exit, turn, timer))
+        time_out = partial(self._time_out, turn, scheduler.breakpoint_seconds)
+        self._turn_timers[turn] = scheduler.timers.start(deadline, time_out)
+        process.at_exit(partial(self._on_exit, turn))
 
-    def _time_out(self, turn: Turn, _timer: Timer) -> None:
+    def _time_out(self, turn: Turn, seen: float, timer: Timer) -> None:
+        """Kill a turn. `seen` is the time at breakpoints for which its timer has allowed."""
+        if (stopped := scheduler.time_at_breakpoints()) > seen:
+            due = max(timer.due + stopped - seen, time.monotonic() + _EXPIRY_INTERVAL)
+            time_out = partial(self._time_out, turn, stopped)
+            self._turn_timers[turn] = scheduler.timers.start(due, time_out)
+            return
         request = turn.request
         limit = round(self.host.settings.turn_timeout * 1000)
         text = f"the turn did not finish within {limit} ms (MESH_TURN_TIMEOUT_MS)"
@@ -557,9 +572,9 @@ class Driver:
             self.host.failures.write(address, f"{turn.label}: {text}", time.monotonic())
         self._processes[turn].interrupt(Reason("killed", text))
 
-    def _on_exit(self, turn: Turn, timer: Timer, process: Process) -> None:
+    def _on_exit(self, turn: Turn, process: Process) -> None:
         del RUNNING[process], self._processes[turn]
-        scheduler.timers.cancel(timer)
+        scheduler.timers.cancel(self._turn_timers.pop(turn))
         if (message := turn.message) is not None and not is_quiescent(process):
             self._lingering.add(message.id)
             when_quiescent(process, lambda _process: self._lingering.discard(message.id))

@@ -14,7 +14,9 @@ from __future__ import annotations
 
 import threading
 from collections import OrderedDict, deque
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager
+from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from meshrt.process.core.instrument import POLICY
@@ -125,6 +127,7 @@ class Scheduler:
         starting: The number of processes whose Trio task has not started yet.
         operations: The number of pending Trio operations of processes.
         at_breakpoint: The number of processes at a breakpoint.
+        breakpoint_seconds: The total duration of the stops at breakpoints that are over.
         draining: Whether the shutdown has begun. Servers first finish their requests.
         stop_signal: The number of the signal that has asked the program to stop, or 0.
         stopping: Whether the program has started to stop its supervision trees and services.
@@ -135,9 +138,11 @@ class Scheduler:
 
     __slots__ = (
         "_holds",
+        "_stopped_at",
         "_wait_checks",
         "at_breakpoint",
         "background",
+        "breakpoint_seconds",
         "draining",
         "exiting",
         "hooks",
@@ -192,6 +197,7 @@ class Scheduler:
         self.token: trio.lowlevel.TrioToken | None = None
         self.starting = 0
         self.at_breakpoint = 0
+        self.breakpoint_seconds = self._stopped_at = 0.0
         self.operations = 0
         self.stop_signal = 0
         self.draining = self.stopping = self.exiting = False
@@ -258,6 +264,24 @@ class Scheduler:
         The program is not quiescent while `check()` is true. The registration persists across runs.
         """
         self._wait_checks.append(check)
+
+    @contextmanager
+    def stopped_at_breakpoint(self) -> Iterator[None]:
+        """Count the running process as stopped, so that no call times out meanwhile."""
+        if not self.at_breakpoint:
+            self._stopped_at = monotonic()
+        self.at_breakpoint += 1
+        try:
+            yield
+        finally:
+            self.at_breakpoint -= 1
+            if not self.at_breakpoint:
+                self.breakpoint_seconds += monotonic() - self._stopped_at
+
+    def time_at_breakpoints(self) -> float:
+        """Return `breakpoint_seconds` with the current stop. A timeout does not count this time."""
+        current = monotonic() - self._stopped_at if self.at_breakpoint else 0.0
+        return self.breakpoint_seconds + current
 
     def is_quiescent(self) -> bool:
         """Return whether every process is in a `receive` that only another process could satisfy.

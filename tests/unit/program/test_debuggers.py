@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import pstats
 import subprocess
 import sys
@@ -136,11 +137,30 @@ TICKS_ON_REQUEST = OTHERS.replace("sleep(200)", "sleep(30)").replace(
 )
 
 
-def test_other_processes_run_while_one_is_stopped_in_pdb(program: Path) -> None:
-    program.write_text(TICKS_ON_REQUEST)
+def keyed(attribute: str) -> str:
+    """Return `TICKS_ON_REQUEST` for a key. The stop outlasts its timeouts, which are a second."""
+    text = TICKS_ON_REQUEST
+    for old, new in (
+        ("service Till do", f"{attribute} service Till do\n  cast Open() do |cents| cents end"),
+        ("  spawn(customer, Till.start(7))", "  Till.open(7)\n  spawn(customer, 7)"),
+        ("timeout: 50", "timeout: 1000"),
+        ("sleep(30)", "sleep(500)"),
+    ):
+        text = text.replace(old, new)
+    return text
+
+
+@pytest.mark.parametrize(
+    "text",
+    [TICKS_ON_REQUEST, keyed("@sharded"), keyed("@entity")],
+    ids=["service", "sharded", "entity"],
+)
+def test_other_processes_run_while_one_is_stopped_in_pdb(program: Path, text: str) -> None:
+    program.write_text(text)
     with forking.Popen(
         [sys.executable, "-m", "meshc", "run", program.name],
         cwd=program.parent,
+        env=os.environ | {"MESH_TURN_TIMEOUT_MS": "1000"},
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         text=True,
