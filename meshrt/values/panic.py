@@ -37,10 +37,12 @@ class RequestPanic(CallPanic):
     """The panic of a failed call of a service or an entity, which both kinds of `attempt` catch.
 
     `error` is one of the two attributes. The other never rules out an effect that `error` allows.
+    `is_transient` is true after a timeout, a lost connection, an overload or an unknown outcome.
     """
 
     call_error: Any
     entity_error: Any
+    is_transient: bool
 
 
 class RetryRequested(Panic):

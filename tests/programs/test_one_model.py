@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.support import forking
+from tests.support.free_ports import reserved_ports
 
 PROGRAM = """\
 fn events() -> Group<String> = Group.of("events")
@@ -137,9 +138,80 @@ single: 17 1 2
 """
 
 
+FAILURES = """\
+ATTRIBUTE service Stock do
+  fn init(_item :: String) = 0
+
+  call Count() :: Int do |count|
+    (count, count)
+  end
+
+  call Hang() :: Int do |count|
+    Timer.sleep(600000)
+    (count, count)
+  end
+
+  call Fail() :: Int do |_count|
+    panic("broken")
+  end
+end
+
+service Till do
+  call Fail() :: Int do |_count|
+    panic("broken")
+  end
+end
+
+fn hang(item) do
+  # The entity must have an owner, or the call would time out before it is sent.
+  Stock.count(item)
+  Stock.hang(item, timeout: 100)
+end
+
+fn serve() do
+  HTTP.router()
+    |> HTTP.on_get("/hang", fn _ -> HTTP.response(200, "${hang("c")}") end)
+    |> HTTP.on_get("/fail", fn _ -> HTTP.response(200, "${Stock.fail("d")}") end)
+    |> HTTP.serve(PORT)
+end
+
+fn status(path :: String) -> Int do
+  case Http.send(Http.build(:get, "http://127.0.0.1:PORT/${path}")) do
+    Ok(response) -> response.status
+    # The server is not listening yet.
+    Err(_) -> status(path)
+  end
+end
+
+fn main() do
+  println("${Service.attempt(fn -> hang("a") end)} ${Entity.attempt(fn -> hang("b") end)}")
+  let till = Till.start()
+  println("${[1, 2].map(fn _ -> Entity.attempt(fn -> Till.fail(till) end) end)}")
+  spawn(serve)
+  println("${status("hang")} ${status("fail")}")
+  exit(0)
+end
+"""
+
+FAILURE_OUTPUT = """\
+Err(Timeout) Err(Unknown)
+[Err(Unknown), Err(Unavailable)]
+503 500
+"""
+
+
 @pytest.mark.parametrize("attribute", ["@sharded", "@entity"])
-def test_program_has_the_same_output(tmp_path: Path, attribute: str) -> None:
-    (tmp_path / "main.mpl").write_text(PROGRAM.replace("ATTRIBUTE", attribute))
+@pytest.mark.parametrize(
+    ("program", "output"),
+    [(PROGRAM, OUTPUT), (FAILURES, FAILURE_OUTPUT)],
+    ids=["options", "failures"],
+)
+def test_program_has_the_same_output(
+    tmp_path: Path, attribute: str, program: str, output: str
+) -> None:
     environment = {**os.environ, "XDG_CACHE_HOME": str(tmp_path / ".cache")}
-    done = forking.meshc(["run", "."], tmp_path, environment, late_preemption=True)
-    assert (done.stdout, done.returncode) == (OUTPUT, 0), done.stderr
+    with reserved_ports(1) as (port,):
+        text = program.replace("ATTRIBUTE", attribute).replace("PORT", str(port))
+        (tmp_path / "main.mpl").write_text(text)
+        done = forking.meshc(["run", "."], tmp_path, environment, late_preemption=True)
+    assert (done.stdout, done.returncode) == (output, 0), done.stderr

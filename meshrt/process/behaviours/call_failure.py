@@ -108,6 +108,7 @@ class CallFailed(RequestPanic):
         self.crash_site = getattr(reason, "crash_site", "")
         self.error = Crashed(self.text) if self.kind == "exit" else _ERRORS[self.kind]
         self.call_error, self.entity_error = self.error, self._as_entity_error()
+        self.is_transient = self.kind in ("timeout", "noconnection", OVERLOADED)
         self.by_shutdown = scheduler.stopping and self.text in ("noproc", "shutdown")
         detail = " (the process exited without replying)" if reason == "exit: normal" else ""
         super().__init__(f"service call failed: {self.text}{detail}")
