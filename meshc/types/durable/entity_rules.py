@@ -43,6 +43,7 @@ def check_entities(cx: Context, modules: Modules) -> None:
     entities = [service for service in cx.world.current.services.values() if service.entity]
     for service in entities:
         _check_members(cx, service)
+        _check_clock(cx, service, modules)
         for function in service.definition.functions:
             # `meshc.types.durable.determinism.views` has a stricter rule for `view`.
             if function.name != "view":
@@ -79,6 +80,31 @@ def _check_members(cx: Context, service: ServiceInfo) -> None:
         elif library_name(cx.refs.get(node)) == "Watch.unsubscribe":
             help_ = "an entity has no subscriptions; read a watch once with `Watch.get`"
             _report_no_process(cx, "use `Watch.unsubscribe`", node.span, help_)
+
+
+def _check_clock(cx: Context, service: ServiceInfo, modules: Modules) -> None:
+    """Warn of the first reading of the monotonic clock in the code of an entity."""
+    definition = service.definition
+    # A view or a watch must not read any clock, which is an error of its own.
+    clauses = [function.clause for function in definition.functions if function.name != "view"]
+    handlers = [handler for handler in definition.handlers if handler.kind != "watch"]
+    for use in uses(
+        cx.typed,
+        [*clauses, *handlers],
+        modules,
+        with_values=True,
+        enters=is_ordinary,
+        enters_services=False,
+    ):
+        if (name := library_name(use.ref)) in ("Timer.now_ms", "Timer.now_us"):
+            cx.error_along(
+                "W0016",
+                f"entity `{service.name}` reads `{name}`, which restarts with the node",
+                use.labels("a later turn may run on a node with another clock"),
+                helps=["use `DateTime.to_unix_ms(DateTime.utc_now())`"],
+                warning=True,
+            )
+            return
 
 
 def _report_no_process(cx: Context, action: str, span: Span, help_: str) -> None:

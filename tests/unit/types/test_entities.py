@@ -124,6 +124,12 @@ def test_valid_program_has_no_errors(check: Check, text: str) -> None:
     assert not checked.typed.errors, checked.report()
 
 
+def test_monotonic_clock_is_reported_once_for_each_entity(check: Check) -> None:
+    clock = "fn now() = Timer.now_us() + Timer.now_ms()"
+    assert check(entity(running("now()")) + clock).codes == ["W0016"]
+    assert check(entity(running("DateTime.utc_now()")) + clock).codes == []
+
+
 def test_cycle_is_reported_once_with_its_path(check: Check) -> None:
     first = entity(GET, running("ask()"))
     second = entity(GET, running('A.get("k")'), name="B")
