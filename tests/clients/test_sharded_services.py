@@ -8,9 +8,12 @@ import shutil
 import signal
 import sys
 import threading
+import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from dataclasses import replace
+from datetime import timedelta
 from importlib import import_module
 from pathlib import Path
 from typing import Any, Final
@@ -25,6 +28,7 @@ from meshrt.cluster.wire import statuses
 from meshrt.python import (
     CallInDoubt,
     CallUnavailable,
+    IdReused,
     MeshPanic,
     NotConnected,
     PermissionDenied,
@@ -121,6 +125,44 @@ def test_client_calls_the_keys_of_both_nodes(rooms: Any, nodes: list[RoomNode]) 
     assert asyncio.run(aio.Seat.keys()) == [-5, 0, 2**63 - 1]
     assert rooms.Room.read("") == []
     assert SHARDING.value is None
+
+
+def test_client_passes_ids_and_delays(rooms: Any) -> None:
+    for key in (f"options-{n}" for n in range(6)):
+        for _ in range(2):
+            rooms.Room.put(key, 1, id="cast")
+            rooms.Room.put(key, 0, after=timedelta(hours=1))
+            assert rooms.Room.add(key, 2, id="call") == 2
+        with pytest.raises(IdReused):
+            rooms.Room.add(key, 3, id="call")
+        rooms.Room.put(key, 4, after=1)
+        deadline = time.monotonic() + PATIENCE / 1000
+        while (numbers := rooms.Room.read(key)) == [1, 2]:
+            assert time.monotonic() < deadline
+        assert numbers == [1, 2, 4]
+    rooms.Total.put(1)
+    assert [rooms.Total.add(2, id="once") for _ in range(2)] == [3, 3]
+
+
+def test_delayed_casts_of_a_token_count_as_its_backlog(nodes: list[RoomNode]) -> None:
+    put = ("Main.Room", "note", "(String)")
+    large = pack(["x" * 900_000])
+    secret, statuses_seen = token_for("Room"), set()
+    for _ in range(40):
+        sent = replace(
+            request(0, "service.cast", "flood", put, large, None, 3_600_000), timeout_ms=300
+        )
+        statuses_seen.add(replies(nodes[0].address, secret, sent)[0].status)
+    assert len(statuses_seen) == 2 and statuses.OK in statuses_seen
+
+
+@pytest.mark.parametrize("options", [(1, None), ("x" * 513, None), (None, 5), ("x",)])
+def test_gateway_rejects_invalid_options(
+    rooms: Any, nodes: list[RoomNode], options: tuple[object, ...]
+) -> None:
+    sent = request(0, "service.call", "invalid", ADD, pack([1]), *options)
+    assert replies(nodes[0].address, token_for("Room"), sent)[0].status == statuses.INCOMPATIBLE
+    assert rooms.Room.keys().count("invalid") == 0
 
 
 def test_failures_say_whether_the_request_can_have_run(rooms: Any) -> None:
@@ -247,6 +289,11 @@ def test_call_command_takes_the_key_first(
     for line, status, printed in (
         ("Room.put shell 4", 0, "null\n"),
         ("Room.read shell", 0, "[4]\n"),
+        ("Room.add shell 5 --id once", 0, "2\n"),
+        ("Room.add shell 5 --id once", 0, "2\n"),
+        ("Room.put shell 6 --after-ms 3600000", 0, "null\n"),
+        ("Room.read shell", 0, "[4,5]\n"),
+        ("Total.add 0", 0, ""),
         ("Room.keys", 0, '"shell"'),
         ("", 0, "Room.add(key :: String, number :: Int) -> Int"),
         ("Seat.number shell", 2, "Int"),
@@ -281,7 +328,7 @@ def test_stubs_declare_the_key_and_the_timeout(tmp_path: Path) -> None:
     assert done.returncode == 0, done.stderr
     for stub, keyword in ("__init__", "def"), ("aio/__init__", "async def"):
         text = (tmp_path / f"out/rooms/{stub}.pyi").read_text()
-        options = "*, timeout: int | timedelta | None=None"
+        options = "*, id: str | None=None, timeout: int | timedelta | None=None"
         assert f"    {keyword} add(key: str, number: int, {options}) -> int" in text
         assert f"    {keyword} keys() -> list[int]" in text
         assert "monitor" not in text and "named" not in text

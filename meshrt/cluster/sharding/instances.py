@@ -350,6 +350,8 @@ class Instances:
                 notification = SystemMessage(parts)
                 notification.content, notification.kind = content, kind
                 process.send(notification)
+            case ops.ClientCast((int(backlog), True)):
+                self._confirm(entry, refusal_of(process, backlog - len(server.casts)))
             case ops.ClientCast(fields):
                 server.is_used = True
                 self._confirm(entry, accept_delivery(process, fields, entry.context))

@@ -11,6 +11,10 @@ pub fn rooms() -> Group<Int> = Group.of("rooms")
     (List.append(numbers, number), List.length(numbers) + 1)
   end
 
+  cast Note(_text :: String) do |numbers|
+    numbers
+  end
+
   call Read() :: List<Int> do |numbers|
     (numbers, numbers)
   end
@@ -52,6 +56,18 @@ end
 
   call Number() :: Int do |number|
     (number, number)
+  end
+end
+
+@sharded service Total do
+  fn init() = 0
+
+  call Add(amount :: Int) :: Int do |total|
+    (total + amount, total + amount)
+  end
+
+  cast Put(amount :: Int) do |total|
+    total + amount
   end
 end
 
