@@ -405,6 +405,14 @@ def test_entities_of_the_project_work_but_new_ones_are_rejected(tmp_path: Path) 
 
 
 @pytest.mark.slow
+def test_session_can_use_a_single_instance_and_the_options_of_requests(tmp_path: Path) -> None:
+    members = "call Next() :: Int do |n| (n + 1, n) end\ncast Reset() do |_n| 0 end"
+    calls = 'Till.next()\nTill.next(id: "x")\nTill.reset(after: 3600000)\nTill.next(id: "x")\n'
+    done = repl(f"@sharded service Till do\n{members}\nend\n{calls}", tmp_path)
+    assert (done.stdout.count("1 :: Int"), done.stderr) == (2, "")
+
+
+@pytest.mark.slow
 def test_local_session_can_define_a_sharded_service(tmp_path: Path) -> None:
     members = "fn init(key :: Int) = key\ncall Next() :: Int do |n| (n + 1, n) end"
     members += "\n  fn upgrade(old :: String) = old.length()\n  fn resume(n) = n"

@@ -42,6 +42,10 @@ LOSS = ". Its running keys lose their state"
             "key type of service Main.Room changed from String to Int",
         ),
         (
+            ("_key :: String", ""),
+            "key type of service Main.Room changed from String to ()",
+        ),
+        (
             ("Board { tick: 0 }", "0"),
             "state type of service Main.Room changed from Main.Board to Int, without an upgrade",
         ),
