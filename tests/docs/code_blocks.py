@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from copy import copy
 from pathlib import Path
 
 ROOT = Path(__file__).parents[2]
@@ -10,6 +11,13 @@ ROOT = Path(__file__).parents[2]
 _ERROR_INDEX = ROOT / "docs/reference/errors.md"
 DOCUMENTS = [ROOT / "README.md", *sorted({*(ROOT / "docs").rglob("*.md")} - {_ERROR_INDEX})]
 TIMEOUT = 60
+
+_ATTRIBUTE = re.compile(r"@(entity)\b|@sharded(?:\(.*?\))?")
+# The features in the table "Differences from entities" of the language reference.
+_OF_ONE_ATTRIBUTE = re.compile(
+    r"receive do \||terminate do|, reply\||fn resume|fn view|\.keys\(|\.monitor\("
+    r"|@workflow|Entity\.(advance|restart|database)"
+)
 
 
 class Block:
@@ -19,6 +27,15 @@ class Block:
         self.language, _, self.name = info.partition(" ")
         self.text = text
         self.place = f"{document.relative_to(ROOT)}:{line}"
+
+    def with_other_attribute(self) -> Block | None:
+        """Return a copy with `@sharded` and `@entity` exchanged, if the program allows that."""
+        text, count = _ATTRIBUTE.subn(lambda m: "@sharded" if m[1] else "@entity", self.text)
+        if self.language != "mesh" or not count or _OF_ONE_ATTRIBUTE.search(text):
+            return None
+        other = copy(self)
+        other.text, other.place = text, f"{self.place}:exchanged"
+        return other
 
 
 def blocks_of(document: Path) -> list[Block]:

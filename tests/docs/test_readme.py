@@ -8,6 +8,7 @@ A block's info string determines how it is checked:
 * `console` after a program shows its server's responses to `curl`.
 * `mesh NAME` is one of several programs that run together, and `text NAME` is its output. Only the
   last program exits by itself.
+* A program within the subset that `@sharded` and `@entity` share is also tested with the other one.
 * `sh` lists commands that must work in a clean checkout.
 * `python NAME.py` is a file that is written next to the document's programs.
 
@@ -73,8 +74,18 @@ def command(path: Path) -> list[str]:
     return [sys.executable, "-m", "meshc", "run", str(path)]
 
 
+def with_other_attribute(shown_by: str) -> list[tuple[Block, Block]]:
+    """Return the `programs` that must also work with `@sharded` and `@entity` exchanged."""
+    pairs = ((program.with_other_attribute(), output) for program, output in programs(shown_by))
+    return [(program, output) for program, output in pairs if program is not None]
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("example", sampled(programs("text"), 3), ids=lambda pair: pair[0].place)
+@pytest.mark.parametrize(
+    "example",
+    sampled(programs("text"), 3) + with_other_attribute("text"),
+    ids=lambda pair: pair[0].place,
+)
 def test_program_prints_the_documented_output(example: tuple[Block, Block], tmp_path: Path) -> None:
     program, output = example
     path = tmp_path / "main.mpl"
@@ -97,6 +108,25 @@ def test_program_prints_the_documented_output(example: tuple[Block, Block], tmp_
     assert done.stdout == output.text, done.stderr
     assert done.returncode == 0
     assert "Traceback" not in done.stderr
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "block",
+    [
+        other
+        for blocks in BLOCKS.values()
+        for block in blocks
+        if block.name not in ("", "wrong") and (other := block.with_other_attribute())
+    ],
+    ids=lambda block: block.place,
+)
+def test_file_of_a_session_compiles_with_the_other_attribute(block: Block, tmp_path: Path) -> None:
+    """The sessions show guarantees, such as the state after a crash, so their output may differ."""
+    main = "" if "fn main()" in block.text else "\nfn main() = ()\n"
+    (tmp_path / "main.mpl").write_text(block.text + main)
+    done = forking.meshc(["check", "main.mpl"], tmp_path, os.environ | forking.NO_CACHE)
+    assert done.returncode == 0, done.stderr
 
 
 def wrong_programs() -> list[tuple[Block, Block]]:
@@ -131,14 +161,19 @@ def test_invalid_program_reports_the_documented_error(
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("program", "session"), programs("console"), ids=lambda b: b.place)
+@pytest.mark.parametrize(
+    ("program", "session"),
+    programs("console") + with_other_attribute("console"),
+    ids=lambda b: b.place,
+)
 def test_server_sends_the_documented_responses(
     program: Block, session: Block, tmp_path: Path
 ) -> None:
     path = tmp_path / "main.mpl"
     path.write_text(program.text.replace("8080", "0"))
     with killing_programs():
-        port = Program(path).error(r"server listening on .*:(\d+)$").group(1)
+        server = Program(path, MESH_STORE=f"sqlite:{tmp_path}/store.db")
+        port = server.error(r"server listening on .*:(\d+)$").group(1)
         printed = ""
         for line in re.findall(r"^\$ .*\n", session.text, re.MULTILINE):
             answer = curl(shlex.split(line.replace("8080", port))[1:])
