@@ -1,8 +1,8 @@
 """Request ids: the `id:` values that a key has handled, with their digests and replies.
 
-Replies are kept in serialized form. That gives their size, and a build that cannot read one can
-still take the key. When they exceed their limit, the oldest replies are dropped but their ids stay,
-so a repetition fails instead of running again.
+Replies are kept in serialized form. Their size is then known, and a build that cannot read one can
+still take the key. Beyond their limit, the oldest replies are dropped but their ids stay, so a
+repetition fails instead of running again.
 
 The ordinary reply address of a call is on the caller's node, and exits when the caller gives up.
 The key would never see a later reply to it. A handler that replies later to a call with an id
@@ -42,7 +42,7 @@ _ID_OVERHEAD: Final = 400
 class OpenRequest:
     """A call with an id that awaits its later reply. It is the `Waiter` of `address`.
 
-    `address` stands for the pid with the ID `number` while the key is on this node.
+    `address` represents the pid with the ID `number` while the key is on this node.
     """
 
     __slots__ = ("_ids", "address", "callers", "digest", "id", "number")

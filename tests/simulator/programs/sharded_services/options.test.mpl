@@ -116,6 +116,13 @@ end
   end
 end
 
+actor mourner() do
+  Total.monitor("total")
+  receive do
+    text -> Sim.note("down", text)
+  end
+end
+
 fn count(id :: Int) = on_web(fn -> Room.next(id) - 1 end)
 
 fn attempt(function) = on_web(fn -> Entity.attempt(function) end)
@@ -314,5 +321,9 @@ test("a single instance runs once in the cluster, and moves") do
     on_web(fn -> Total.next() end)
     replace("a", "b")
     assert_eq((on_web(Total.next), Sim.on("b", Total.next)), (2, Ok(3)))
+    on_web(fn -> spawn(mourner) end)
+    Timer.sleep(100)
+    Sim.crash("b")
+    await_notes("down", ["total"])
   end)
 end
