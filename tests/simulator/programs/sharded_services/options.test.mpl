@@ -321,8 +321,10 @@ test("a single instance runs once in the cluster, and moves") do
     on_web(fn -> Total.next() end)
     replace("a", "b")
     assert_eq((on_web(Total.next), Sim.on("b", Total.next)), (2, Ok(3)))
-    on_web(fn -> spawn(mourner) end)
-    Timer.sleep(100)
+    on_web(fn ->
+      spawn(mourner)
+      Timer.sleep(100)
+    end)
     Sim.crash("b")
     await_notes("down", ["total"])
   end)
