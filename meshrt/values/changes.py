@@ -181,7 +181,9 @@ def _diff(old: Any, new: Any, depth: int) -> list[Change]:
     elif isinstance(new, Struct):
         changes = _diff_struct(old, new, depth)
     else:
-        changes = (_diff_map if isinstance(new, Map) else _diff_list)(old, new, depth)
+        changes = (
+            _diff_map(old, new, depth) if isinstance(new, Map) else _diff_list(old, new, depth)
+        )
         if changes and _is_wasteful(changes, len(new)):
             changes = None
     return [(Kind.REPLACE, new)] if changes is None else changes

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import signal
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
@@ -13,7 +14,7 @@ from tests.cluster.mesh_programs import Program, killing_programs
 from tests.support.websocket_frames import client_frame
 from tests.web.http_client import Client, port_of, request
 from tests.web.watch_clients import SCRIPT, EventFollower, Follower, SocketFollower
-from tests.web.websocket_client import PATIENT_SHUTDOWN, handshake
+from tests.web.websocket_client import handshake
 
 PROGRAM = Path(__file__).parent / "programs/watches.mpl"
 
@@ -107,13 +108,13 @@ def test_failure_closes_every_client_and_is_reported_once(
         for follower in followers:
             follower.expect_close(1011)
         _, _, errors = program.end(signal.SIGTERM)
-    assert errors.count(message) == 1, errors
+    assert len(re.findall(rf" at .*:\d+: {message}", errors)) == 1, errors
 
 
 @pytest.mark.slow
 def test_shutdown_closes_both_transports_without_the_grace_period() -> None:
     with killing_programs():
-        program = Program(PROGRAM, constants=PATIENT_SHUTDOWN, MESH_HTTP_DRAIN_MS="8000")
+        program = Program(PROGRAM, MESH_HTTP_DRAIN_MS="8000")
         port = port_of(program)
         with (
             SocketFollower(port, "/note/red") as socket,

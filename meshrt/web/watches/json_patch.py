@@ -112,7 +112,7 @@ def _entry_encoder(encode_map: Encoder) -> Encoder:
 
 def _field_encoder(struct: Struct, at: int, encode_struct: Encoder) -> Encoder:
     """Return the encoder of the field at position `at`, which encodes a struct of placeholders."""
-    cls = struct.__class__
+    cls: Any = struct.__class__
     blanks = [_placeholder(part) for part in cls.mesh_parts(struct)]
     before, label, rest = encode_struct(cls(*blanks)).partition(
         f"{json_string(cls.mesh_fields[at])}:"

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator
+from collections.abc import Callable, Generator
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from meshrt.cluster.watches.feeds import Watcher, WatchFailed
@@ -31,7 +32,7 @@ class _SharedPatch:
         self._waiting: list[Process] | None = None
 
     @preemptible_in_callback
-    def get(self, me: Process, update: Update, encode: Encoder) -> Generator[Any, Any, str | None]:
+    def get(self, me: Process, encode: Callable[[], str | None]) -> Generator[Any, Any, str | None]:
         while self._waiting is not None:
             self._waiting.append(me)
             me.awaiting = self
@@ -39,7 +40,7 @@ class _SharedPatch:
         if not self._is_done:
             waiting = self._waiting = []
             try:
-                self._text = _encode(update, encode)
+                self._text = encode()
                 self._is_done = True
             finally:
                 # If this client has disconnected, the next one takes over.
@@ -47,20 +48,6 @@ class _SharedPatch:
                 for process in waiting:
                     process.resume(self, None)
         return self._text
-
-
-@preemptible_in_callback
-def _encode(update: Update, encode: Encoder) -> str | None:
-    try:
-        if update.changes is None:
-            patch = root_patch(update.value, encode)
-        else:
-            patch = json_patch(update.value, update.changes, encode)
-    except Exception as failure:
-        report(failure, title="[mesh-rt] HTTP.watch could not encode a value")
-        return None
-    # A `Json` keeps its whitespace, and a line break would end a server-sent event.
-    return patch.replace("\n", " ").replace("\r", " ")
 
 
 class Patches:
@@ -86,7 +73,21 @@ class Patches:
         except WatchFailed:
             return None
         # Each request brings a new `encode`, but all have the type of the watch.
-        return (yield from update.shared(_SharedPatch).get(me, update, self._encode))
+        return (yield from update.shared(_SharedPatch).get(me, partial(self._patch, update)))
+
+    @preemptible_in_callback
+    def _patch(self, update: Update) -> str | None:
+        try:
+            if update.changes is None:
+                patch = root_patch(update.value, self._encode)
+            else:
+                patch = json_patch(update.value, update.changes, self._encode)
+        except Exception as failure:
+            name = self._watcher.watch.definition.title
+            report(failure, title=f"[mesh-rt] HTTP.watch could not encode the value of {name}")
+            return None
+        # A `Json` keeps its whitespace, and a line break would end a server-sent event.
+        return patch.replace("\n", " ").replace("\r", " ")
 
     def close(self) -> None:
         """End the subscription."""

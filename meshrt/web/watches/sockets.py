@@ -87,10 +87,9 @@ class _Socket(WebSocketConnection):
             self._stop(failure(shutdown.AWAY, "") if scheduler.exiting else _FAILED)
             shutdown.over(self)
 
-    @property
-    def is_idle(self) -> bool:
-        """Always true, because a shutdown has no message of the client to wait for."""
-        return True
+    def depart(self) -> None:
+        """Close at once for a shutdown, because no message of the client can be lost."""
+        self.end_input()
 
     def _wake(self) -> None:
         messages, self.inbox, self.size = self.inbox, [], 0

@@ -14,7 +14,8 @@ from meshrt.cluster.watches.feeds import Update
 from meshrt.values.json.encode import json_value
 from meshrt.web.http.connection import HttpConnection, Server
 from meshrt.web.http.drain import Drain
-from meshrt.web.http.request_parser import Request, RequestParser
+from meshrt.web.http.request_parser import Head, Request, RequestParser
+from meshrt.web.http.response import WrongResponse
 from meshrt.web.http.routes import Router, Routes
 from meshrt.web.watches import events, messages, sockets
 from meshrt.web.watches.route import watch_response
@@ -33,8 +34,8 @@ both_transports = pytest.mark.parametrize("head", [handshake(), request("/")], i
 class FakeWatcher:
     """A watcher whose `take` yields `TAKING`, and returns the update that the test sends."""
 
-    def __init__(self, _owner: object, _watch: object) -> None:
-        pass
+    def __init__(self, _owner: object, watch: object) -> None:
+        self.watch = watch
 
     def take(self, _me: object) -> Generator[object, Update, Update]:
         return (yield TAKING)
@@ -49,7 +50,7 @@ class Exchange:
     def __init__(self, stack: ExitStack, head: bytes, encode: Callable[[Any], str]) -> None:
         ours, self.peer = map(stack.enter_context, socket.socketpair())
         ours.setblocking(False)
-        self.reactor = sockets.current_reactor()  # type: ignore[attr-defined]
+        self.reactor: Any = sockets.current_reactor()  # type: ignore[attr-defined]
         parser = RequestParser(Routes(Router()).find)
         self.http = HttpConnection(Server(self.reactor, parser), ours)
         self.me = self.http.process = Mock()
@@ -132,6 +133,15 @@ def test_client_waits_for_a_preempted_encoding_and_takes_it_over(connect: Connec
     assert b'"value":7' in waiting.peer.recv(1000)
 
 
+@pytest.mark.usefixtures("connect")
+def test_dispatched_request_fails_without_a_first_event() -> None:
+    incoming = Request(Head("GET", "/"), None)
+    steps = events.WatchEvents(Mock(), json_value).follow(Mock(), Mock(), incoming)
+    next(steps)
+    with pytest.raises(WrongResponse, match="no JSON form"):
+        steps.send(Update(float("nan"), None))
+
+
 def test_client_that_left_during_the_handler_gets_no_events(connect: Connect) -> None:
     exchange = connect(request("/"))
     exchange.http.handle_read(b"")
@@ -146,10 +156,18 @@ def test_drain_closes_an_event_stream_at_once(connect: Connect) -> None:
     assert exchange.http.closed
 
 
+def test_shutdown_does_not_wait_for_the_close_frame_of_a_client(connect: Connect) -> None:
+    exchange = connect(handshake())
+    next(exchange.steps)
+    exchange.connection.depart()
+    assert exchange.peer.recv(1000).endswith(b"\x88\x02\x03\xe9")
+    exchange.me.interrupt.assert_called_once()
+
+
 def test_event_stream_repeats_a_comment(connect: Connect) -> None:
     exchange = connect(request("/"))
     next(exchange.steps)
-    timers = events.scheduler.timers  # type: ignore[attr-defined]
+    timers: Any = events.scheduler.timers  # type: ignore[attr-defined]
     timers.start.call_args.args[1](None)
     assert exchange.peer.recv(1000).endswith(b"\r\n\r\n3\r\n:\n\n\r\n")
     assert timers.start.call_count == 2
