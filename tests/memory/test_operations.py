@@ -41,6 +41,7 @@ WITH_CYCLES = {
     "web: dispatch crashes",
     # The cycles are inside `websockets`.
     "web: WebSocket as a pid",
+    "web: watch over a WebSocket",
     "web: WebSocket closes",
     "web: WebSocket handler crashes",
 }
@@ -53,7 +54,7 @@ WITHOUT_PAYLOAD = {
     "Global": "unregister",
     "Group": "leave local members unsubscribe",
     "HTTP": "admin compress log on_delete on_get on_patch on_post on_put response_bytes "
-    "response_with_headers set_cookie static with_header",
+    "response_with_headers set_cookie static watch_script with_header",
     "Http": "follow_redirects header query",
     "Job": "",
     "Lease": "",

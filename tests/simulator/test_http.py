@@ -52,6 +52,11 @@ def test_requests_cross_the_simulated_network_and_appear_in_the_trace() -> None:
     assert re.search(r"the response to GET / \(.*\) is lost: the connection is closed", trace)
 
 
+def test_watch_is_served_over_the_simulated_network_and_by_dispatch() -> None:
+    failures = [outcome.failure for outcome in outcomes("http/watch.test.mpl", "-j", "1").values()]
+    assert failures == ["", ""], "\n".join(failures)
+
+
 def test_a_stop_acts_like_sigterm_and_external_machines_stay_out_of_the_cluster() -> None:
     failures = [outcome.failure for outcome in outcomes("http/stop.test.mpl", "-j", "1").values()]
     assert set(failures) == {""}, "\n".join(failures)

@@ -48,6 +48,47 @@ actor caller(payload :: String) do
   end
 end
 
+@sharded service Notes do
+  fn init(_key :: Int) = ""
+
+  call Set(text :: String) :: () do |_|
+    (text, ())
+  end
+
+  watch Latest() :: String do |text|
+    text
+  end
+end
+
+# The client disconnects after its second value.
+fn forgets<A>(follow :: Fun() -> A, payload :: String) -> Bool do
+  Notes.set(0, payload)
+  follow()
+  confirmed()
+  Notes.set(0, "")
+  confirmed()
+end
+
+actor follower() do
+  Ws.connect(url("/watch").replace("http", "ws"), fn frame -> frame end).unwrap()
+  for _ in 0..2 do
+    receive do
+      _ -> confirm()
+    end
+  end
+end
+
+fn follow_events() = Http.stream(Http.build(:get, url("/watch")), fn text ->
+  if text.ends_with("\n") do
+    confirm()
+  end
+  if text.contains("\"\"}") do
+    "stop"
+  else
+    "ok"
+  end
+end)
+
 fn router() do
   HTTP.router()
     |> HTTP.use(fn request, next -> next(request) end)
@@ -67,6 +108,7 @@ fn router() do
     |> HTTP.on_upload("/upload", 1000000, fn request ->
       HTTP.response(200, File.read(Request.file(request)).unwrap())
     end)
+    |> HTTP.route("/watch", fn request -> HTTP.watch(request, Notes.latest(0)) end)
     |> HTTP.route("/owned", fn request -> Ws.upgrade(request, fn frame -> frame end, echo) end)
 end
 
@@ -191,6 +233,8 @@ pub fn run(name :: String, payload :: String) -> Bool do
     "WebSocket is refused" -> Job.await(
       Job.async(fn -> Ws.connect("ws://127.0.0.1:1", fn _ -> payload end).is_err() end)
     ) == Ok(true)
+    "watch over a WebSocket" -> forgets(fn -> spawn(follower) end, payload)
+    "watch as events" -> forgets(follow_events, payload)
     "TCP" -> Job.await(Job.async(fn -> tcp_echoes(payload) end)) == Ok(true)
     "broadcast" -> replies(ws_url(), Text("r" <> payload))
     "broadcast of bytes" -> replies(ws_url(), Text("b" <> payload))
