@@ -145,7 +145,7 @@ class Generator:
 
 
 def exact(value: Any) -> str:
-    """Return a text that tells `true` from 1, and the two zeros apart."""
+    """Return a string that tells `true` from 1, and the two zeros apart."""
     return json.dumps(value, sort_keys=True)
 
 

@@ -1,4 +1,4 @@
-"""`diff` and `apply`, which give the watchers of a value only its changed parts."""
+"""`diff` and `apply`, which let a watch send only the changed parts of its value."""
 
 from __future__ import annotations
 

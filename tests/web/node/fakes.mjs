@@ -38,7 +38,8 @@ globalThis.fetch = (url, request) =>
   new Promise((resolve, reject) => {
     request.signal.onabort = () => reject(request.signal.reason);
     const key = request.headers.get("Idempotency-Key");
-    requests.push({ ...request, url: `${url}`, key, reject, respond: (status) => resolve({ status }) });
+    const respond = (status) => resolve({ status });
+    requests.push({ ...request, url: `${url}`, key, reject, respond });
   });
 
 let now = 0;

@@ -6,8 +6,8 @@ import { watch } from "./watch.mjs";
 
 // A patch must not modify an earlier value, and strict mode throws if it tries.
 function freeze(value) {
-  if (typeof value === "object" && value !== null) Object.values(Object.freeze(value)).forEach(freeze);
-  return value;
+  if (typeof value === "object" && value !== null) Object.values(value).forEach(freeze);
+  return Object.freeze(value);
 }
 
 for (const messages of JSON.parse(readFileSync(0, "utf8"))) {
