@@ -77,12 +77,17 @@ def run(
     return meshc(["run", "main.mpl"], directory, {**os.environ, **environment})
 
 
-@BOTH
+@pytest.mark.parametrize("attribute", ["sharded", pytest.param("entity", marks=pytest.mark.slow)])
 def test_program_exits_after_its_subscriber_has_the_last_value(
     tmp_path: Path, attribute: str
 ) -> None:
     done = run(tmp_path, attribute, 'start_printer("a")\nCounter.add("a", 2)')
     assert (done.returncode, done.stdout, done.stderr) == (0, "0\n2\n", "")
+
+
+def test_program_waits_for_the_store_until_its_subscriber_has_a_value(tmp_path: Path) -> None:
+    done = run(tmp_path, "entity", 'spawn(printer, "a", self())\n()')
+    assert (done.returncode, done.stdout, done.stderr) == (0, "0\n", "")
 
 
 @pytest.mark.slow
