@@ -160,6 +160,7 @@ test("a timer that is due can be cancelled, and survives a move and a full mailb
     on_web(fn ->
       Room.arm(1, "cancelled", 100)
       Room.disarm(1, 500)
+      Timer.sleep(1000)
       Room.arm(2, "kept", 200)
       Room.limit(2)
       Room.sleep(2, 2000)
