@@ -315,7 +315,8 @@ class Instances:
         handler = server.service.handlers.get(invoke.handler[1])
         # A call whose caller has left has no number, and its reply goes nowhere.
         is_call = entry.request is not None or (handler is not None and handler.replies)
-        wrap = reason = None
+        wrap = None
+        reason: str | None = None
         if isinstance(invoke, ops.InvokeWithOptions):
             wrap = partial(WithOptions, server, invoke)
             is_call = handler is not None and handler.replies and invoke.delay is None
