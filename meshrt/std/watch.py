@@ -5,6 +5,7 @@ from __future__ import annotations
 from meshrt.library.functions import mesh
 from meshrt.process.behaviours.subscriptions import check_functions
 from meshrt.process.core.process import current
+from meshrt.values.preemption_marks import preemptible_passthrough
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -16,6 +17,7 @@ if TYPE_CHECKING:
 
 
 @mesh("Watch.get", "(Watch<T>) -> T", suspends=True, options=("timeout",))
+@preemptible_passthrough
 def get(me: Process, watch: Watch, *, timeout: int | None = None) -> Generator[Any, Any, Any]:
     """Return the current value of a watch, which reflects every call that has returned.
 
@@ -25,7 +27,7 @@ def get(me: Process, watch: Watch, *, timeout: int | None = None) -> Generator[A
 
     Example: Watch.get(Counter.value("visits"))  # => 0
     """
-    return watch.get(me, timeout)
+    return (yield from watch.get(me, timeout))
 
 
 @mesh("Watch.subscribe", "(Watch<T>, (T) -> M) -> ()", process=True)
