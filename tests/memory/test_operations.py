@@ -50,7 +50,8 @@ WITH_CYCLES = {
 # for another function, or exist only in tests.
 WITHOUT_PAYLOAD = {
     "Continuity": "acknowledge_replica authority_status mark_completed submit",
-    "Entity": "advance restart",
+    # The last three are other names for functions of `Service`.
+    "Entity": "advance restart cancel delete key",
     "Global": "unregister",
     "Group": "leave local members unsubscribe",
     "HTTP": "admin compress log on_delete on_get on_patch on_post on_put response_bytes "
@@ -67,6 +68,7 @@ WITHOUT_PAYLOAD = {
     "Supervisor": "child count",
     "Tcp": "",
     "Timer": "now_ms now_us",
+    "Watch": "",
     "Workflow": "accept_arguments accept_duration attempt_number commit deprecate_patch handle id "
     "idempotency_key now patched schedules try_cancel",
     "Ws": "allow_origin leave protocol protocols",

@@ -55,6 +55,11 @@ end
     (text, ())
   end
 
+  cast Check(_text :: String) do |text|
+    confirm()
+    text
+  end
+
   watch Latest() :: String do |text|
     text
   end
@@ -76,6 +81,16 @@ actor follower() do
       _ -> confirm()
     end
   end
+end
+
+actor subscriber() do
+  Watch.subscribe(Notes.latest(0), fn text -> text end)
+  for _ in 0..2 do
+    receive do
+      _ -> confirm()
+    end
+  end
+  Watch.unsubscribe(Notes.latest(0))
 end
 
 fn follow_events() = Http.stream(Http.build(:get, url("/watch")), fn text ->
@@ -235,6 +250,15 @@ pub fn run(name :: String, payload :: String) -> Bool do
     ) == Ok(true)
     "watch over a WebSocket" -> forgets(fn -> spawn(follower) end, payload)
     "watch as events" -> forgets(follow_events, payload)
+    "watch in a mailbox" -> forgets(fn -> spawn(subscriber) end, payload)
+    "watch is read once" ->
+      Notes.set(1, payload)
+      let is_equal = Watch.get(Notes.latest(1)) == payload
+      Notes.set(1, "")
+      is_equal
+    "delayed cast of a key with an id" ->
+      Notes.check(2, payload, id: Crypto.uuid4(), after: 1)
+      confirmed()
     "TCP" -> Job.await(Job.async(fn -> tcp_echoes(payload) end)) == Ok(true)
     "broadcast" -> replies(ws_url(), Text("r" <> payload))
     "broadcast of bytes" -> replies(ws_url(), Text("b" <> payload))
