@@ -141,13 +141,11 @@ def test_idle_event_stream_gets_comments() -> None:
             assert [events.read_chunk(), events.read_chunk()] == [":\n\n", ":\n\n"]
 
 
-def test_empty_message_gets_an_empty_patch_and_others_are_ignored(port: int, room: str) -> None:
+def test_messages_of_the_client_are_ignored(port: int, room: str) -> None:
     with (note := SocketFollower(port, f"/note/{room}")):
         note.next_value()
         note.peer.send(client_frame(1, b"hello") + client_frame(2, b"") + client_frame(9, b"ping"))
         assert note.peer.frame() == (10, b"ping")
-        note.peer.send_text("")
-        assert note.read_patch() == "[]"
         note.peer.send(client_frame(8, b"\x03\xe8"))
         assert note.peer.frame() == (8, b"\x03\xe8")
 

@@ -61,7 +61,8 @@ class WatchSocket(Deferred):
 class _Socket(WebSocketConnection):
     """A connection that discards the client's messages, and stops its process when it closes.
 
-    An empty text message is a heartbeat, to which the response is an empty patch.
+    A page cannot see a ping, so an empty patch follows each one as a heartbeat. The server sends
+    them in batches. Answering a heartbeat of each page instead would wake it for each one.
     """
 
     __slots__ = ("_has_sent",)
@@ -99,10 +100,13 @@ class _Socket(WebSocketConnection):
                 self.process.interrupt(SHUTDOWN)
             self._stop(event)
         elif not self.unsent:
-            # Otherwise the output shows that the server is alive, and the flush resumes reading.
+            # Otherwise the flush resumes reading.
             self.watch(True)
-            if self._has_sent and "" in messages:
-                self.send_message("[]")
+
+    def _send_ping(self) -> None:
+        super()._send_ping()
+        if self._has_sent:
+            self.send_message("[]")
 
     def _stop(self, event: CloseFrame) -> None:
         # The connection may linger, and must not keep the memory of the process.

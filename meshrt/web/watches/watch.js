@@ -3,8 +3,8 @@
 // All durations are in milliseconds.
 const FIRST_DELAY = 250;
 const MAX_DELAY = 5_000;
-const HEARTBEAT_INTERVAL = 25_000;
-const HEARTBEAT_TIMEOUT = 10_000;
+const HEARTBEAT_INTERVAL = 30_000; // The server sends at least an empty patch this often.
+const HEARTBEAT_TIMEOUT = 15_000;
 const ATTEMPT_TIMEOUT = 30_000;
 const POST_TIMEOUT = 120_000;
 
@@ -50,13 +50,13 @@ export function watch(url, onValue, onStatus = () => {}) {
     socket = new WebSocket(address);
     socket.onmessage = ({ data }) => receive(JSON.parse(data));
     socket.onclose = reconnect;
-    schedule(HEARTBEAT_INTERVAL, sendHeartbeat);
+    expectMessage();
   }
 
   /** @param {Operation[]} patch */
   function receive(patch) {
     failures = 0;
-    schedule(HEARTBEAT_INTERVAL, sendHeartbeat);
+    expectMessage();
     const previous = value;
     value = applyPatch(value, patch);
     try {
@@ -66,11 +66,9 @@ export function watch(url, onValue, onStatus = () => {}) {
     }
   }
 
-  // A page cannot see the server's pings, so it asks for an empty patch instead.
-  function sendHeartbeat() {
-    if (socket.readyState === WebSocket.OPEN) socket.send("");
+  function expectMessage() {
     // The timeout grows, so that a large value eventually arrives over a slow network.
-    schedule(HEARTBEAT_TIMEOUT * Math.min(1 + failures, 12), reconnect);
+    schedule(HEARTBEAT_INTERVAL + HEARTBEAT_TIMEOUT * Math.min(1 + failures, 8), reconnect);
   }
 
   function disconnect() {

@@ -175,11 +175,23 @@ def test_event_stream_repeats_a_comment(connect: Connect) -> None:
     timers.cancel.assert_called_once()
 
 
-def test_heartbeat_is_not_answered_before_the_first_value(connect: Connect) -> None:
+def test_empty_patch_follows_a_ping(connect: Connect) -> None:
     exchange = connect(handshake())
     next(exchange.steps)
-    exchange.connection.handle_read(client_frame(1, b""))
-    assert exchange.peer.recv(1000).endswith(b"\r\n\r\n")
+    exchange.steps.send(Update("1", None))
+    exchange.peer.recv(1000)
+    exchange.connection.overdue(0)
+    data = exchange.peer.recv(1000)
+    assert (data[:2], data[6:]) == (b"\x89\x04", b"\x81\x02[]")
+
+
+def test_no_empty_patch_precedes_the_first_value(connect: Connect) -> None:
+    exchange = connect(handshake())
+    next(exchange.steps)
+    exchange.peer.recv(1000)
+    exchange.connection.overdue(0)
+    data = exchange.peer.recv(1000)
+    assert (data[:2], data[6:]) == (b"\x89\x04", b"")
 
 
 def test_messages_do_not_resume_reading_while_pongs_are_unsent(connect: Connect) -> None:

@@ -67,14 +67,13 @@ await check("the delay grows to a limit, has jitter, and is reset by a value", a
   assert.deepEqual(statuses, [false, true, false]);
 });
 
-await check("a silent connection is replaced unless it answers a heartbeat", async () => {
+await check("a heartbeat is no value, and a silent connection is replaced", async () => {
   const { values, statuses } = follow();
   sockets[0].deliver(root(null));
-  await nextTimer();
+  const [deadline] = timers;
   sockets[0].deliver();
-  await nextTimer();
-  assert.deepEqual([sockets[0].sent, values, statuses], [["", ""], [null], [true]]);
-  await nextTimer();
+  assert.deepEqual([values, statuses, timers.has(deadline)], [[null], [true], false]);
+  assert.equal(Math.round(await nextTimer()), 45_000);
   await nextTimer();
   assert.deepEqual([sockets[0].readyState, sockets.length, statuses], [3, 2, [true, false]]);
 });

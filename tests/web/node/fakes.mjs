@@ -5,17 +5,11 @@ globalThis.location = { href: "http://shop.example/app/index.html" };
 export const sockets = [];
 
 globalThis.WebSocket = class {
-  static OPEN = 1;
   readyState = 1;
-  sent = [];
 
   constructor(url) {
     this.url = url;
     sockets.push(this);
-  }
-
-  send(text) {
-    this.sent.push(text);
   }
 
   close() {
