@@ -119,7 +119,7 @@ def serving(
     try:
         if side == "callbacks" or (side == "mesh" and task.name == "ws" and not task.has_owner):
             port = other
-        _wait_for(port, server)
+        wait_for_port(port, server)
         if pinned and hasattr(os, "sched_setaffinity"):
             _pin(server.pid)
         yield Served(server.pid, port)
@@ -131,7 +131,8 @@ def serving(
             server.kill()
 
 
-def _wait_for(port: int, server: subprocess.Popen[bytes]) -> None:
+def wait_for_port(port: int, server: subprocess.Popen[bytes]) -> None:
+    """Wait until `server` listens. Raises `Failed` if it exits, or after 30 seconds."""
     for _ in range(600):
         try:
             socket.create_connection(("127.0.0.1", port), 1).close()

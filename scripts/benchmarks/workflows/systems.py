@@ -155,7 +155,7 @@ def _output(command: list[str]) -> str | None:
         return None
 
 
-class _Store(NamedTuple):
+class Store(NamedTuple):
     """A URL or a folder, a count of its commits if there is one, and its server's process."""
 
     location: str
@@ -164,19 +164,20 @@ class _Store(NamedTuple):
 
 
 @contextmanager
-def _redis(folder: str) -> Iterator[_Store]:
+def _redis(folder: str) -> Iterator[Store]:
     program = programs(["redis-server"], INSTALL_DIR / "redis") / "redis-server"
     (port,) = free_ports(1)
     options = f"--bind 127.0.0.1 --port {port} --appendonly yes --appendfsync always".split()
     with subprocess.Popen([program, *options], cwd=folder, stdout=subprocess.DEVNULL) as server:
         try:
-            yield _Store(f"redis://127.0.0.1:{port}", pids=(server.pid,))
+            yield Store(f"redis://127.0.0.1:{port}", pids=(server.pid,))
         finally:
             server.kill()
 
 
 @contextmanager
-def _store(kind: str) -> Iterator[_Store]:
+def temporary_store(kind: str) -> Iterator[Store]:
+    """Run an empty store of the `kind` in `System.store`, which flushes each commit to disk."""
     if kind == "postgres":
         # A server for each system keeps their CPU times and their transactions apart.
         with temporary_server(**DURABLE) as server:
@@ -187,7 +188,7 @@ def _store(kind: str) -> Iterator[_Store]:
                 result = control.exec_(b"SELECT pg_snapshot_xmax(pg_current_snapshot())")
                 return int(result.get_value(0, 0))
 
-            yield _Store(server.url, transactions, (server.process.pid,))
+            yield Store(server.url, transactions, (server.process.pid,))
         return
     with tempfile.TemporaryDirectory() as folder:
         if kind == "redis":
@@ -199,7 +200,7 @@ def _store(kind: str) -> Iterator[_Store]:
             with closing(sqlite3.connect(f"{folder}/store.db")) as database:
                 return database.execute("SELECT seq FROM _mesh_store_members").fetchone()[0]
 
-        yield _Store(f"sqlite:{folder}/store.db", commits) if kind == "sqlite" else _Store(folder)
+        yield Store(f"sqlite:{folder}/store.db", commits) if kind == "sqlite" else Store(folder)
 
 
 def peer_command(package: str, system: System, location: str) -> list[str]:
@@ -231,7 +232,7 @@ def running(
     `command` takes the system and the location of its store, and returns the program to run.
     """
     with ExitStack() as stack:
-        store = stack.enter_context(_store(system.store))
+        store = stack.enter_context(temporary_store(system.store))
         errors = stack.enter_context(tempfile.TemporaryFile("w+"))
         process = subprocess.Popen(
             command(system, store.location),

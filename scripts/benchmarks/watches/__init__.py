@@ -1,0 +1,1 @@
+"""The benchmark of watches: a shared board in Mesh, and in FastAPI with Redis."""
