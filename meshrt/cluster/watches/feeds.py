@@ -111,6 +111,7 @@ class Feed:
 
     def _start(self) -> None:
         self._poller: Process | None = spawn_unowned(self._follow)
+        self._poller.label = f"poller of {self.watch.definition.title}"
         self._poller.at_exit(self._on_exit)
 
     def _stop(self) -> None:

@@ -73,7 +73,8 @@ class Presence:
         awaited: The rosters for which the key waits before it answers any poll.
     """
 
-    def __init__(self, on_change: Callable[[], None]) -> None:
+    def __init__(self, title: str, on_change: Callable[[], None]) -> None:
+        self._title = title
         self.values = List.of()
         self.stamps: tuple[Stamp, ...] = ()
         self.awaited: set[Pid] = set()
@@ -112,6 +113,7 @@ class Presence:
         entry = self._entries.setdefault(pid, _Entry())
         if entry.monitor is None:
             entry.monitor = spawn_unowned(_await_exit, pid)
+            entry.monitor.label = f"presence monitor of {self._title}"
             entry.monitor.at_exit(partial(self._on_gone, pid))
         return entry
 

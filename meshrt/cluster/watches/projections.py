@@ -146,7 +146,7 @@ class WatchedKey:
 
     def __init__(self, definition: Definition, key: Key) -> None:
         self.projections: dict[bytes, _Projection] = {}
-        self.presence = Presence(partial(definition.wake, key))
+        self.presence = Presence(definition.title, partial(definition.wake, key))
 
 
 WATCHED: Final[dict[tuple[Definition, Key], WatchedKey]] = per_run({})

@@ -9,7 +9,7 @@ from types import FrameType
 from typing import Any
 
 from meshrt.process.behaviours.definitions import key_title
-from meshrt.process.behaviours.service import Server, StopHandler
+from meshrt.process.behaviours.service import WATCH_PREFIX, Server, StopHandler
 from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.key_role import key_role
@@ -136,7 +136,11 @@ def stack(process: Process, limit: int) -> list[dict[str, Any]]:
 def _of_service(process: Process) -> tuple[str, str, int]:
     role = process.role
     handlers = role.service.handlers.values() if isinstance(role, Server) else ()
-    codes = [each.function.__code__ for each in handlers if not isinstance(each, StopHandler)]
+    codes = [
+        each.function.__code__
+        for each in handlers
+        if not (isinstance(each, StopHandler) or each.full_name[1].startswith(WATCH_PREFIX))
+    ]
     if not codes:
         return "", "", 0
     first = min(codes, key=lambda code: code.co_firstlineno)
