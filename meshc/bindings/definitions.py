@@ -28,13 +28,13 @@ from meshc.bindings.conversions import find_unmarshallable
 from meshc.bindings.exceptions import ERRORS, with_raises
 from meshc.bindings.function_builder import FunctionBuilder, Parameters, name_parameters
 from meshc.bindings.names import Renaming
-from meshc.bindings.type_hints import WORKFLOWS, declared_hint, hint
+from meshc.bindings.type_hints import WATCHES, WORKFLOWS, declared_hint, hint
 from meshc.effects import Unit
 from meshc.lower.foreign.conversions import MARSHALLING
 from meshc.lower.foreign.descriptors import field_descriptors
 from meshc.lower.pyast.names import slot_name
 from meshc.types.dictionaries.passing import parameters as dictionary_parameters
-from meshc.types.environment.declarations import StructInfo, SumInfo
+from meshc.types.environment.declarations import ClientInfo, ServiceInfo, StructInfo, SumInfo
 from meshc.types.expressions.request_options import keyed_options
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
@@ -377,15 +377,16 @@ class Definitions:
         return f"int | {self.module.runtime('datetime', 'timedelta')}"
 
     def _keyed(self, service: Service) -> ast.stmt:
-        """Return a class with a static method for each request of an entity or a key."""
+        """Return a class with a static method for each request and each watch of a key."""
         module, name = self.module, service.definition.name
         info = module.effects.modules[module.typed.name].interface.services[name]
         lines: list[str] = []
         for client_name, client in info.clients.items():
             type_ = function_type(client.type)
-            if client.ref.is_monitor or client.ref.is_watch:
+            if client.ref.is_watch:
+                lines += self._watch(info, client)
                 continue
-            if not self._is_convertible(f"{name}.{client_name}", type_):
+            if client.ref.is_monitor or not self._is_convertible(f"{name}.{client_name}", type_):
                 continue
             names, options = [] if info.sharding else ["after", "limit"], []
             if client.handler is not None:
@@ -427,6 +428,38 @@ class Definitions:
             method = routine.definition(slot_name(client_name), result, body, self.hidden, doc)
             lines += ["@staticmethod", ast.unparse(method)]
         return self._named_class(module.public(module.typed.name, ("service", name)), lines)
+
+    def _watch(self, info: ServiceInfo, client: ClientInfo) -> list[str]:
+        """Return the lines of the static method that creates the handle of a watch, if any."""
+        module, name, type_ = self.module, client.ref.name, client.handled
+        presence = () if client.presence is None else (client.presence,)
+        crossing = TFun((*type_.params, *presence), type_.result)
+        if not self._is_convertible(f"{info.name}.{name}", crossing):
+            return []
+        assert client.handler is not None
+        names = [] if info.is_keyless else ["key"]
+        taken = {*names, *("presence" for _ in presence)}
+        own = name_parameters([client.handler.params], type_.params[len(names) :])
+        names += [_unique(parameter, taken) for parameter, _ in own]
+        parameters = list(zip(names, type_.params, strict=True))
+        options = [("presence", hint(module, each, "given")) for each in presence]
+        routine = FunctionBuilder(module, name, parameters, options=options)
+        arguments = routine.arguments()
+        if info.is_keyless:
+            arguments.insert(0, repr(ONLY_KEY if info.sharding else None))
+        for given, each in zip(routine.options, presence, strict=True):
+            # None can be a value of the presence.
+            routine.optional.add("presence")
+            converted = routine.exchange.received(each, given)
+            arguments.append(f"presence=() if {given} is ... else ({converted},)")
+        called = module.definition(module.typed.name, ("client", info.name, name))
+        cls = module.runtime(WATCHES, "AsyncWatchHandle" if module.awaits else "WatchHandle")
+        value = routine.f.names.claim("value")
+        to_python = f"lambda {value}: {routine.exchange.to_python(type_.result, value)}"
+        body = f"return {cls}({called}({', '.join(arguments)}), {to_python})"
+        result = f"{cls}[{hint(module, type_.result, 'inside')}]"
+        method = routine.definition(slot_name(name), result, body, self.hidden, client.handler.doc)
+        return ["@staticmethod", ast.unparse(method)]
 
 
 def _unique(name: str, taken: set[str]) -> str:

@@ -61,7 +61,7 @@ class FunctionBuilder:
         self.module = module
         self.parameters = parameters
         self.optional: set[str] = set()
-        """The parameters that default to `...`."""
+        """The parameters and the options that default to `...`."""
         self.required: set[str] = set()
         """The options without a default."""
         self.transaction = ""
@@ -133,10 +133,7 @@ class FunctionBuilder:
         if self.options:
             hints += [
                 "*",
-                *(
-                    f"{option}: {type_}{'' if option in self.required else ' | None = None'}"
-                    for option, type_ in self.options.values()
-                ),
+                *(f"{name}: {type_}{self._default(name)}" for name, type_ in self.options.values()),
             ]
         head = f"def {name}({', '.join(filter(None, [self.first, *hints]))}) -> {result}:"
         lines = f"{doc!r}\n{body}" if doc else body
@@ -145,3 +142,9 @@ class FunctionBuilder:
         names.update((local_name, name) for local_name, (name, _) in self.options.items())
         renamed: ast.stmt = Renaming({**hidden, **names}).visit(parsed.body[0])
         return renamed
+
+    def _default(self, option: str) -> str:
+        """Return the text that follows the hint of an option."""
+        if option in self.required:
+            return ""
+        return " = ..." if option in self.optional else " | None = None"

@@ -176,7 +176,7 @@ def _parameters(typed: TypedModule) -> Iterator[str]:
     for service in typed.services:
         yield "timeout"
         if service.entity or service.sharding:
-            yield from ("key", "id", "after", "limit")
+            yield from ("key", "id", "after", "limit", "presence")
         # In a stub, the method `list` would hide the type in the rest of its class.
         yield from map(slot_name, typed.interface.services[service.definition.name].clients)
         listed += [clause.clause.params for clause in service.init]

@@ -27,6 +27,7 @@ WORKFLOWS = "meshrt.durable.workflows.python"
 
 GROUPS = "meshrt.python.clients.group_handle"
 STREAMS = "meshrt.python.clients.stream_handle"
+WATCHES = "meshrt.python.clients.watch_handle"
 NAMES = "meshrt.python.clients.name_handle"
 
 # The module and class name for each type. The module is empty for built-in classes.

@@ -41,7 +41,7 @@ GUARDED: Final = Path(__file__).with_name("guarded")
 
 GRANTS: Final = (
     *("Account.deposit", "Account.weigh", "Account.credit", "Prices.quote", "Prices.watch"),
-    *("checkout", "review.start", "review.signal:address"),
+    *("Account.load", "checkout", "review.start", "review.signal:address"),
     *("Group.publish:room/*", "Group.subscribe:room/*"),
 )
 
@@ -172,11 +172,17 @@ def _templates(schema: Schema) -> list[Template]:
         "outcome": {VARIANT: "Result", 0: "Ok", 1: [True, b"x"]},
     }
     pid = {PID: ["guarded@127.0.0.1:1", 1, 2]}
+    load = ["Main.Account", "watch load", "(Main.Order) -> Int as Main.Box<String>"]
+    hidden = ["Main.Account", "watch hidden", "() -> String"]
     templates = [
         *[entity("weigh", order, {LIST: [{ATOM: "urgent"}]})] * 12,
         entity("deposit", 1),
         entity("credit", 1),
         entity("reveal"),
+        *[Template("watch.get", [load, "ann", Packed([order])])] * 2,
+        *[Template("watch.subscribe", [load, "ann", Packed([order]), Packed(box("bob"))])] * 2,
+        Template("watch.get", [hidden, "ann", Packed([])]),
+        Template("watch.next", [1, True]),
         Template("entity.keys", ["Main.Account", b"", 10]),
         service("prices", "quote", "(Int) -> Int", 2),
         service("prices", "watch", "(Pid<Int>) -> String", pid),

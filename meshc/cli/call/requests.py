@@ -69,6 +69,12 @@ def _send(target: Target, function: Any, values: list[Any], options: argparse.Na
     if target.kind in (Kind.SERVICE_CALL, Kind.SERVICE_CAST):
         pid = RoutedPid(options.name)
         return call_service(_unchanged, function, pid, options.timeout_ms, *values)
+    if target.kind is Kind.WATCH:
+        from meshrt.python.clients.watch_handle import WatchHandle
+
+        service = target.module.interface.services[target.name.partition(".")[0]]
+        key = [ONLY_KEY if service.sharding else None] if target.is_keyless else []
+        return WatchHandle(function(*key, *values), _unchanged).get(timeout=options.timeout_ms)
     if target.kind in (Kind.SHARDED_CALL, Kind.SHARDED_CAST):
         from meshrt.cluster.sharding.definition import request_key
 

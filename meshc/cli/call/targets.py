@@ -1,4 +1,4 @@
-"""The targets of `meshc call`: the handlers of entities and services, workflows and their runs."""
+"""The targets of `meshc call`: handlers, watches, workflows and their runs."""
 
 from __future__ import annotations
 
@@ -28,11 +28,12 @@ class Kind(Enum):
     SHARDED_CALL = "sharded call"
     SHARDED_CAST = "sharded cast"
     SHARDED_KEYS = "sharded keys"
+    WATCH = "watch"
     WORKFLOW = "workflow"
     RUN_RESULT = "run result"
 
 
-READING: Final = (Kind.KEYS, Kind.SHARDED_KEYS, Kind.RUN_RESULT)
+READING: Final = (Kind.KEYS, Kind.SHARDED_KEYS, Kind.WATCH, Kind.RUN_RESULT)
 """The kinds of target that have no effect."""
 
 
@@ -91,9 +92,7 @@ def _module_targets(module: TypedModule) -> Iterator[Target]:
 
 def _handlers(module: TypedModule, service: ServiceInfo) -> Iterator[Target]:
     for name, client in service.clients.items():
-        type_, handler = function_type(client.type), client.handler
-        if client.ref.is_watch:
-            continue
+        type_, handler = client.handled, client.handler
         if handler is None and service.sharding and name == "keys":
             kind, parameters = Kind.SHARDED_KEYS, list[tuple[str, Type]]()
         elif handler is None:
@@ -107,6 +106,8 @@ def _handlers(module: TypedModule, service: ServiceInfo) -> Iterator[Target]:
             kind = Kind.ENTITY_CALL if handler.kind == "call" else Kind.ENTITY_CAST
             if service.sharding:
                 kind = Kind.SHARDED_CALL if handler.kind == "call" else Kind.SHARDED_CAST
+            if client.ref.is_watch:
+                kind = Kind.WATCH
             key = [] if service.is_keyless else [("key", type_.params[0])]
             parameters = [*key, *name_parameters([handler.params], type_.params[len(key) :])]
         title, definition = f"{service.name}.{name}", ("client", service.name, name)

@@ -199,7 +199,8 @@ def _repeat(
         limit = name_end if is_missing else end if waits_for_room and reason == OVERLOADED else -inf
         # The last attempt needs time for its reply, or its failure would look like a timeout.
         if monotonic() + 2 * pause / 1000 >= limit:
-            raise _failure(_missing(target) if is_missing and isinstance(target, str) else reason)
+            is_named = is_missing and isinstance(target, str)
+            raise failure_for(_missing(str(target)) if is_named else reason)
         yield from me.sleep(pause)
         pause = min(2 * pause, _MAX_PAUSE)
 
@@ -222,7 +223,8 @@ def _missing(name: str) -> str:
     return f"{reason} in this program, which is not connected to a cluster"
 
 
-def _failure(reason: str) -> CallFailed:
+def failure_for(reason: str) -> CallFailed:
+    """Return the failure of a request with `reason`, as a client must classify it."""
     if isinstance(reason, BlockedRefusal):
         # The caller is not at fault, and the same call succeeds once the nodes have been repaired.
         return CallFailed(f"{NOPROC.text}: {reason.removeprefix('refused: ')}")

@@ -14,7 +14,9 @@ from typing import Any, Final, NamedTuple
 from meshrt.cluster.remote.sharding_interface import SHARDING
 from meshrt.cluster.sharding.key_server import ControlHandler, KeyServer, PollHandler
 from meshrt.cluster.sharding.protocol.entries import Invoke
-from meshrt.cluster.sharding.router import Router
+from meshrt.cluster.sharding.router import Router, checked_shard
+from meshrt.cluster.sharding.services import SERVICES
+from meshrt.cluster.watches import gateway as gateway  # Registers the operations.
 from meshrt.cluster.watches import metrics as metrics  # Registers the collector.
 from meshrt.cluster.watches import projections
 from meshrt.cluster.watches.definition import Definition, Key
@@ -29,6 +31,7 @@ from meshrt.process.behaviours.service import (
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
+from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_passthrough
 
 
@@ -53,6 +56,13 @@ class ShardedWatch(Definition):
 
         _, name, signature = self.full_name
         return PollHandler(service, name, on_poll, signature, True, False, defers=True)
+
+    def prepare(self, key: Key) -> None:
+        sharded = SERVICES[self.full_name[0]]
+        if key is None or not sharded.is_key(key):
+            raise Panic(f"the key of {self.title} must have the type {sharded.key_type}")
+        checked_shard(key)
+        self.router()
 
     def send(
         self, me: Process, key: Key, poll: Poll, timeout: float | None

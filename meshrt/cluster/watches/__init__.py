@@ -7,6 +7,10 @@
     rosters        on a subscriber's node: the presence of its own subscribers
     feeds          on a subscriber's node: the poll and the value that equal watches share
     subscriptions  the delivery of values to a mailbox
+    streams        the values as serialized events, for a client or a Python thread
+    client         subscriptions in a client
+    allowance      the limits for the subscriptions of a token
+    gateway        the operations for clients
     metrics        the figures of a scrape
 
 Sharded services and entities each carry the polls as calls, in their own module `watches`.

@@ -13,10 +13,12 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, Final
 
+from meshrt.cluster.clients.client.current import current_client
 from meshrt.cluster.terms.digest import content_digest
 from meshrt.cluster.terms.stored import UnreadableState, decode_term, serialize
 from meshrt.cluster.watches.polls import Panicked, Poll, Reply, Unreadable, Whole
 from meshrt.process.behaviours.call_failure import CallFailed, Refusal, with_crash_site
+from meshrt.process.behaviours.service import CALL_TIMEOUT, WATCH_PREFIX
 from meshrt.process.core.process import Process
 from meshrt.process.observe.value_preview import preview
 from meshrt.values.preemption_marks import preemptible_passthrough
@@ -57,7 +59,10 @@ class Definition(ABC):
     Attributes:
         full_name: The service, the handler that answers the polls, and its signature. The handler
             has a name that no call or cast can have.
+        timeout: The default timeout of a call of the key, in milliseconds.
     """
+
+    timeout = CALL_TIMEOUT
 
     def __init__(
         self,
@@ -73,7 +78,8 @@ class Definition(ABC):
         self.function = function
         self.types = types
         self.presence = presence
-        self.full_name = service, f"watch {name}", f"{types} as {presence}" if presence else types
+        signature = f"{types} as {presence}" if presence else types
+        self.full_name = service, WATCH_PREFIX + name, signature
         self.cost = Cost()
         DEFINITIONS[self.full_name] = self
 
@@ -84,6 +90,10 @@ class Definition(ABC):
     def client(self, key: Key, *arguments: object, presence: tuple[object, ...] = ()) -> Watch:
         """Return the watch of `key`. `presence` has the `as:` value, if there is one."""
         return Watch(self, key, arguments, presence)
+
+    @abstractmethod
+    def prepare(self, key: Key) -> None:
+        """Raise `Panic` if `key` is invalid, or if this program cannot reach any key."""
 
     @abstractmethod
     def send(
@@ -138,9 +148,20 @@ class Watch:
         digest = content_digest(self.encoded_arguments) if self.arguments else b""
         return self.definition, self.key, digest
 
+    def request_fields(self) -> tuple[object, ...]:
+        """Return the fields by which a client names this watch to its gateway. Raises `Panic`."""
+        return self.definition.full_name, self.key, self.encoded_arguments
+
     @preemptible_passthrough
-    def get(self, me: Process, timeout: float | None = None) -> Generator[Any, Any, Any]:
-        """Return the current value. `timeout` is in milliseconds. Raises `CallPanic`."""
+    def fetch(self, me: Process, timeout: float | None) -> Generator[Any, Any, bytes]:
+        """Return the serialized value, like `get`."""
+        if (client := current_client()) is not None:
+            # This import is slow, and only a client needs it.
+            from meshrt.cluster.clients.client.pids import ask
+
+            seconds = max(self.definition.timeout if timeout is None else timeout, 0) / 1000
+            data: bytes = yield from ask(me, client, "watch.get", self.request_fields(), seconds)
+            return data
         poll = Poll(self.encoded_arguments)
         reply = yield from self.definition.send(me, self.key, poll, timeout)
         if isinstance(reply, Panicked):
@@ -148,8 +169,14 @@ class Watch:
         if isinstance(reply, Unreadable):
             raise CallFailed(Refusal(f"refused: {reply.text}"))
         assert isinstance(reply, Whole)
+        return reply.data
+
+    @preemptible_passthrough
+    def get(self, me: Process, timeout: float | None = None) -> Generator[Any, Any, Any]:
+        """Return the current value. `timeout` is in milliseconds. Raises `CallPanic`."""
+        data = yield from self.fetch(me, timeout)
         try:
-            return decode_term(reply.data)
+            return decode_term(data)
         except UnreadableState as error:
             text = f"cannot read the value of {self.definition.title}: {error}"
             raise CallFailed(Refusal(f"refused: {text}")) from None

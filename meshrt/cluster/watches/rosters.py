@@ -44,13 +44,15 @@ class Roster:
         confirmed: The revision that the key is believed to have, or 0.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, title: str) -> None:
+        self._label = f"presence of {title}"
         self.members: dict[Member, int] = {}
         self.size = self.revision = self.confirmed = 0
         self._start()
 
     def _start(self) -> None:
         self.process = spawn_unowned(_be_present)
+        self.process.label = self._label
         self.process.at_exit(self._on_exit)
 
     def _on_exit(self, process: Process) -> None:
@@ -85,10 +87,14 @@ ROSTERS: Final[dict[tuple[Definition, Key], Roster]] = per_run({})
 """The rosters of this node. Each has at least one member."""
 
 
+def encode_presence(watch: Watch) -> bytes:
+    """Serialize the `as:` value of `watch`. Raises `Panic` if it is too large."""
+    return serialize(watch.presence[0], f"the presence for {watch.definition.title}", MAX_PRESENCE)
+
+
 def measure(watch: Watch) -> int:
     """Return the size of the `as:` value of `watch`. Raises `Panic` if its roster has no room."""
-    title = watch.definition.title
-    size = len(serialize(watch.presence[0], f"the presence for {title}", MAX_PRESENCE))
+    title, size = watch.definition.title, len(encode_presence(watch))
     roster = ROSTERS.get((watch.definition, watch.key))
     if roster is not None and roster.size + size > MAX_ROSTER:
         raise Panic(
@@ -102,7 +108,7 @@ def join(member: Member, size: int) -> None:
     """Add a member to its roster. `size` is the result of `measure`."""
     name = member.watch.definition, member.watch.key
     if (roster := ROSTERS.get(name)) is None:
-        roster = ROSTERS[name] = Roster()
+        roster = ROSTERS[name] = Roster(member.watch.definition.title)
     roster.members[member] = size
     roster.size += size
     roster.on_change()

@@ -17,8 +17,9 @@ from typing import Any, Final
 
 from meshrt.cluster.terms.digest import hash_value
 from meshrt.cluster.terms.stored import encode_term
+from meshrt.cluster.watches.client import open_watcher
 from meshrt.cluster.watches.definition import Watch
-from meshrt.cluster.watches.feeds import Watcher, WatchFailed, warn
+from meshrt.cluster.watches.feeds import WatchFailed, warn
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import NORMAL, PROGRAM_END, ExitSignal, error
 from meshrt.process.core.run_state import per_run
@@ -47,13 +48,14 @@ class Subscription:
     ) -> None:
         self.watch, self.wrap = watch, wrap
         self._subscriber = subscriber
-        self._watcher = Watcher(subscriber, watch)
+        self._watcher = open_watcher(subscriber, watch)
         self._known = known
         self._message: SystemMessage | None = None
         # The value in that message, and the one that was read before it. Each is empty if missing.
         self._sent: tuple[Any, ...] = ()
         self._read: tuple[Any, ...] = ()
         self._converter = spawn_unowned(self._convert)
+        self._converter.label = f"subscription to {watch.definition.title}"
         self._converter.at_exit(self._on_converter_exit)
 
     @preemptible_in_callback

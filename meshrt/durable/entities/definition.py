@@ -231,7 +231,7 @@ class EntityType(Behaviour):
         ) -> Generator[Any, Any, Any]:
             return self._request(me, key, handler, signature, (poll,), None, None, timeout)
 
-        definition.call = call
+        definition.call, definition.timeout = call, CALL_TIMEOUT
         return definition.client
 
     def _request(

@@ -22,6 +22,7 @@ from meshrt.cluster.clients.gateway.permissions import (
     Definition,
     Value,
     authorize,
+    handler_action,
     needs_cookie,
 )
 from meshrt.cluster.terms.stored import encode_term
@@ -57,7 +58,7 @@ def _definitions() -> Iterator[Definition]:
         if type_ in TYPES and not type_.startswith(INTERNAL_PREFIX):
             members = actions.setdefault(type_, {"keys": Action("keys", type_, "")})
             if handler:
-                members[name] = Action("entity", type_, handler)
+                members[name] = handler_action("entity", type_, handler)
     for type_, members in actions.items():
         yield Definition(SOURCE_NAMES[type_, ""], members)
 

@@ -8,16 +8,20 @@ from __future__ import annotations
 from collections.abc import Callable, Generator, Iterable
 from typing import Any
 
+from meshrt.cluster.watches import gateway as gateway  # Registers the operations.
 from meshrt.cluster.watches import metrics as metrics  # Registers the collector.
 from meshrt.cluster.watches import projections
 from meshrt.cluster.watches.definition import Definition, Key
 from meshrt.cluster.watches.polls import Panicked, Poll, Reply, decode_reply, encode_reply
 from meshrt.durable.entities.errors import EntityCallFailed
+from meshrt.durable.entities.rules.activation import KEY_CLASSES
 from meshrt.durable.entities.rules.protocol import PANICKED
-from meshrt.durable.entities.rules.turn import RUNNING, Handler, Parked
-from meshrt.durable.entities.runtime import running_driver
+from meshrt.durable.entities.rules.turn import RUNNING, Handler, Parked, encode_name
+from meshrt.durable.entities.runtime import TYPES, current_driver, running_driver
 from meshrt.durable.store.interface import Address, encode_key
 from meshrt.process.core.process import Process
+from meshrt.values import INT_MAX
+from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_passthrough
 
 
@@ -41,6 +45,14 @@ class EntityWatch(Definition):
             return state, encode_reply(reply)
 
         return Handler(on_poll, self.full_name[2], True, False, False, _is_worth_trying, True)
+
+    def prepare(self, key: Key) -> None:
+        key_type = TYPES[self.full_name[0]].key_type
+        if key.__class__ is not KEY_CLASSES[key_type] or (isinstance(key, int) and key > INT_MAX):
+            raise Panic(f"the key of {self.title} must have the type {key_type or '()'}")
+        if isinstance(key, str):
+            encode_name(key, "key")
+        current_driver()
 
     def send(
         self, me: Process, key: Key, poll: Poll, timeout: float | None

@@ -165,7 +165,7 @@ class Subscription(Generic[T]):
 
     async def _anext(self) -> Any:
         # A reader that always finds a message must still let other tasks run.
-        await _checkpoint()
+        await checkpoint()
         while (message := self._read()) is _EMPTY:
             await await_future(self._buffer().readable())
         return message
@@ -263,7 +263,8 @@ def _cancel(buffers: dict[int, EventBuffer]) -> None:
         buffer.cancel()
 
 
-async def _checkpoint() -> None:
+async def checkpoint() -> None:
+    """Let the other tasks of asyncio or Trio run."""
     if current_async_library() == "asyncio":
         import asyncio
 

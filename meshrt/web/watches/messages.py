@@ -6,7 +6,8 @@ from collections.abc import Callable, Generator
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from meshrt.cluster.watches.feeds import Watcher, WatchFailed
+from meshrt.cluster.watches.client import open_watcher
+from meshrt.cluster.watches.feeds import WatchFailed
 from meshrt.system.crash.report import report
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.watches.json_patch import Encoder, json_patch, root_patch
@@ -59,7 +60,7 @@ class Patches:
     __slots__ = ("_encode", "_watcher")
 
     def __init__(self, me: Process, watch: Watch, encode: Encoder) -> None:
-        self._watcher = Watcher(me, watch)
+        self._watcher = open_watcher(me, watch)
         self._encode = encode
 
     @preemptible_in_callback

@@ -53,6 +53,14 @@ end
   call Reveal() :: String do |balance|
     (balance, breach())
   end
+
+  watch Load(order :: Order) :: Int do |_balance, boxes :: List<Box<String>>|
+    weigh(order) + boxes.map(fn box -> box.item.length() end).length()
+  end
+
+  watch Hidden() :: String do |_balance|
+    "the secret"
+  end
 end
 
 service Prices do

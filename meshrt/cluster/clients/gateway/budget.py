@@ -40,6 +40,9 @@ _MAX_RECEIVING: Final = 4
 _MAX_CANCELLED_SIZE: Final = 32 << 10
 _MAX_CANCELLED_TIME: Final = 60.0
 
+# The operations that can stay open for long. Only for those a lower charge is worth a count.
+_LONG_LIVED: Final = ("service.call", "watch.subscribe")
+
 # The seconds between two checks for room. A socket does not report its progress.
 _POLL_INTERVAL: Final = 0.005
 
@@ -144,7 +147,6 @@ def charge_for(request: ClientRequest) -> int:
         if term.__class__ is tuple:
             terms += term
         elif term.__class__ is bytes:
-            # Only a service keeps a call open for long, so only there a lower charge is of use.
-            elements = count_elements(term) if request.operation == "service.call" else len(term)
+            elements = count_elements(term) if request.operation in _LONG_LIVED else len(term)
             size += decoded_size(term, elements)
     return size

@@ -2,8 +2,8 @@
 
 A *grant* names an entity, a service or a workflow as in the source, with or without its module:
 
-    Account                   all handlers of the entity or service, and `keys`
-    Account.deposit           one handler
+    Account                   all handlers and watches of the entity or service, and `keys`
+    Account.deposit           one handler or watch
     checkout                  all operations on the runs of the workflow
     checkout.start            one of them
     checkout.signal:address   one signal
@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.cluster.clients.gateway.operations import RequestFailed
 from meshrt.cluster.wire.statuses import FORBIDDEN, INCOMPATIBLE, MATCH_BUILDS
+from meshrt.process.behaviours.service import WATCH_PREFIX
 from meshrt.process.core.run_state import per_run
 from meshrt.system.terminal import safe_line
 
@@ -38,7 +39,7 @@ class Action(NamedTuple):
     """An operation on a definition, with their stored names.
 
     Attributes:
-        kind: `entity`, `keys`, `service`, `service keys`, `workflow` or `group`.
+        kind: `entity`, `keys`, `service`, `service keys`, `watch`, `workflow` or `group`.
     """
 
     kind: str
@@ -78,6 +79,14 @@ CATALOGUES: Final[list[Callable[[], Iterable[Definition]]]] = []
 
 # The patterns for the text of each granted action, by the grants of a token.
 _granted: Final[dict[tuple[str, ...], dict[Action, list[str]]]] = per_run({})
+
+
+def handler_action(kind: str, definition: str, handler: str) -> Action:
+    """Return the action that the grant for a handler permits.
+
+    The grant for a watch permits no call of its handler, which trusts the polls that it gets.
+    """
+    return Action("watch" if handler.startswith(WATCH_PREFIX) else kind, definition, handler)
 
 
 def definitions() -> list[Definition]:

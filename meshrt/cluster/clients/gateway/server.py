@@ -94,8 +94,9 @@ _CHECK_INTERVAL: Final = 1.0
 # otherwise fill the run queue, and delay all other processes.
 _QUEUED_CHARGE: Final = BUDGET // 256
 
-# The operation whose requests pass the client's window.
-_WINDOWED: Final = "entity.call"
+# The operations whose requests pass the client's window, and those that are subscriptions.
+_WINDOWED: Final = ("entity.call", "watch.get")
+_SUBSCRIPTIONS: Final = ("subscribe", "watch.subscribe")
 
 _STOPPING: Final = "the node is stopping"
 _CUT_OFF: Final = "the node cannot reach the store or its peers"
@@ -208,7 +209,7 @@ class ClientServer:
                 now - client.connected_at,
                 client.request_count,
                 len(client.open),
-                sum(request.operation == "subscribe" for _, request in client.open.values()),
+                sum(request.operation in _SUBSCRIPTIONS for _, request in client.open.values()),
                 client.connection.queued_bytes,
             )
             for client in self._clients.values()
@@ -386,7 +387,9 @@ class ClientServer:
         else:
             budget = client.budget
             client.charges[request.request] = budget.charge(charge_for(request))
-            if request.operation != _WINDOWED or budget.window.take(budget.has_enough_replies()):
+            if request.operation not in _WINDOWED or budget.window.take(
+                budget.has_enough_replies()
+            ):
                 self._spawn(client, request)
             else:
                 self._hold(client, request)
@@ -456,7 +459,7 @@ class ClientServer:
                 self.send(client.connection, ClientReply(number, status, value))
             except TooLarge as error:
                 self.send(client.connection, ClientReply(number, UNKNOWN, f"the reply: {error}"))
-            if request.operation == _WINDOWED:
+            if request.operation in _WINDOWED:
                 client.budget.window.on_reply(len(value), trio.current_time())
                 self._release(client.budget)
 
@@ -466,7 +469,7 @@ class ClientServer:
             process.interrupt(KILLED)
             if client.connection.peer.claims is not None:
                 client.budget.charge_cancelled(request)
-                if request.operation == _WINDOWED:
+                if request.operation in _WINDOWED:
                     # Its reply may be large.
                     client.budget.window.pause(trio.current_time())
 

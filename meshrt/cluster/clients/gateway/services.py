@@ -18,6 +18,7 @@ from meshrt.cluster.clients.gateway.permissions import (
     Definition,
     Value,
     authorize,
+    handler_action,
     needs_cookie,
 )
 from meshrt.cluster.remote import service_requests
@@ -56,7 +57,9 @@ def _definitions() -> Iterator[Definition]:
     for (stored_name, handler, _), (name, source_name) in HANDLER_NAMES.items():
         # The runtime's own services are in no module.
         if "." in name:
-            services.setdefault(name, {})[source_name] = Action("service", stored_name, handler)
+            services.setdefault(name, {})[source_name] = handler_action(
+                "service", stored_name, handler
+            )
     for stored_name, sharded in KEYS_OF.items():
         services.setdefault(sharded.name, {})["keys"] = Action("service keys", stored_name, "")
     yield from map(Definition._make, services.items())
@@ -73,7 +76,7 @@ def _call(me: Process, connection: Connection, request: ClientRequest) -> Steps:
     if handler is None:
         raise malformed(request)
     steps = service_requests.call(me, target, handler, arguments, timeout_of(request))
-    return _encode((yield from _reporting(steps)))
+    return _encode((yield from reporting(steps)))
 
 
 @operation("service.cast", for_tokens=True)
@@ -81,7 +84,7 @@ def _cast(me: Process, connection: Connection, request: ClientRequest) -> Steps:
     """Take a target, a handler or None, and the arguments or the message in a tuple."""
     target, handler, arguments = yield from _service_request(me, connection, request)
     steps = service_requests.deliver(me, target, handler, arguments, timeout_of(request))
-    yield from _reporting(steps)
+    yield from reporting(steps)
 
 
 @operation("service.keys", for_tokens=True)
@@ -91,7 +94,7 @@ def _keys(me: Process, connection: Connection, request: ClientRequest) -> Steps:
         case (str(service),):
             yield from authorize(me, connection, Action("service keys", service, ""))
             steps = _sharded(service).keys(me, request.timeout_ms or CALL_TIMEOUT)
-            return _encode((yield from _reporting(steps)))
+            return _encode((yield from reporting(steps)))
     raise malformed(request)
 
 
@@ -136,7 +139,7 @@ def _service_request(
         # A cast, and a call that has timed out, stay in the mailbox when their charge ends.
         backlog = max(_MAILBOX_BYTES // size, 1)
         steps = service_requests.wait_for_room(me, receiver, service, backlog, timeout_of(request))
-        yield from _reporting(steps)
+        yield from reporting(steps)
     arguments = _decode(request, data)
     if not isinstance(receiver, Pid | str) or arguments.__class__ is not tuple:
         raise malformed(request)
@@ -150,7 +153,7 @@ def _is_name(target: bytes) -> bool:
     return b"\xa0" <= target[:1] <= b"\xbf" or b"\xd9" <= target[:1] <= b"\xdb"
 
 
-def _reporting(steps: Steps) -> Steps:
+def reporting(steps: Steps) -> Steps:
     """Run `steps`, and pass a failure on to the client in the form of `call_failure`."""
     try:
         return (yield from steps)
@@ -187,7 +190,7 @@ def _publish(me: Process, connection: Connection, request: ClientRequest) -> Ste
 @operation("group.members")
 def _members(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
     """Take the text and the type of a group, and return its members on all nodes."""
-    return _encode((yield from _reporting(_node().groups.members(me, _group_key(request)))))
+    return _encode((yield from reporting(_node().groups.members(me, _group_key(request)))))
 
 
 @operation("subscribe", for_tokens=True)

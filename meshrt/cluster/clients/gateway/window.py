@@ -1,4 +1,4 @@
-"""Flow control for the entity calls of one `Budget`. It performs no I/O.
+"""Flow control for the entity calls and the reads of watches of one `Budget`, without I/O.
 
 A request is small, but its reply may not be. Without a limit, a client that never reads could make
 the cluster compute gigabytes before the first reply shows that. Each call therefore needs credit,

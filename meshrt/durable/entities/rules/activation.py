@@ -38,7 +38,7 @@ from meshrt.durable.store.interface import (
 from meshrt.durable.store.shards import shard_of
 from meshrt.values.panic import Panic
 
-_KEY_CLASSES: Final = {"String": str, "Int": int, None: type(None)}
+KEY_CLASSES: Final = {"String": str, "Int": int, None: type(None)}
 
 # The handler of the requests that the runtime serves itself.
 _IDENTITY: Final = Handler(lambda _me, state, *_arguments: state, "", False, True, False)
@@ -341,6 +341,6 @@ def _why_unstorable(turn: Turn) -> str:
 
 def _is_key(key: bytes, key_type: str | None) -> bool:
     try:
-        return type(decode_key(key)) is _KEY_CLASSES[key_type]
+        return type(decode_key(key)) is KEY_CLASSES[key_type]
     except ValueError:
         return False
