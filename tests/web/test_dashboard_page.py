@@ -174,6 +174,7 @@ def test_page_follows_a_cluster_through_a_crash_and_a_node_loss(
             ("Supervisors", ".tree .leaf", "1 restart"),
             ("Charts", ".chart:has(canvas)", "Memory"),
             ("Entities", "main", "No entities"),
+            ("Watches", "main", "No watches"),
             ("Workflows", "main", "No workflows"),
             ("HTTP", "main", "No HTTP requests"),
             ("Leases", "main", "No leases"),
@@ -294,6 +295,31 @@ def test_banner_reports_an_outage_and_a_backlog_until_they_end(
 
     readings |= {name: healthy_readings() for name in readings}
     page.wait("!document.querySelector('#banner').textContent")
+
+
+@pytest.mark.external
+def test_page_adds_up_the_subscribers_and_the_cost_of_each_watch(
+    browser: Browser, scripted: tuple[Readings, str]
+) -> None:
+    readings, url = scripted
+    for node in readings.values():
+        node |= {
+            metrics.WATCHERS: {("Board.page",): 40, (MARKUP,): 0},
+            metrics.WATCH_PROJECTIONS: {("Board.page",): 2},
+            metrics.WATCH_EVALUATIONS: {("Board.page",): 100},
+            metrics.WATCH_SECONDS: {("Board.page",): 0.5},
+            metrics.WATCH_BYTES: {("Board.page",): 3000},
+        }
+    page = browser.open(f"{url}&view=watches")
+    wait_for_text(page, ".heading", "120 subscribers")
+    cells = "[...document.querySelectorAll('tbody td')].map(cell => cell.textContent)"
+    assert page.value(cells) == [
+        *("Board.page", "120", "6", "300", "5 ms", "1.5 s", "9 kB"),
+        *(MARKUP, "0", "0", "0", "–", "0 ms", "0 B"),
+    ]
+    wait_for_text(page, ".chart:has(canvas)", "Subscribers of watches")
+    page.resize(360, 700)
+    page.wait("document.documentElement.scrollWidth <= 360")
 
 
 class Traffic(Metric):

@@ -13,9 +13,10 @@ import {keys} from "./key_view.js"
 import {leases} from "./lease_view.js"
 import {order, processes, supervisors} from "./node_views.js"
 import {link, route, selectedNode, state, viewLink} from "./state.js"
+import {watches} from "./watch_view.js"
 import {workflowNode, workflowQuery, workflowSearch, workflows} from "./workflow_views.js"
 
-const VIEWS = {overview, charts, http, processes, supervisors, keys, entities, workflows, leases, clients, crashes}
+const VIEWS = {overview, charts, http, processes, supervisors, keys, entities, watches, workflows, leases, clients, crashes}
 // The page asks twice as often as the command polls the nodes, so an event appears within 2 seconds.
 const POLL_MS = 500
 const HISTORY_SECONDS = 600
