@@ -231,7 +231,8 @@ class EntityType(Behaviour):
         ) -> Generator[Any, Any, Any]:
             return self._request(me, key, handler, signature, (poll,), None, None, timeout)
 
-        definition.call, definition.timeout = call, CALL_TIMEOUT
+        definition.call = call
+        definition.timeout = CALL_TIMEOUT
         return definition.client
 
     def _request(
@@ -278,7 +279,8 @@ class EntityType(Behaviour):
             call.default_timeout = CALL_TIMEOUT / 1000
         call.is_repeatable = id_ is not None or self.is_idempotent
         if handler in self.handlers and self.handlers[handler].guard is not None:
-            call.is_long_poll, call.is_watch = True, self.handlers[handler].is_watch
+            call.is_long_poll = True
+            call.is_watch = self.handlers[handler].is_watch
         yield from driver.call(me, call)
         assert call.status is not None
         if call.status != protocol.OK:

@@ -51,7 +51,8 @@ class EntityCallFailed(RequestPanic):
         self.text = str(text)
         variant = _WITH_TEXT.get(status)
         self.error = _WITHOUT_TEXT[status] if variant is None else variant(str(text))
-        self.entity_error, self.is_transient = self.error, not self.is_permanent
+        self.entity_error = self.error
+        self.is_transient = not self.is_permanent
         summary = f"refused: {text}" if status in _REFUSALS else self.text
         self.call_error = _CALL_ERRORS.get(status) or call_error.Crashed(summary)
         self.crash_site = getattr(text, "crash_site", "")
