@@ -92,9 +92,10 @@ class Shell:
         watchdog.start()
         printed = "".join(program.stdout.readline() for _ in range(count))
         watchdog.cancel()
-        program.send_signal(signal.SIGINT)
+        # A terminal signals all programs of a pipeline.
+        os.killpg(program.pid, signal.SIGINT)
         program.communicate(timeout=TIMEOUT)
-        assert program.returncode == 130, printed
+        assert program.returncode in (130, -signal.SIGINT), printed
         return printed
 
     def reserve_cluster_ports(self) -> dict[str, str]:
