@@ -56,9 +56,13 @@ class Page:
         """Send a DevTools command to this tab and return its result."""
         return self._browser.command(method, self._session, **parameters)
 
+    def event(self, method: str) -> Any:
+        """Wait for a DevTools event of this tab, and return its parameters."""
+        return self._browser.event(method, self._session)
+
     def loaded(self) -> None:
         """Wait for the next page load event."""
-        self._browser.event("Page.loadEventFired", self._session)
+        self.event("Page.loadEventFired")
 
     def wait_for_path(self, path: str) -> None:
         """Wait until a navigation has loaded the page at `path`."""
@@ -94,6 +98,12 @@ class Page:
         for kind in ("keyDown", "keyUp"):
             self.command("Input.dispatchKeyEvent", type=kind, **key)
 
+    def drag(self, start: tuple[int, int], end: tuple[int, int]) -> None:
+        """Press the mouse button at one point of the window, and release it at another."""
+        for kind, (x, y) in ("mousePressed", start), ("mouseMoved", end), ("mouseReleased", end):
+            button = {"button": "left", "clickCount": 1}
+            self.command("Input.dispatchMouseEvent", type=kind, x=x, y=y, **button)
+
     def resize(self, width: int, height: int) -> None:
         """Emulate a mobile screen of the given size."""
         size = {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": True}
@@ -124,13 +134,13 @@ class Browser:
                 return message["result"]
             self._events.append(message)
 
-    def event(self, method: str, session: str) -> None:
-        """Consume an event, waiting for it if necessary."""
+    def event(self, method: str, session: str) -> Any:
+        """Consume an event, waiting for it if necessary, and return its parameters."""
         while True:
             for at, message in enumerate(self._events):
                 if (message.get("method"), message.get("sessionId")) == (method, session):
                     del self._events[at]
-                    return
+                    return message["params"]
             self._events.append(self._next())
 
     def _next(self) -> dict[str, Any]:

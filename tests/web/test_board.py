@@ -1,0 +1,248 @@
+"""Tests for the `board` sample, on real nodes and in a browser."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import signal
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+import pytest
+
+from tests.cluster.launchers import Launcher
+from tests.cluster.mesh_programs import Program, killing_programs
+from tests.docs.code_blocks import BLOCKS, ROOT
+from tests.support import forking
+from tests.support.free_ports import consecutive_ports, reserved_ports
+from tests.support.project_files import write_files
+from tests.web.browser import Browser, Page, running_browser
+from tests.web.http_client import Client, port_of
+from tests.web.watch_clients import SocketFollower
+
+pytestmark = pytest.mark.slow
+
+SAMPLE = ROOT / "samples" / "board"
+NODES = 3
+LISTENING = r"listening on \S+:(\d+)"
+
+Point = tuple[int, int]
+
+
+@pytest.fixture(autouse=True)
+def _programs() -> Iterator[None]:
+    with killing_programs():
+        yield
+
+
+@pytest.fixture(scope="module")
+def browser() -> Iterator[Browser]:
+    with running_browser() as browser:
+        yield browser
+
+
+def start_node(directory: Path, port: int = 0) -> Program:
+    return Program(SAMPLE, PORT=str(port), MESH_STORE=f"sqlite:{directory}/board.db")
+
+
+@contextmanager
+def running_cluster(directory: Path) -> Iterator[tuple[Launcher, int]]:
+    """Run a copy of the sample on three nodes. Yield their launcher and their HTTP port."""
+    shutil.copytree(SAMPLE, directory / "board")
+    meshc = forking.meshc_with({"meshrt.cluster.launcher.rolling_restart.CANARY_SECONDS": 0})
+    variables = {
+        "PORT": "0",
+        "TMPDIR": str(directory),
+        "MESH_LOG": "mesh.launcher=debug",
+        "MESH_CLUSTER_PORT": str(consecutive_ports(NODES)[0]),
+        "MESH_HTTP_DRAIN_MS": "0",
+    }
+    launcher = Launcher([*meshc, "run", "--nodes", str(NODES), "board"], directory, variables)
+    with launcher.process:
+        try:
+            yield launcher, int(launcher.expect(LISTENING, NODES)[0])
+        finally:
+            launcher.process.kill()
+
+
+def put(
+    port: int, card: object, *, key: str | None, target: str = "/cards?board=b&user=ann"
+) -> int:
+    """Post a card, and return the status."""
+    fields = "" if key is None else f"Idempotency-Key: {key}\r\n"
+    with Client(port) as client:
+        body = json.dumps(card).encode()
+        return client.request(target, method="POST", body=body, fields=fields).status
+
+
+def card(text: str, at: Point = (0, 0)) -> dict[str, object]:
+    return {"id": text, "text": text, "x": at[0], "y": at[1]}
+
+
+def open_tab(browser: Browser, port: int, user: str) -> Page:
+    tab = browser.open(f"http://127.0.0.1:{port}/?board=b&user={user}")
+    # Each tab behaves like the active window of its own computer.
+    tab.command("Emulation.setFocusEmulationEnabled", enabled=True)
+    tab.wait("state.textContent == 'Live'")
+    return tab
+
+
+def drag(tab: Page, start: Point, end: Point) -> None:
+    """Drag the card at `start` to `end`. Both are positions on the board."""
+    tab.value("Promise.allSettled(document.getAnimations().map(motion => motion.finished))")
+    top = round(tab.value("cards.getBoundingClientRect().top"))
+    tab.drag((start[0] + 9, start[1] + top + 9), (end[0] + 9, end[1] + top + 9))
+
+
+def expect_board(tabs: list[Page], cards: dict[str, Point], users: list[str]) -> None:
+    """Wait until each tab is connected, and shows exactly these cards and users."""
+    shown = """[
+      state.textContent,
+      [...cards.children].map(c => `${c.textContent} ${c.style.left} ${c.style.top}`).sort(),
+      [...users.children].map(item => item.textContent),
+    ]"""
+    places = sorted(f"{text} {x}px {y}px" for text, (x, y) in cards.items())
+    expected = json.dumps(["Live", places, users])
+    for tab in tabs:
+        tab.wait(f"JSON.stringify({shown}) == JSON.stringify({expected})")
+
+
+def test_sample_has_at_most_45_lines_of_code() -> None:
+    sources = [path for path in SAMPLE.glob("*.mpl") if not path.name.endswith(".test.mpl")]
+    lines = [line.strip() for path in sources for line in path.read_text().splitlines()]
+    assert len([line for line in lines if line and not line.startswith("#")]) <= 45
+
+
+def test_simulations_of_the_sample_pass() -> None:
+    done = forking.meshc(["test", "--sim-seeds", "1", "-j", "1"], SAMPLE, os.environ)
+    assert (done.returncode, "2 passed" in done.stdout) == (0, True), done.stdout + done.stderr
+
+
+def test_invalid_requests_get_400_and_change_nothing(tmp_path: Path) -> None:
+    port = port_of(start_node(tmp_path))
+    long = "x" * 41
+    assert put(port, card("kept"), key="used") == 204
+    for key in None, "", long, "used":
+        assert put(port, card("refused"), key=key) == 400, key
+    for body in "text", {"id": "a"}, card("a") | {"x": "left"}:
+        assert put(port, body, key="new") == 400, body
+    for target in (
+        "/cards?board=b",
+        "/cards?board=b&user=",
+        f"/cards?board=b&user={long}",
+        f"/cards?board={long}&user=a",
+    ):
+        assert put(port, card("refused"), key="new", target=target) == 400, target
+        with Client(port) as client:
+            assert client.request(target).status == 400, target
+    large = card("large") | {"text": "x" * 600_000}
+    assert put(port, large, key="fits") == 204
+    assert put(port, large | {"id": "second"}, key="exceeds the state") == 400
+    with SocketFollower(port, "/cards?board=b&user=ann") as follower:
+        assert follower.next_value()["cards"].keys() == {"kept", "large"}
+
+
+@pytest.mark.external
+def test_page_edits_cards_and_shows_users_and_status(browser: Browser, tmp_path: Path) -> None:
+    with reserved_ports(1) as (port,):
+        node = start_node(tmp_path, port)
+        port_of(node)
+        ann, bob = tabs = [open_tab(browser, port, user) for user in ("ann", "%3Cb%3E")]
+        users = ["<b>", "ann"]
+        ann.value("add.click()")
+        ann.type(".card", "<i>Tea")
+        bob.wait("cards.textContent == '<i>Tea'")
+        x, y = bob.value("[cards.firstChild.offsetLeft, cards.firstChild.offsetTop]")
+        drag(bob, (x, y), (10, 10))
+        expect_board(tabs, {"<i>Tea": (10, 10)}, users)
+
+        node.kill()
+        ann.wait("state.textContent == 'Reconnecting …'")
+        drag(ann, (10, 10), (10, 10))
+        ann.type(".card", " time")
+        start_node(tmp_path, port)
+        expect_board(tabs, {"<i>Tea time": (10, 10)}, users)
+
+        drag(bob, (10, 10), (10, 10))
+        bob.value("getSelection().selectAllChildren(document.activeElement)")
+        bob.type(".card", " ")
+        expect_board(tabs, {}, users)
+        bob.command("Page.close")
+        expect_board([ann], {}, ["ann"])
+        ann.resize(360, 640)
+        ann.wait("document.documentElement.scrollWidth == 360")
+        ann.command("Page.close")
+
+
+@pytest.mark.external
+def test_eight_tabs_agree_after_crashes_and_a_deployment(browser: Browser, tmp_path: Path) -> None:
+    users = [f"user{number}" for number in range(8)]
+    cards = {user: (at % 2 * 300, at // 2 * 60) for at, user in enumerate(users)}
+    with running_cluster(tmp_path) as (launcher, port):
+        tabs = [open_tab(browser, port, user) for user in users]
+        for user in users:
+            assert put(port, card(user, cards[user]), key=user) == 204
+        expect_board(tabs, cards, users)
+
+        def move_all(distance: int) -> None:
+            for user, tab in zip(users, tabs, strict=True):
+                x, y = cards[user]
+                cards[user] = x + distance, y
+                drag(tab, (x, y), cards[user])
+
+        # One of the crashes hits the board's node, and each tab loses its socket.
+        for count, pid in enumerate(launcher.pids(NODES), 1):
+            os.kill(pid, signal.SIGKILL)
+            move_all(6)
+            launcher.expect(LISTENING, NODES + count)
+            expect_board(tabs, cards, users)
+
+        source = tmp_path / "board" / "boards.mpl"
+        in_upper_case = "Page { cards, users: users.map(String.to_upper) }"
+        source.write_text(source.read_text().replace("Page { cards, users }", in_upper_case))
+        launcher.process.send_signal(signal.SIGUSR2)
+        for count in range(1, NODES + 1):
+            move_all(6)
+            launcher.expect(LISTENING, 2 * NODES + count)
+        launcher.expect("all nodes run the new build", 1)
+        expect_board(tabs, cards, [user.upper() for user in users])
+        for tab in tabs:
+            assert tab.value("problem.hidden")
+            tab.command("Page.close")
+
+
+@pytest.mark.external
+def test_post_whose_response_is_lost_applies_once(browser: Browser, tmp_path: Path) -> None:
+    users = ["ann", "bob"]
+    with running_cluster(tmp_path) as (_, port):
+        ann, bob = tabs = [open_tab(browser, port, user) for user in users]
+        assert put(port, card("tea"), key="first") == 204
+        expect_board(tabs, {"tea": (0, 0)}, users)
+        ann.command("Fetch.enable", patterns=[{"urlPattern": "*", "requestStage": "Response"}])
+        drag(ann, (0, 0), (100, 0))
+        lost = ann.event("Fetch.requestPaused")
+        expect_board([bob], {"tea": (100, 0)}, users)
+        drag(bob, (100, 0), (200, 0))
+        with SocketFollower(port, "/cards?board=b&user=bob") as follower:
+            follower.wait_for(lambda page: page["cards"]["tea"]["x"] == 200)
+
+        ann.command("Fetch.failRequest", requestId=lost["requestId"], errorReason="ConnectionReset")
+        repeated = ann.event("Fetch.requestPaused")
+        assert [lost["responseStatusCode"], repeated["responseStatusCode"]] == [204, 204]
+        ann.command("Fetch.disable")
+        # A tab that shows this later card would also show the effect of the repetition.
+        assert put(port, card("later"), key="later") == 204
+        expect_board(tabs, {"tea": (200, 0), "later": (0, 0)}, users)
+        for tab in tabs:
+            tab.command("Page.close")
+
+
+@pytest.mark.external
+def test_page_of_the_guide_shows_lines_and_users(browser: Browser, tmp_path: Path) -> None:
+    blocks = BLOCKS[ROOT / "docs/guide/06-sharded-services.md"]
+    write_files(tmp_path, {b.name: b.text.replace("8080", "0") for b in blocks if b.name})
+    tab = browser.open(f"http://127.0.0.1:{port_of(Program(tmp_path / 'chat'))}/?user=ann")
+    tab.type("#line", "Hello")
+    tab.wait(r"room.textContent == 'Online: ann\nHello'")
