@@ -1,55 +1,47 @@
-# Two players in each of four rooms use WebSockets on three simulated nodes.
+# Two players in each of four rooms tap and watch on three simulated nodes.
 
-type Input do
-  Socket(Frame)
-  Tap
-end
+from Rooms import Page, Room
 
-struct Board do
-  scores :: Map<String, Int>
-end deriving(Json)
+let machines = ["a", "b", "c"]
 
-struct Update do
-  node :: String
-  board :: Board
-end deriving(Json)
+let rooms = ["red", "green", "blue", "gold"]
 
-fn machines() = ["a", "b", "c"]
+let players = ["ann", "bob"]
 
-fn rooms() = ["red", "green", "blue", "gold"]
+fn any_machine() = machines.get(Random.int(0..3))
 
-# Connect to a random machine, as a load balancer would, and reconnect whenever the socket closes.
-fn browser(room, player) do
-  let machine = machines().get(Random.int(0..3))
-  case Ws.connect("ws://${machine}:8080/play?room=${room}&player=${player}", Socket) do
-    Ok(socket) -> relay(socket, room, player)
-    Err(_) -> Timer.sleep(100)
-  end
-  browser(room, player)
-end
-
-fn relay(socket, room, player) do
-  receive do
-    Socket(Text(text)) ->
-      Sim.note("${room}/${player}", text)
-      relay(socket, room, player)
-    Socket(_) -> ()
-    Tap ->
-      send(socket, Text("tap"))
-      relay(socket, room, player)
+fn note_pages(room :: String, player :: String) do
+  Watch.subscribe(Room.page(room, as: player), fn page -> page end)
+  while true do
+    receive do
+      page -> Sim.note("${room}/${player}", Json.encode(page))
+    end
   end
 end
 
-fn latest(room, player) -> Update? do
-  Sim.notes("${room}/${player}").values().at(0).map(fn text -> Update.from_json(text).unwrap() end)
+# Watch on a random node, as behind a load balancer, and on another one whenever it stops.
+fn viewer(room, player) do
+  while true do
+    let _ = Sim.on(any_machine(), fn -> note_pages(room, player) end)
+    Timer.sleep(100)
+  end
 end
 
-fn expect_score(rooms, score) do
-  let scores = %{"ann" => score, "bob" => score}
-  for room in rooms do
-    for player in scores.keys() do
-      Sim.eventually("${player} sees ${scores} in ${room}", 30000, fn ->
-        latest(room, player).map(fn update -> update.board.scores end) == Some(scores)
+fn latest(room, player) -> Page? do
+  let (_machine, text) = Sim.history("${room}/${player}").reverse().at(0)?
+  Page.from_json(text).ok()
+end
+
+fn expect_score(expected_rooms, score) do
+  for room in expected_rooms do
+    for player in players do
+      Sim.eventually("${player} sees both players with ${score} in ${room}", 30000, fn ->
+        case latest(room, player) do
+          Some(page) ->
+            let scores = players.map(fn name -> page.game.scores.get_or(name, 0) end)
+            page.players.sort() == players and scores == [score, score]
+          None -> false
+        end
       end)
     end
   end
@@ -59,41 +51,54 @@ end
 fn settle() = Timer.sleep(3000)
 
 fn start() do
-  for machine in machines() do
+  for machine in machines do
     Sim.start(machine, %{"HOST" => "0.0.0.0"}, Sim.build("."))
   end
   settle()
-  let browsers = rooms()
-    .flat_map(fn room -> [spawn(browser, room, "ann"), spawn(browser, room, "bob")] end)
-  expect_score(rooms(), 0)
-  browsers
-end
-
-fn tap(browsers, score) do
-  for browser in browsers do
-    send(browser, Tap)
+  for room in rooms do
+    for player in players do
+      spawn(viewer, room, player)
+    end
   end
-  expect_score(rooms(), score)
+  expect_score(rooms, 0)
 end
 
-test("each room keeps its scores through a rolling restart") do
+fn tap(number :: Int) do
+  for room in rooms do
+    for player in players do
+      let response = Http.build(
+        :post,
+        "http://${any_machine()}:8080/play?room=${room}&player=${player}"
+      )
+        |> Http.header("Idempotency-Key", "tap-${number}")
+        |> Http.send()
+      assert_eq(response.unwrap().status, 204)
+    end
+  end
+end
+
+test("a rolling restart keeps the scores, and a repeated tap counts once") do
   Sim.run(5, fn ->
-    let browsers = start()
-    tap(browsers, 1)
-    for (index, machine) in machines().enumerate() do
+    start()
+    tap(0)
+    for (index, machine) in machines.enumerate() do
       Sim.stop(machine)
       Sim.restart(machine)
       settle()
-      tap(browsers, index + 2)
+      tap(index)
+      tap(index + 1)
+      expect_score(rooms, index + 2)
     end
   end)
 end
 
-test("a crash resets only the rooms of its node, and their players join again") do
+test("a crash resets only the rooms of its node, and their players stay") do
   Sim.run(5, fn ->
-    tap(start(), 1)
-    let host = fn room -> latest(room, "ann").unwrap().node end
-    let (lost, kept) = rooms().partition(fn room -> host(room) == host("red") end)
+    start()
+    tap(0)
+    expect_score(rooms, 1)
+    let host = fn room -> latest(room, "ann").unwrap().game.node end
+    let (lost, kept) = rooms.partition(fn room -> host(room) == host("red") end)
     Sim.crash(host("red").split("@").head())
     settle()
     expect_score(lost, 0)

@@ -1,29 +1,33 @@
-struct Board do
-  room :: String
+pub struct Game do
+  node :: String
   seconds :: Int = 0
   scores :: Map<String, Int> = %{}
 end deriving(Json)
 
-pub fn sockets(room :: String) -> Group<Frame> = Group.of(room)
+pub struct Page do
+  game :: Game
+  players :: List<String>
+end deriving(Json)
 
-fn publish(board :: Board) -> Board do
-  Group.publish(sockets(board.room), Text(json { node: Node.self(), board: board }))
-  board
-end
-
-# One process runs for each room. Its board and its timer move with it to another node.
+# One process runs for each room. Its game and its timer move with it to another node.
 @sharded(idle: 600000) service Room do
-  fn init(room :: String) do
+  fn init(_name :: String) do
     Timer.send_every(self(), 1000, :tick)
-    Board { room: room }
+    Game { node: Node.self() }
   end
 
-  call Score(player :: String, points :: Int) :: () do |board|
-    let scores = board.scores.update(player, points, fn n -> n + points end)
-    (publish(%{board | scores}), ())
+  fn resume(game) = %{game | node: Node.self()}
+
+  call Tap(player :: String) :: () do |game|
+    let scores = game.scores.update(player, 1, fn n -> n + 1 end)
+    (%{game | scores}, ())
   end
 
-  receive do |board|
-    _ -> publish(%{board | seconds: board.seconds + 1})
+  receive do |game|
+    _ -> %{game | seconds: game.seconds + 1}
+  end
+
+  watch Page() :: Page do |game, players|
+    Page { game, players }
   end
 end

@@ -9,10 +9,12 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
+from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any, Final
 
+import jsonpatch
 from websockets.exceptions import ConnectionClosed, InvalidHandshake
 from websockets.sync.client import ClientConnection, connect
 
@@ -20,7 +22,7 @@ SAMPLE: Final = Path(__file__).parents[2] / "samples" / "lobby"
 
 ROOMS: Final = [f"room-{number}" for number in range(12)]
 
-FAILURES: Final = ("cannot join", "loses its state", "lose their state", "panic", "dropped")
+FAILURES: Final = ("loses its state", "lose their state", "panic", "dropped")
 """The strings with which a node would log a failed request or a lost state."""
 
 _TIMEOUT = 60
@@ -29,38 +31,46 @@ _GOING_AWAY = 1001
 Edits = tuple[tuple[str, str], ...]
 """The differences between `rooms.mpl` and another build of it, as pairs of old and new text."""
 
+_FIELDS = "  scores :: Map<String, Int> = %{}\n"
+_INIT = "Game { node: Node.self() }"
+_TAP = "%{game | scores}"
+
 OPTIONAL_FIELD: Final[Edits] = (
-    ("end deriving(Json)", "  last_player :: String? = None\nend deriving(Json)"),
-    ("%{board | scores}", "%{board | scores, last_player: Some(player)}"),
+    (_FIELDS, _FIELDS + "  last_player :: String? = None\n"),
+    (_TAP, "%{game | scores, last_player: Some(player)}"),
 )
 
 REQUIRED_FIELD: Final[Edits] = (
-    ("end deriving(Json)", "  last_player :: String\nend deriving(Json)"),
-    ("Board { room: room }", 'Board { room: room, last_player: "" }'),
-    ("%{board | scores}", "%{board | scores, last_player: player}"),
+    (_FIELDS, _FIELDS + "  last_player :: String\n"),
+    (_INIT, 'Game { node: Node.self(), last_player: "" }'),
+    (_TAP, "%{game | scores, last_player: player}"),
 )
 """A build that cannot read the states of the sample."""
 
-_TABLE = """end
-
-struct Table do
-  room :: String
+_TABLE = """struct Table do
+  node :: String
   seconds :: Int = 0
   scores :: Map<String, Int> = %{}
   last_player :: String
-end deriving(Json)"""
+end
 
-_INIT_AND_UPGRADE = """Table { room: room, last_player: "" }
+pub struct Page do"""
+
+_INIT_AND_UPGRADE = """Table { node: Node.self(), last_player: "" }
   end
 
-  fn upgrade(old :: Board) do
-    Table { room: old.room, seconds: old.seconds, scores: old.scores, last_player: "" }"""
+  fn upgrade(old :: Game) do
+    Table { node: old.node, seconds: old.seconds, scores: old.scores, last_player: "" }"""
+
+_PAGE_OF_TABLE = """let Table { node, seconds, scores, last_player } = game
+    Page { game: Game { node, seconds, scores, last_player: Some(last_player) }, players }"""
 
 UPGRADE: Final[Edits] = (
-    ("end deriving(Json)", _TABLE),
-    ("(board :: Board) -> Board", "(board :: Table) -> Table"),
-    ("Board { room: room }", _INIT_AND_UPGRADE),
-    ("%{board | scores}", "%{board | scores, last_player: player}"),
+    OPTIONAL_FIELD[0],
+    ("pub struct Page do", _TABLE),
+    (_INIT, _INIT_AND_UPGRADE),
+    (_TAP, "%{game | scores, last_player: player}"),
+    ("Page { game, players }", _PAGE_OF_TABLE),
 )
 """A build that adds the same required field to a new type, and converts the old states."""
 
@@ -78,51 +88,69 @@ def write_lobby(directory: Path, edits: Edits = ()) -> Path:
 
 
 class Player:
-    """A player that waits for each tap to raise its score, and reconnects like the page.
-
-    If the room loses its state, the score does not rise, and the player times out.
+    """A player that waits for each tap to raise its score. It reconnects and retries like the page.
 
     Attributes:
-        score: The highest score that the room has published.
-        taps: The number of taps that were sent. The last one on a closed socket may be lost.
+        score: The last score that the watch has reported.
+        taps: The number of taps that the room has accepted.
         closes: The number of sockets that the server has closed, by close code.
-        update: The last message of the room.
+        page: The last value of the watch.
     """
 
     def __init__(self, room: str, name: str) -> None:
         self.room, self.name = room, name
         self.score = self.taps = 0
         self.closes = Counter[int]()
-        self.update: dict[str, Any] = {}
+        self.page: Any = None
         self.hosts: set[str] = set()
+        self._target = f"/play?room={room}&player={name}"
 
     def play(self, address: Callable[[], str], is_over: threading.Event) -> None:
-        """Tap until `is_over` is set. `address` returns the `host:port` for each connection."""
+        """Tap until `is_over` is set. `address` returns the `host:port` for each connection.
+
+        Raises `AssertionError` if a call fails, or if the room loses or repeats a tap.
+        """
         while not is_over.wait(0.05):
-            url = f"ws://{address()}/play?room={self.room}&player={self.name}"
             try:
-                socket = connect(url, proxy=None, open_timeout=_TIMEOUT)
+                socket = connect(
+                    f"ws://{address()}{self._target}", proxy=None, open_timeout=_TIMEOUT
+                )
             except (OSError, InvalidHandshake, ConnectionClosed):
                 continue
             with socket:
                 try:
-                    self._await_score(socket, self.score)
+                    self._await_score(socket)
                     while not is_over.wait(0.1):
-                        self.taps += 1
-                        socket.send("tap")
-                        self._await_score(socket, self.score + 1)
+                        self._tap(address)
+                        self._await_score(socket)
                 except ConnectionClosed as closed:
                     self.closes[closed.rcvd.code if closed.rcvd else 1006] += 1
 
-    def _await_score(self, socket: ClientConnection, goal: int) -> None:
+    def _tap(self, address: Callable[[], str]) -> None:
         deadline = time.monotonic() + _TIMEOUT
-        score = -1
-        while score < goal:
-            assert time.monotonic() < deadline, f"{self.name} had {self.score}: {self.update}"
-            self.update = json.loads(socket.recv(_TIMEOUT))
-            self.hosts.add(self.update["node"])
-            score = self.update["board"]["scores"].get(self.name, -1)
-        self.score = score
+        headers = {"Idempotency-Key": str(self.taps)}
+        while True:
+            try:
+                with closing(HTTPConnection(address(), timeout=_TIMEOUT)) as connection:
+                    connection.request("POST", self._target, headers=headers)
+                    status = connection.getresponse().status
+                break
+            except OSError as error:
+                assert time.monotonic() < deadline, f"{self.room} is unreachable: {error}"
+                time.sleep(0.05)
+        assert status == 204, f"a tap in {self.room} has the status {status}"
+        self.taps += 1
+
+    def _await_score(self, socket: ClientConnection) -> None:
+        deadline = time.monotonic() + _TIMEOUT
+        while True:
+            self.page = jsonpatch.apply_patch(self.page, json.loads(socket.recv(_TIMEOUT)))
+            self.hosts.add(self.page["game"]["node"])
+            self.score = self.page["game"]["scores"].get(self.name, 0)
+            if self.score == self.taps and self.name in self.page["players"]:
+                return
+            is_pending = self.score <= self.taps and time.monotonic() < deadline
+            assert is_pending, f"{self.name} has tapped {self.taps} times: {self.page}"
 
 
 class Game:
@@ -164,7 +192,7 @@ class Game:
                 time.sleep(0.05)
 
     def check_undisturbed(self) -> str:
-        """Check that no socket has closed, as it would after a failed call. Return a summary."""
+        """Check that no socket has closed. Return a summary."""
         for player in self.players:
             assert not player.closes, f"{player.room}: {player.closes}"
         points = sum(player.score for player in self.players)
@@ -173,11 +201,10 @@ class Game:
     def check_deployment(self) -> str:
         """Check that all nodes were replaced with the changed build. Return the observations."""
         for player in self.players:
-            # A failed call would crash the socket's owner, which has the code 1011.
+            # A failed watch would close the socket with the code 1011.
             assert player.closes.keys() == {_GOING_AWAY}, f"{player.room}: {player.closes}"
-            assert player.taps - player.closes.total() <= player.score <= player.taps
             assert len(player.hosts) > 1, f"{player.room} has not moved"
-            assert player.update["board"].get("last_player"), f"{player.room} runs the old build"
+            assert player.page["game"].get("last_player"), f"{player.room} runs the old build"
         points = sum(player.score for player in self.players)
         closes = sum(player.closes.total() for player in self.players)
         return f"{len(ROOMS)} rooms kept {points:,} points; no call failed; {closes} reconnections"

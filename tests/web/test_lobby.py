@@ -15,7 +15,16 @@ from tests.support.forking import meshc
 from tests.support.free_ports import reserved_ports
 from tests.web.browser import running_browser
 from tests.web.http_client import port_of
-from tests.web.lobby import FAILURES, OPTIONAL_FIELD, SAMPLE, Game, write_lobby
+from tests.web.lobby import (
+    FAILURES,
+    OPTIONAL_FIELD,
+    REQUIRED_FIELD,
+    SAMPLE,
+    UPGRADE,
+    Edits,
+    Game,
+    write_lobby,
+)
 
 pytestmark = pytest.mark.slow
 
@@ -26,9 +35,9 @@ def _programs() -> Iterator[None]:
         yield
 
 
-def test_sample_has_at_most_80_lines() -> None:
+def test_sample_has_at_most_65_lines() -> None:
     sources = [path for path in SAMPLE.glob("*.mpl") if not path.name.endswith(".test.mpl")]
-    assert sum(len(path.read_text().splitlines()) for path in sources) <= 80
+    assert sum(len(path.read_text().splitlines()) for path in sources) <= 65
 
 
 def test_simulations_of_the_sample_pass() -> None:
@@ -36,42 +45,66 @@ def test_simulations_of_the_sample_pass() -> None:
     assert (done.returncode, "2 passed" in done.stdout) == (0, True), done.stdout + done.stderr
 
 
-def test_rooms_keep_their_state_in_a_deployment_with_players(tmp_path: Path) -> None:
-    old = write_lobby(tmp_path / "old")
-    new = write_lobby(tmp_path / "new", OPTIONAL_FIELD)
-    serving: dict[Program, str] = {}
-    names: dict[Program, str] = {}
-    logs = []
+def start_node(build: Path, ports: list[int]) -> Program:
+    """Start the node with the last of these cluster ports. The others belong to its peers."""
+    names = [f"lobby@127.0.0.1:{port}" for port in ports]
+    return Program(
+        build,
+        PORT="0",
+        MESH_NODE_NAME=names[-1],
+        MESH_PEERS=",".join(names),
+        MESH_CLUSTER_COOKIE="a cookie for the test of the lobby",
+        MESH_HTTP_DRAIN_MS="0",
+    )
 
-    def start(build: Path, port: int) -> None:
-        name = f"lobby@127.0.0.1:{port}"
-        peers = ",".join([*(names[node] for node in serving), name])
-        node = Program(
-            build,
-            PORT="0",
-            MESH_NODE_NAME=name,
-            MESH_PEERS=peers,
-            MESH_CLUSTER_COOKIE="a cookie for the test of the lobby",
-            MESH_HTTP_DRAIN_MS="0",
-        )
-        names[node] = name
-        serving[node] = f"127.0.0.1:{port_of(node)}"
+
+def stop_node(node: Program) -> None:
+    status, _, log = node.end(signal.SIGTERM)
+    assert status == 128 + signal.SIGTERM, log
+
+
+def failures(nodes: list[Program]) -> list[str]:
+    lines = [line for node in nodes for line in node.errors]
+    return [line for line in lines if any(text in line for text in FAILURES)]
+
+
+@pytest.mark.parametrize("edits", [OPTIONAL_FIELD, UPGRADE], ids=["optional field", "upgrade"])
+def test_rooms_keep_their_state_in_a_deployment_with_players(edits: Edits, tmp_path: Path) -> None:
+    old = write_lobby(tmp_path / "old")
+    new = write_lobby(tmp_path / "new", edits)
+    nodes: list[Program] = []
+    serving: dict[Program, str] = {}
+
+    def start(build: Path, ports: list[int]) -> None:
+        nodes.append(start_node(build, ports))
+        serving[nodes[-1]] = f"127.0.0.1:{port_of(nodes[-1])}"
 
     game = Game()
     with reserved_ports(6) as ports:
-        for port in ports[:3]:
-            start(old, port)
+        for at in range(3):
+            start(old, ports[: at + 1])
         with game.playing(lambda: random.choice([*serving.values()])):
-            for node, port in zip([*serving], ports[3:], strict=True):
-                start(new, port)
-                del serving[node]
-                status, _, log = node.end(signal.SIGTERM)
-                assert status == 128 + signal.SIGTERM, log
-                logs.append(log)
+            for at in range(3):
+                start(new, ports[at : at + 4])
+                del serving[nodes[at]]
+                stop_node(nodes[at])
                 game.await_points()
     game.check_deployment()
-    logs += ["\n".join(node.errors) for node in serving]
-    assert [log for log in logs if any(text in log for text in FAILURES)] == []
+    assert failures(nodes) == []
+
+
+def test_build_that_cannot_read_the_rooms_does_not_disturb_the_players(tmp_path: Path) -> None:
+    game = Game()
+    with reserved_ports(2) as ports:
+        old = start_node(write_lobby(tmp_path / "old"), ports[:1])
+        address = f"127.0.0.1:{port_of(old)}"
+        with game.playing(lambda: address):
+            new = start_node(write_lobby(tmp_path / "new", REQUIRED_FIELD), ports)
+            new.error("Roll back")
+            game.await_points()
+            stop_node(new)
+    game.check_undisturbed()
+    assert failures([old, new]) == []
 
 
 @pytest.mark.external

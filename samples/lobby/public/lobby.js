@@ -1,39 +1,34 @@
 // Names are inserted into the page as text, never as HTML, to prevent cross-site scripting.
 
+import { post, watch } from "/watch.js"
+
 const [rooms, title, clock, tap, scores, state] =
   ["rooms", "title", "clock", "tap", "scores", "state"].map(id => document.getElementById(id))
 const query = new URLSearchParams(location.search)
 const room = query.get("room") || "red"
 const player = query.get("player") || `guest-${Math.floor(Math.random() * 1000)}`
 const address = room => `?room=${encodeURIComponent(room)}&player=${encodeURIComponent(player)}`
+const url = `/play${address(room)}`
 
-// A socket closes when its node stops. The next one reaches another node, and the same room.
-function connect(backoff) {
-  const socket = new WebSocket(`${location.origin.replace("http", "ws")}/play${address(room)}`)
-  tap.onclick = () => socket.send("tap")
-  socket.onopen = listRooms
-  socket.onmessage = ({ data }) => {
-    backoff = 100
-    show(JSON.parse(data))
-  }
-  socket.onclose = () => {
-    tap.disabled = true
-    state.textContent = "Reconnecting …"
-    setTimeout(connect, backoff * (1 + Math.random()), Math.min(2 * backoff, 3000))
-  }
-}
-
-function show({ node, board }) {
-  const ranking = Object.entries(board.scores).sort((a, b) => b[1] - a[1])
+function show({ game, players }) {
+  const newcomers = players.map(name => [name, 0])
+  const ranking = [...new Map([...newcomers, ...Object.entries(game.scores)])]
+    .sort((a, b) => b[1] - a[1] || a[0].localeCompare(b[0]))
   scores.replaceChildren(...ranking.map(([name, score]) => {
     const row = element("li", name, name === player)
     row.append(element("b", score))
+    row.classList.toggle("away", !players.includes(name))
     row.style.setProperty("--share", `${100 * score / (ranking[0][1] || 1)}%`)
     return row
   }))
-  clock.textContent = `${Math.floor(board.seconds / 60)}:${`${board.seconds % 60}`.padStart(2, "0")}`
-  state.textContent = `This room runs on ${node || "the only node"}.`
-  tap.disabled = false
+  clock.textContent = `${Math.floor(game.seconds / 60)}:${`${game.seconds % 60}`.padStart(2, "0")}`
+  state.textContent = `This room runs on ${game.node || "the only node"}.`
+}
+
+function showStatus(isConnected) {
+  tap.disabled = !isConnected
+  if (isConnected) listRooms()
+  else state.textContent = "Reconnecting …"
 }
 
 async function listRooms() {
@@ -50,4 +45,5 @@ function element(tag, textContent, isCurrent) {
 history.replaceState(null, "", address(room))
 title.textContent = document.forms[0].room.value = room
 document.forms[0].player.value = player
-connect(100)
+tap.onclick = () => post(url)
+watch(url, show, showStatus)
