@@ -268,6 +268,11 @@ def test_cluster_example_of_the_readme_is_the_two_node_sample() -> None:
     assert example.text == sample.partition("\n\n")[2]
 
 
+def test_watch_example_of_the_readme_is_the_board_sample() -> None:
+    (example,) = (block for block in README if block.name == "board/boards.mpl")
+    assert example.text == (ROOT / "samples/board/boards.mpl").read_text()
+
+
 def test_application_chapter_shows_the_files_of_the_template() -> None:
     template = ROOT / "meshc/cli/templates/cluster"
     shown = [b for b in BLOCKS[ROOT / "docs/guide/07-application.md"] if b.language == "mesh"]
@@ -330,6 +335,7 @@ EXECUTED = {
         *("docs/guide/21-projects-and-tools.md", "docs/how-to/python.md", "docs/how-to/django.md"),
         *("docs/how-to/python-steps.md", "docs/how-to/streams.md"),
     },
+    "html": {"docs/guide/06-sharded-services.md"},
     "lua": {"docs/how-to/editors.md"},
     "json": {"docs/guide/21-projects-and-tools.md"},
     "peg": {"docs/reference/grammar.md"},
