@@ -134,7 +134,14 @@ def test_table_of_contents_lists_each_heading_or_function_once(site: Path) -> No
         return re.findall(r'<a href="#[^"]+">([^<]+)', aside.partition("</aside>")[0])
 
     assert "Call timeouts" in contents("how-to/processes.html")
-    assert contents("library/Service.html") == ["attempt", "stop", "CallError"]
+    assert contents("library/Service.html") == [
+        "attempt",
+        "key",
+        "delete",
+        "cancel",
+        "stop",
+        "CallError",
+    ]
     assert contents("project/Main.html") == ["Tea", "total", "Stock", "same"]
     assert "Wrong" not in contents("reference/errors.html")
 
