@@ -57,20 +57,20 @@ class KeyCaller(Caller):
         return replace(self.entry, operation=operation)
 
 
-class Watcher:
-    """An open `Watch`, which is in `watchers` until it has an outcome."""
+class OpenMonitor:
+    """An open `Monitor`, which is in `monitors` until it has an outcome."""
 
-    __slots__ = ("_watchers", "caller")
+    __slots__ = ("_monitors", "caller")
 
-    def __init__(self, caller: KeyCaller, watchers: dict[Watcher, None]) -> None:
+    def __init__(self, caller: KeyCaller, monitors: dict[OpenMonitor, None]) -> None:
         self.caller = caller
-        self._watchers = watchers
-        watchers[self] = None
+        self._monitors = monitors
+        monitors[self] = None
         caller.track(self)
 
     def abandon(self) -> None:
         """Close the request without a reply."""
-        del self._watchers[self]
+        del self._monitors[self]
         self.caller.track(None)
 
     def notify(self, reason: Reason) -> None:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Protocol
 
-from meshrt.cluster.sharding.callers import Watcher
+from meshrt.cluster.sharding.callers import OpenMonitor
 from meshrt.cluster.sharding.images import (
     DelayedCast,
     Image,
@@ -48,11 +48,11 @@ class KeyInstance(Instance, Protocol):
 
     Attributes:
         is_used: Whether a request has arrived since the last search for idle keys.
-        watchers: The open monitors on the key, or None if it has never had any.
+        monitors: The open monitors on the key, or None if it has never had any.
     """
 
     is_used: bool
-    watchers: dict[Watcher, None] | None
+    monitors: dict[OpenMonitor, None] | None
 
 
 class KeyHost(Protocol):
@@ -97,7 +97,7 @@ class _Passive:
     Each subclass is a `PassiveKey`.
     """
 
-    __slots__ = ("born", "host", "id", "is_closing", "is_used", "key", "shard", "side", "watchers")
+    __slots__ = ("born", "host", "id", "is_closing", "is_used", "key", "monitors", "shard", "side")
 
     def __init__(self, host: KeyHost, key: Key, shard: int, saved: Saved) -> None:
         self.host = host
@@ -108,7 +108,7 @@ class _Passive:
         self.side: int | None = None
         self.is_closing = False
         self.is_used = True
-        self.watchers: dict[Watcher, None] | None = None
+        self.monitors: dict[OpenMonitor, None] | None = None
 
     @property
     def pid(self) -> KeyPid:

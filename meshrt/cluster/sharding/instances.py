@@ -10,7 +10,7 @@ from time import monotonic, time_ns
 from typing import TYPE_CHECKING, Final
 
 from meshrt.cluster.remote.service_requests import MAX_BACKLOG, accept_ask, accept_delivery
-from meshrt.cluster.sharding.callers import Callers, KeyCaller, Watcher
+from meshrt.cluster.sharding.callers import Callers, KeyCaller, OpenMonitor
 from meshrt.cluster.sharding.images import Image, UnreadableState, decode_image, encode_image
 from meshrt.cluster.sharding.instance import Blocked, Dormant, KeyInstance, stopped
 from meshrt.cluster.sharding.key_server import KeyServer, PollHandler
@@ -171,7 +171,7 @@ class Instances:
     def wake(self, dormant: Dormant) -> KeyServer:
         """Create the process of a dormant key."""
         server = KeyServer(self, dormant.key, dormant.shard, dormant.id, dormant.born)
-        server.side, server.watchers = dormant.side, dormant.watchers
+        server.side, server.monitors = dormant.side, dormant.monitors
         server.is_used = dormant.is_used
         self.region.add(server.spawn(dormant.release()))
         return server
@@ -204,24 +204,24 @@ class Instances:
 
     def on_exit(self, instance: KeyInstance, snapshot: Snapshot, reason: Reason) -> None:
         """Remove an instance. `reason` is for its monitors, unless the snapshot is `Saved`."""
-        watchers = [*instance.watchers] if instance.watchers else []
+        monitors = [*instance.monitors] if instance.monitors else []
         if isinstance(instance, KeyServer):
             self.trial.on_resumed(instance)
         elif isinstance(instance, Blocked):
             self.blocked -= 1
         if isinstance(snapshot, Saved):
-            for watcher in watchers:
-                watcher.abandon()
-                snapshot.mailbox.insert(0, watcher.caller.entry)
+            for monitor in monitors:
+                monitor.abandon()
+                snapshot.mailbox.insert(0, monitor.caller.entry)
         else:
             if self.memberships:
                 self.memberships.leave_all(self.pid_of(instance.key, instance.id))
             instance.is_closing = True
-            for watcher in watchers:
+            for monitor in monitors:
                 if isinstance(instance, KeyServer):
                     # The reply must not overtake the key's last messages.
-                    watcher.caller.number = instance.process.number
-                watcher.notify(reason)
+                    monitor.caller.number = instance.process.number
+                monitor.notify(reason)
         self.region.on_exit(instance.key, snapshot)
         self._on_change()
 
@@ -253,7 +253,7 @@ class Instances:
             for request in server.pending
         ]
         for instance in self.region.running.values():
-            callers += [watcher.caller for watcher in getattr(instance, "watchers", None) or ()]
+            callers += [monitor.caller for monitor in getattr(instance, "monitors", None) or ()]
         for caller in callers:
             if isinstance(caller, KeyCaller) and caller.entry.sender is not None:
                 caller.fail(NOCONNECTION.text)
@@ -279,7 +279,7 @@ class Instances:
         elif isinstance(operation, ops.Start):
             instance.is_used = True
             self._callers.of(entry, 0).reply(instance.id)
-        elif isinstance(operation, ops.Watch):
+        elif isinstance(operation, ops.Monitor):
             self._add_watcher(instance, entry)
         elif isinstance(instance, Blocked):
             self._accept_blocked(instance, entry)
@@ -288,9 +288,9 @@ class Instances:
 
     def _add_watcher(self, instance: KeyInstance, entry: Entry) -> None:
         if (caller := self._callers.of(entry, 0)).is_waiting:
-            if instance.watchers is None:
-                instance.watchers = {}
-            Watcher(caller, instance.watchers)
+            if instance.monitors is None:
+                instance.monitors = {}
+            OpenMonitor(caller, instance.monitors)
 
     def _accept_at_address(self, server: KeyServer, request: OpenRequest, entry: Entry) -> None:
         """Perform an entry for the reply address of a call with an `id:`."""
@@ -304,7 +304,7 @@ class Instances:
                 self._confirm(entry, accept_delivery(address, fields, entry.context))
             case ops.Exit(_, sender, kind, text):
                 address.exit(sender, Reason(kind, text), linked=False)  # type: ignore[arg-type]
-            case ops.Watch():
+            case ops.Monitor():
                 self._add_watcher(server, entry)
             case _:
                 self.refuse(entry, "noproc: the process is a reply address")

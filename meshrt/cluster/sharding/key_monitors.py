@@ -1,6 +1,6 @@
 """Monitors of keys, which fire when a key stops or loses its state, but not when it moves.
 
-A monitor is a `Watch` request for the key's ID. It stays open, moves with the key like an open
+A monitor is a `Monitor` request for the key's ID. It stays open, moves with the key like an open
 call, and gets the exit reason as its reply. If a node that may have had the request is lost, the
 monitor sends it again. The reply is then `noproc`, unless the key still runs with that ID.
 """
@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from meshrt.cluster.sharding.protocol.entries import Start, Watch
+from meshrt.cluster.sharding.protocol.entries import Monitor, Start
 from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.router import KeyCall, Router, checked_shard
 from meshrt.cluster.sharding.services import SERVICES
@@ -70,7 +70,7 @@ class KeyMonitor(Pid):
         call = self._call = KeyCall(
             router, self.service, self.key, self._shard, owner, self._on_reply, None
         )
-        operation = Start() if self.pid is None else Watch(self.pid.id)
+        operation = Start() if self.pid is None else Monitor(self.pid.id)
         router.begin(call, operation, watcher.number if isinstance(watcher, Process) else 0)
 
     def _on_reply(self, _call: KeyCall, reply: CallReply) -> None:

@@ -16,7 +16,7 @@ from types import GeneratorType
 from typing import Any, Final
 
 from meshrt.cluster.sharding import migration
-from meshrt.cluster.sharding.callers import KeyCaller, Watcher
+from meshrt.cluster.sharding.callers import KeyCaller, OpenMonitor
 from meshrt.cluster.sharding.delayed_casts import DelayedCasts
 from meshrt.cluster.sharding.images import DelayedCast, Image, KnownId, OpenId, Resource
 from meshrt.cluster.sharding.instance import CONFLICT, MOVED, KeyHost, stopped
@@ -125,7 +125,7 @@ class KeyServer(Server):
 
     __slots__ = (
         *("born", "clock_offset", "has_state", "host", "id", "init_casts", "is_closing", "is_used"),
-        *("key", "process", "shard", "side", "watchers"),
+        *("key", "process", "shard", "side", "monitors"),
         *("_extras", "_failed", "_image", "_loop", "_mailbox", "_snapshot"),
     )
 
@@ -140,7 +140,7 @@ class KeyServer(Server):
         self.id = id_
         self.born = born
         self.side: int | None = None
-        self.watchers: dict[Watcher, None] | None = None
+        self.monitors: dict[OpenMonitor, None] | None = None
         self.clock_offset = 0
         self.has_state = self.is_closing = False
         self.is_used = True
@@ -501,9 +501,9 @@ class KeyServer(Server):
         return None if ids is None else ids.addresses.get(number)
 
     def _on_address_exit(self, number: int, reason: Reason) -> None:
-        for watcher in [*(self.watchers or ())]:
-            if watcher.caller.entry.operation == ops.Watch(number):
-                watcher.notify(reason)
+        for monitor in [*(self.monitors or ())]:
+            if monitor.caller.entry.operation == ops.Monitor(number):
+                monitor.notify(reason)
 
     def _restore_requests(self, resources: list[Resource]) -> None:
         """Restore the casts and ids before the process runs, because entries may need them."""

@@ -27,7 +27,7 @@ _KINDS: Final[dict[str, tuple[type[ops.Operation], tuple[type, ...]]]] = {
     "stop": (ops.Stop, (int,)),
     "exit": (ops.Exit, (int, Pid, str, str)),
     "down": (ops.Down, (int, int, Pid, str, str)),
-    "watch": (ops.Watch, (int,)),
+    "monitor": (ops.Monitor, (int,)),
     "open_call": (ops.OpenCall, (int, str)),
 }
 

@@ -67,7 +67,7 @@ _inbound: Final[dict[Any, _Inbound]] = defaultdict(_Inbound)
 _CALLER_LEFT: Final = "the caller no longer waits for it"
 
 # The kinds of operations on keys that the runtime sends for its own purposes.
-_CONTROL: Final = ("start", "cancel", "down", "watch")
+_CONTROL: Final = ("start", "cancel", "down", "monitor")
 
 GROUPS: Final[dict[Incarnation, Iterable[Container[Key]]]] = {}
 """For each incarnation that has joined a group, its tables of the groups that have members."""

@@ -156,7 +156,7 @@ class Down(PidOperation):
 
 
 @dataclass(slots=True)
-class Watch(PidOperation):
+class Monitor(PidOperation):
     """A monitor on the key. It stays open until the key stops, and its reply is the reason."""
 
     is_control = True

@@ -10,8 +10,8 @@ from meshrt.cluster.sharding.protocol.entries import (
     Entry,
     Invoke,
     Message,
+    Monitor,
     Publication,
-    Watch,
 )
 from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key, owners_in, shard_of
 from meshrt.cluster.sharding.protocol.region import MAX_WAITING, Instance, Region
@@ -230,7 +230,7 @@ def test_restarted_key_gets_only_the_start_of_a_long_backlog_at_first() -> None:
 
 def test_operation_on_a_pid_does_not_start_the_key() -> None:
     node = Node()
-    node.send(OWN, Entry(Watch(7), C, 1))
+    node.send(OWN, Entry(Monitor(7), C, 1))
     node.send(OWN, Entry(Message(7, "text")))
     assert not node.processes
 
@@ -280,7 +280,7 @@ def test_calls_fail_when_too_many_wait_but_casts_monitors_and_other_keys_are_not
     node.finish(OWN, OTHER)
     node.send(OWN, request("call"))
     node.send(OWN, Entry(ADD, C, context="cast"))
-    node.send(OWN, Entry(Watch(7), C, 1))
+    node.send(OWN, Entry(Monitor(7), C, 1))
     node.send(OWN, publication("news", 1, 1))
     node.send(OTHER, request("other"))
     assert node.refused == [("call", "overloaded"), ("news", "overloaded")]

@@ -46,7 +46,7 @@ OPERATIONS = [
     ops.Stop(7),
     ops.Exit(7, PID, "custom", "text"),
     ops.Down(7, 3, PID, "normal", "normal"),
-    ops.Watch(7),
+    ops.Monitor(7),
     ops.OpenCall(7, "add"),
 ]
 
