@@ -111,6 +111,13 @@ def test_program_exits_although_a_subscription_keeps_failing(
     assert "Bytes" not in done.stderr, "the report shows the runtime's poll"
 
 
+@pytest.mark.parametrize("attribute", ["sharded", pytest.param("entity", marks=pytest.mark.slow)])
+def test_subscription_with_an_invalid_key_panics(tmp_path: Path, attribute: str) -> None:
+    done = run(tmp_path, attribute, 'spawn(printer, "x".repeat(100000), self())\n()')
+    assert "in printer at main.mpl" in done.stderr
+    assert "has 100000 bytes" in done.stderr
+
+
 def test_body_that_exceeds_the_limit_of_a_turn_crashes_its_subscriber(tmp_path: Path) -> None:
     main = 'Watch.subscribe(Counter.endless("a"), Changed)\nshow()'
     done = run(tmp_path, "entity", main, MESH_TURN_TIMEOUT_MS="200")

@@ -105,5 +105,8 @@ class ClientWatcher:
 
 def open_watcher(owner: Process, watch: Watch) -> Watcher | ClientWatcher:
     """Subscribe on this node, or on the gateway if the program is a client. Raises `Panic`."""
-    client = current_client()
-    return Watcher(owner, watch) if client is None else ClientWatcher(owner, client, watch)
+    if (client := current_client()) is not None:
+        return ClientWatcher(owner, client, watch)
+    # The feed would otherwise repeat a poll that can never succeed.
+    watch.definition.prepare(watch.key)
+    return Watcher(owner, watch)
