@@ -114,7 +114,7 @@ def test_program_exits_although_a_subscription_keeps_failing(
 @pytest.mark.parametrize("attribute", ["sharded", pytest.param("entity", marks=pytest.mark.slow)])
 def test_subscription_with_an_invalid_key_panics(tmp_path: Path, attribute: str) -> None:
     done = run(tmp_path, attribute, 'spawn(printer, "x".repeat(100000), self())\n()')
-    assert "in printer at main.mpl" in done.stderr
+    assert "Mesh panic at main.mpl" in done.stderr
     assert "has 100000 bytes" in done.stderr
 
 
