@@ -217,6 +217,7 @@ class Simulation:
         self.current: Incarnation | None = None
         self.machines: dict[str, Machine] = {}
         self.incarnations: list[Incarnation] = []
+        self.starts: dict[str, int] = {}
         self.notes: dict[str, dict[str, str]] = {}
         self.reads: dict[str, float] = {}
         self.observers: list[Callable[[], object]] = []
@@ -332,7 +333,7 @@ class Simulation:
             {**self.sometimes},
             self.now,
             self.steps,
-            len(self.incarnations),
+            {**self.starts},
             has_unchecked_code=self.has_unchecked_code,
             truncation=self.truncation,
             chaos_calls=tuple(self.chaos_calls.values()),

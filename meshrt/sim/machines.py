@@ -100,6 +100,7 @@ def new_isolate(build: Build) -> Isolate:
 
 
 def _take_isolate(build: Build) -> Isolate:
+    sim.starts[build.name] = sim.starts.get(build.name, 0) + 1
     return SPARE[build].pop() if SPARE.get(build) else new_isolate(build)
 
 

@@ -206,7 +206,7 @@ class Result(NamedTuple):
         sometimes: For each `Sim.sometimes` that was reached, whether it held, and its position.
         time: The virtual time at the end of the run, in seconds.
         steps: The number of steps that processes took.
-        incarnations: The number of times that a machine started, including the test's machine.
+        starts: The number of times that a machine started with each build, including the test's.
         has_unchecked_code: Whether the program loaded C code although seccomp is not available.
         truncation: The point at which the run was truncated, or None.
         chaos_calls: The milliseconds of each call of `Sim.chaos` in the source, in the order of
@@ -224,7 +224,7 @@ class Result(NamedTuple):
     sometimes: dict[str, tuple[bool, Position | None]]
     time: float
     steps: int
-    incarnations: int
+    starts: dict[str, int]
     has_unchecked_code: bool = False
     truncation: Truncation | None = None
     chaos_calls: tuple[int, ...] = ()

@@ -79,7 +79,7 @@ def prepare(test_build: CompiledBuild) -> None:
     clocks.rebind_imported_names()
     threading.stack_size(_STACK_BYTES)
     # This is enough for the test's machine and three others.
-    reserve(4)
+    reserve({TEST_BUILD: 4})
 
 
 def load(name: str, compiled: CompiledBuild) -> None:
@@ -96,13 +96,10 @@ def load(name: str, compiled: CompiledBuild) -> None:
     build.failure, sim.failure = sim.failure, inherited
 
 
-def reserve(count: int) -> None:
-    """Have about `count` isolates ready, so that the forks do not each have to create them."""
-    builds = [build for build in BUILDS.values() if build.failure is None]
-    # A test that names several builds runs few machines on its own.
-    share = count // max(1, len(builds) - 1)
-    for build in builds:
-        _reserve(build, share if build.name != TEST_BUILD or len(builds) < 3 else 1)
+def reserve(counts: Mapping[str, int]) -> None:
+    """Have isolates of these builds ready, so that the forks do not each have to create them."""
+    for name, count in counts.items():
+        _reserve(BUILDS[name], count)
 
 
 def _reserve(build: Build, count: int) -> None:

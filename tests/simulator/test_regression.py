@@ -8,7 +8,7 @@ from meshrt.sim.results import MACHINE, Fault, Result
 
 def scripts(*faults: Fault, **changes: object) -> list[list[str]]:
     """Return the lines of each different script, in the order in which they are tried."""
-    result = Result(None, [], [*faults], 10, {}, 0, 0, 0, chaos_calls=(1000,))._replace(**changes)
+    result = Result(None, [], [*faults], 10, {}, 0, 0, {}, chaos_calls=(1000,))._replace(**changes)
     return [as_mesh(script) for script in dict.fromkeys(run.script for run in trials(result, 100))]
 
 

@@ -30,7 +30,7 @@ def failed(trace: list[Event], text: str, faults: list[Fault] | None = None) -> 
     time = trace[-1].time if trace else 0.0
     failure = Failure("always", text, text, ("a.test.mpl", 9), time)
     return Result(
-        failure, trace, faults or [], 10 if faults else 0, {}, time, 0, 0, chaos_calls=(180000,)
+        failure, trace, faults or [], 10 if faults else 0, {}, time, 0, {}, chaos_calls=(180000,)
     )
 
 

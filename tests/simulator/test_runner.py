@@ -154,7 +154,7 @@ def test_outcome_of_a_search_with_a_truncated_seed(
     truncations = [Truncation(2, 90.0, ("a.test.mpl", 7))]
     verdict = Verdict(passed, truncations=truncations)
     trace = [Event(second, "a", "output", f"try {second}.") for second in range(90)]
-    verdict.first_truncated = Result(None, trace, [], 0, {}, 90.0, 0, 0)
+    verdict.first_truncated = Result(None, trace, [], 0, {}, 90.0, 0, {})
     record = recorded(verdict, 6, tmp_path)
     (text,) = record.failures + record.warnings
     assert text.startswith("a.test.mpl:7: truncated: 1 seed ")

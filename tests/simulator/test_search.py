@@ -18,7 +18,7 @@ REQUEST = Request(b"", {}, range(100), 0, None, True, 1, 10, False, False, "", 1
 
 @pytest.fixture(autouse=True)
 def no_module_copies(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(seed_search, "reserve", lambda _count: None)
+    monkeypatch.setattr(seed_search, "reserve", lambda _counts: None)
 
 
 class Scripted:
@@ -50,7 +50,7 @@ def result(
     failure = Failure(kind, name, name, None, 1.0) if name else None
     trace = [Event(1.0, "a", "note", text) for text in notes]
     injected = [Fault(number, 0, "crash", ("a",), "a", 1, 1) for number in faults]
-    return Result(failure, trace, injected, 10, {}, 1.0, 1, 1, chaos_calls=(9,))
+    return Result(failure, trace, injected, 10, {}, 1.0, 1, {"": 1}, chaos_calls=(9,))
 
 
 def enabled(options: Options, planned: int = 10) -> set[int]:

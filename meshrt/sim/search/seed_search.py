@@ -49,7 +49,7 @@ def search(request: Request, workers: Workers, progress: Callable[[str], object]
             if result.failure is not None:
                 break
             if index + 2 < len(request.seeds):
-                reserve(min(result.incarnations + _RESERVE_MARGIN, _MAX_RESERVED))
+                reserve(_expected_starts(result))
             _count(result, verdict)
             for name, (held, position) in result.sometimes.items():
                 if held or name not in verdict.sometimes:
@@ -89,6 +89,12 @@ def replay(options: Options, workers: Workers, *, debugs: bool) -> Verdict:
     if result.failure is None:
         _count(result, verdict)
     return verdict
+
+
+def _expected_starts(result: Result) -> dict[str, int]:
+    """Return the number of isolates of each build that a run after this one may need."""
+    margin, limit = (total // len(result.starts) for total in (_RESERVE_MARGIN, _MAX_RESERVED))
+    return {build: min(count + margin, limit) for build, count in result.starts.items()}
 
 
 def _count(result: Result, verdict: Verdict) -> None:
