@@ -72,3 +72,13 @@ def test_rules_hold_and_are_logged(subject: str, attribute: str) -> None:
 @pytest.mark.parametrize(("subject", "attribute"), CASES)
 def test_rules_hold_with_other_seeds(subject: str, attribute: str) -> None:
     run(subject, attribute, "--sim-seeds", "4")
+
+
+@pytest.mark.parametrize("attribute", ["sharded", "entity"])
+def test_trace_shows_the_arguments_and_the_values_of_polls(attribute: str) -> None:
+    found = run("cluster", attribute, "--sim-seed", "0")
+    (trace,) = (trace for name, trace in found.items() if "a move delivers" in name)
+    assert ").share(1)" in trace
+    assert 'reply ["app"' in trace
+    assert "reply (changed)" in trace
+    assert "Bytes(" not in trace

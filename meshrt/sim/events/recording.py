@@ -9,6 +9,7 @@ from functools import cache
 from typing import Any, Final
 
 from meshrt.sim import addresses
+from meshrt.sim.events.watch_events import unwrapped
 from meshrt.sim.kernel import mesh_position, sim
 
 # The host and the number of a remote pid. The rest would only make a report longer.
@@ -20,7 +21,7 @@ def show(values: Iterable[object]) -> str:
     from meshrt.process.observe.value_preview import preview
 
     try:
-        return _REMOTE_PID.sub(r"<\1.\2>", preview(values))
+        return _REMOTE_PID.sub(r"<\1.\2>", preview(unwrapped([*values])))
     except Exception:
         # Tracing must not change the program, even if a type's own `Debug` panics.
         return "(unprintable)"
