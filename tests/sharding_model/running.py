@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
-import json
-import os
 import shutil
 import tempfile
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from itertools import takewhile
 from pathlib import Path
 
 from tests.sharding_model.history import History
 from tests.sharding_model.model import coverage, violations
 from tests.sharding_model.scripts import Script
-from tests.support import forking
+from tests.support.seed_traces import runs
 
 _PROGRAM = Path(__file__).parent / "program"
 _MANIFEST = '[package]\nname = "simulated"\nversion = "0.1.0"\n'
@@ -73,21 +70,14 @@ def run(
         if has_full_traces:
             (directory / "full-traces").touch()
         seeds = range(min(scripts), max(scripts) + 1)
-        # `meshc test` stops at the first seed that fails by itself, for example with a panic.
-        while seeds:
-            failure = _simulate(directory, seeds, limit, cores)
-            files = [directory / "traces" / f"{seed}.txt" for seed in seeds]
-            traces = [file.read_text() for file in takewhile(Path.exists, files)]
-            assert traces, failure
-            for seed, trace in zip(seeds, traces, strict=False):
-                history = History(trace)
-                problems = violations(history)
-                if failure and seed == seeds[len(traces) - 1]:
-                    problems.insert(0, failure)
-                elif len(history.phases) != scripts[seed].phases:
-                    problems.insert(0, f"the run has used {limit} s of CPU time without finishing")
-                yield seed, Outcome(problems, coverage(history), trace)
-            seeds = seeds[len(traces) :]
+        for seed, trace, failure in runs(directory, seeds, limit, cores):
+            history = History(trace)
+            problems = violations(history)
+            if failure:
+                problems.insert(0, failure)
+            elif len(history.phases) != scripts[seed].phases:
+                problems.insert(0, f"the run has used {limit} s of CPU time without finishing")
+            yield seed, Outcome(problems, coverage(history), trace)
 
 
 def _write_project(directory: Path, scripts: Mapping[int, Script]) -> None:
@@ -112,21 +102,3 @@ def _write_build(directory: Path, edits: Mapping[str, str]) -> None:
         assert source.count(old) == 1, old
         source = source.replace(old, new)
     (directory / "keys.mpl").write_text(source)
-
-
-def _simulate(directory: Path, seeds: range, limit: int, cores: int) -> str:
-    """Run the seeds until one fails, and return the report of that failure, or ""."""
-    options = ["--json", "--sim-no-shrink", "--sim-limit", str(limit), "-j", str(cores)]
-    done = forking.run(
-        [*forking.MESHC, "test", *options, "--sim-seeds", f"{seeds.start}..{seeds.stop}"],
-        cwd=directory,
-        env={**os.environ, "MESH_SIM_TRACES": str(directory / "traces")},
-        capture_output=True,
-        text=True,
-        finalize=False,
-    )
-    if done.returncode == 0:
-        return ""
-    events = [json.loads(line) for line in done.stdout.splitlines()]
-    messages = [each["message"] for event in events for each in event.get("failures", ())]
-    return "\n".join(messages) or done.stdout + done.stderr
