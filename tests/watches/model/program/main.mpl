@@ -1,0 +1,3 @@
+import Boards
+
+fn main() = Boards.boot()
