@@ -28,7 +28,7 @@ from meshrt.process.core.spawning import spawn_unowned
 from meshrt.process.core.suspending import call
 from meshrt.process.core.system_messages import SystemMessage, system_message
 from meshrt.values import Atom
-from meshrt.values.changes import diff
+from meshrt.values.changes import is_same
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 _EVENT: Final = Atom("watch")
@@ -71,7 +71,7 @@ class Subscription:
                 continue
             content = sendable((yield from call(me, self.wrap, value)))
             is_unread = bool(self._read) and self._is_unread()
-            is_reverted = is_unread and not diff(self._read[0], value)
+            is_reverted = is_unread and is_same(self._read[0], value)
             self._deliver(value, content, is_reverted)
 
     def _deliver(self, value: object, content: object, is_reverted: bool) -> None:
