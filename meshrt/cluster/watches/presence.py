@@ -86,14 +86,20 @@ class Presence:
         entry = self._entries.get(_pid_of(stamp))
         return entry is not None and entry.revision >= stamp[1]
 
-    def announce(self, stamp: Stamp, values: List) -> None:
-        """Take the values of a roster, of which the key has at most an earlier revision."""
-        pid = _pid_of(stamp)
+    def announce(self, stamp: Stamp, values: List) -> bool:
+        """Take the values of a roster, of which the key has at most an earlier revision.
+
+        Returns False if the roster's node is not connected. That includes this node under the name
+        that it had before it started, whose roster would otherwise be present twice.
+        """
+        if not _is_reachable(pid := _pid_of(stamp)):
+            return False
         entry = self._monitored(pid)
         entry.values, entry.revision = values, stamp[1]
         if entry.revision >= entry.expected:
             self.awaited.discard(pid)
         self._update()
+        return True
 
     def expect(self, stamp: Stamp) -> None:
         """Wait for a revision of a roster, unless the key has it or has already waited for it."""

@@ -175,10 +175,11 @@ def answer(
         if poll.version[0] != projection.version[0]:
             for stamp in poll.rosters:
                 presence.expect(stamp)
-        if poll.roster is not None and not presence.has(poll.roster):
-            if poll.presence is None:
-                return UnknownRoster()
-            presence.announce(poll.roster, decode_term(poll.presence))
+        is_known = poll.roster is None or presence.has(poll.roster)
+        if not is_known and poll.roster is not None and poll.presence is not None:
+            is_known = presence.announce(poll.roster, decode_term(poll.presence))
+        if not is_known:
+            return UnknownRoster()
     except UnreadableState as error:
         return Unreadable(f"the key's node cannot read a request for {definition.title}: {error}")
     try:
