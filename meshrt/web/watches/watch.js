@@ -31,6 +31,7 @@ export function watch(url, onValue, onStatus = () => {}) {
   /** @type {boolean | undefined} */
   let status;
   let failures = 0;
+  let silences = 0;
   let isStopped = false;
 
   /** @type {(delay: number, action: () => void) => void} */
@@ -55,7 +56,7 @@ export function watch(url, onValue, onStatus = () => {}) {
 
   /** @param {Operation[]} patch */
   function receive(patch) {
-    failures = 0;
+    failures = silences = 0;
     expectMessage();
     const previous = value;
     value = applyPatch(value, patch);
@@ -68,7 +69,10 @@ export function watch(url, onValue, onStatus = () => {}) {
 
   function expectMessage() {
     // The timeout grows, so that a large value eventually arrives over a slow network.
-    schedule(HEARTBEAT_INTERVAL + HEARTBEAT_TIMEOUT * Math.min(1 + failures, 8), reconnect);
+    schedule((HEARTBEAT_INTERVAL + HEARTBEAT_TIMEOUT) * 2 ** Math.min(silences, 3), () => {
+      silences++;
+      reconnect();
+    });
   }
 
   function disconnect() {
@@ -83,9 +87,26 @@ export function watch(url, onValue, onStatus = () => {}) {
     report(false);
   }
 
+  // A browser keeps the socket of a page in its back/forward cache open, and so its presence.
+  function onHide() {
+    disconnect();
+    report(false);
+  }
+
+  /** @param {PageTransitionEvent} event */
+  function onShow(event) {
+    if (!event.persisted) return;
+    disconnect();
+    connect();
+  }
+
   connect();
+  globalThis.addEventListener?.("pagehide", onHide);
+  globalThis.addEventListener?.("pageshow", onShow);
   return () => {
     isStopped = true;
+    globalThis.removeEventListener?.("pagehide", onHide);
+    globalThis.removeEventListener?.("pageshow", onShow);
     disconnect();
   };
 }

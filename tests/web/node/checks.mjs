@@ -1,13 +1,14 @@
 // The behaviour of `watch` and `post`. The program prints the name of each check before it runs.
 
 import assert from "node:assert/strict";
-import { nextTimer, requests, settle, sockets, timers } from "./fakes.mjs";
+import { dispatch, listeners, nextTimer, requests, settle, sockets, timers } from "./fakes.mjs";
 import { post, watch } from "./watch.mjs";
 
 async function check(name, body) {
   console.log(name);
   sockets.length = requests.length = 0;
   timers.clear();
+  listeners.clear();
   await body();
 }
 
@@ -76,6 +77,26 @@ await check("a heartbeat is no value, and a silent connection is replaced", asyn
   assert.equal(Math.round(await nextTimer()), 45_000);
   await nextTimer();
   assert.deepEqual([sockets[0].readyState, sockets.length, statuses], [3, 2, [true, false]]);
+});
+
+await check("the timeout doubles while no value arrives", async () => {
+  follow();
+  for (const expected of [45_000, 90_000, 180_000]) {
+    assert.equal(Math.round(await nextTimer()), expected);
+    await nextTimer();
+  }
+});
+
+await check("a page in the back/forward cache has no connection", () => {
+  const { statuses, stop } = follow();
+  dispatch("pageshow", { persisted: false });
+  sockets[0].deliver(root(1));
+  dispatch("pagehide", { persisted: true });
+  assert.deepEqual([sockets.length, sockets[0].readyState, timers.size], [1, 3, 0]);
+  dispatch("pageshow", { persisted: true });
+  sockets[1].deliver(root(1));
+  stop();
+  assert.deepEqual([statuses, listeners.size], [[true, false, true], 0]);
 });
 
 await check("stop ends the connection, the timers and the callbacks", () => {

@@ -26,6 +26,16 @@ globalThis.WebSocket = class {
   }
 };
 
+export const listeners = new Map();
+
+globalThis.addEventListener = (type, listener) => listeners.set(listener, type);
+globalThis.removeEventListener = (_type, listener) => listeners.delete(listener);
+
+/** Sends an event to the listeners of the page. */
+export function dispatch(type, event) {
+  for (const [listener, accepted] of [...listeners]) if (accepted === type) listener(event);
+}
+
 export const requests = [];
 
 globalThis.fetch = (url, request) =>
