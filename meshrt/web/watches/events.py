@@ -13,6 +13,7 @@ from meshrt.web.http.connection import HttpConnection
 from meshrt.web.http.response import Deferred, Response, WrongResponse
 from meshrt.web.http.streams import chunk, start_stream
 from meshrt.web.watches.messages import Patches
+from meshrt.web.watches.socket_options import configure
 
 if TYPE_CHECKING:
     from meshrt.cluster.watches.definition import Watch
@@ -76,6 +77,7 @@ class _EventStream:
     def serve(self, me: Process, patches: Patches) -> Generator[Any, Any, None]:
         connection = self._connection
         connection.streaming = connection.is_endless = True
+        configure(connection.socket)
         self._start_timer()
         try:
             if connection.at_eof or connection.closed:

@@ -19,6 +19,7 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Deferred
 from meshrt.web.http.response_writer import SWITCHING
 from meshrt.web.watches.messages import Patches
+from meshrt.web.watches.socket_options import configure
 from meshrt.web.websocket import shutdown
 from meshrt.web.websocket.connection import Server, WebSocketConnection
 from meshrt.web.websocket.frames import CloseFrame, failure
@@ -52,6 +53,7 @@ class WatchSocket(Deferred):
     ) -> Generator[Any, Any, object]:
         """Accept the handshake, and send patches until the socket closes."""
         server = Server(current_reactor(), self)
+        configure(connection.socket)
         with closing(Patches(me, self._watch, self._encode)) as patches:
             if socket := take_over(self, connection, request, partial(_Socket, server, me)):
                 yield from socket.serve(me, patches)

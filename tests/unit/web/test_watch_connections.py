@@ -95,6 +95,19 @@ def test_no_value_is_taken_while_a_patch_is_unsent(connect: Connect, head: bytes
 
 
 @both_transports
+def test_kernel_queues_few_patches_and_notices_a_vanished_client(
+    connect: Connect, head: bytes, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        peer = socket.create_connection(listener.getsockname())
+        ours = listener.accept()[0]
+    monkeypatch.setattr(socket, "socketpair", lambda: (ours, peer))
+    next(connect(head).steps)
+    assert ours.getsockopt(socket.IPPROTO_TCP, socket.TCP_NOTSENT_LOWAT) == 16 << 10
+    assert ours.getsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT) == 60_000
+
+
+@both_transports
 def test_client_that_does_not_read_is_dropped(connect: Connect, head: bytes) -> None:
     exchange = connect(head)
     next(exchange.steps)

@@ -1,0 +1,25 @@
+"""The TCP options of a connection that serves a watch."""
+
+from __future__ import annotations
+
+import socket
+from contextlib import suppress
+from typing import Any, Final
+
+_OPTIONS: Final = {
+    # A slow client skips values only while the socket accepts no more. By default, the kernel would
+    # first queue megabytes of old patches, and the client would be seconds or minutes behind.
+    "TCP_NOTSENT_LOWAT": 16 << 10,
+    # The milliseconds for which data may stay unacknowledged. Without this, a client of server-sent
+    # events that has vanished would stay in the presence for 15 minutes.
+    "TCP_USER_TIMEOUT": 60_000,
+}
+
+
+def configure(stream: Any) -> None:
+    """Set the options that the system has on the socket of a connection."""
+    for name, value in _OPTIONS.items():
+        if hasattr(socket, name):
+            # The connection may be reset already.
+            with suppress(OSError):
+                stream.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), value)
