@@ -33,3 +33,6 @@ Timeout = TimeoutVariant()
 NoProcess = NoProcessVariant()
 NoConnection = NoConnectionVariant()
 Overloaded = OverloadedVariant()
+
+NO_HOST = "noproc: no connected node hosts "
+"""The start of the reason for a call of a sharded service that has no host at present."""

@@ -26,7 +26,7 @@ from meshrt.process.core.reason import Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
 from meshrt.values import Err, Ok, Variant, entity_error
-from meshrt.values.call_error import Crashed, NoConnection, NoProcess, Overloaded, Timeout
+from meshrt.values.call_error import NO_HOST, Crashed, NoConnection, NoProcess, Overloaded, Timeout
 from meshrt.values.panic import CallPanic, RequestPanic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -108,7 +108,8 @@ class CallFailed(RequestPanic):
         self.crash_site = getattr(reason, "crash_site", "")
         self.error = Crashed(self.text) if self.kind == "exit" else _ERRORS[self.kind]
         self.call_error, self.entity_error = self.error, self._as_entity_error()
-        self.is_transient = self.kind in ("timeout", "noconnection", OVERLOADED)
+        is_unhosted = reason.startswith(NO_HOST)
+        self.is_transient = is_unhosted or self.kind in ("timeout", "noconnection", OVERLOADED)
         self.by_shutdown = scheduler.stopping and self.text in ("noproc", "shutdown")
         detail = " (the process exited without replying)" if reason == "exit: normal" else ""
         super().__init__(f"service call failed: {self.text}{detail}")

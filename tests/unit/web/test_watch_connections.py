@@ -72,7 +72,7 @@ Connect = Callable[..., Exchange]
 
 @pytest.fixture
 def connect(monkeypatch: pytest.MonkeyPatch) -> Iterator[Connect]:
-    monkeypatch.setattr(messages, "Watcher", FakeWatcher)
+    monkeypatch.setattr(messages, "open_watcher", FakeWatcher)
     monkeypatch.setattr(messages, "report", Mock())
     monkeypatch.setattr(events, "scheduler", Mock())
     monkeypatch.setattr(sockets, "shutdown", Mock(AWAY=1001))

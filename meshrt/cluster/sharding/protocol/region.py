@@ -20,6 +20,7 @@ from meshrt.cluster.sharding.protocol.agreement import Agreement, ShardTable
 from meshrt.cluster.sharding.protocol.entries import Entry, Publication
 from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key, shard_of
 from meshrt.cluster.sharding.protocol.slots import Rank, Saved, Slot, Snapshot, Stopped
+from meshrt.values.call_error import NO_HOST
 
 MAX_WAITING: Final = 100_000
 """The number of waiting entries, for one key or for all closed shards, at which calls fail.
@@ -348,7 +349,7 @@ class Region:
     @property
     def no_host(self) -> str:
         """The reason of a call that fails because no connected node hosts the service."""
-        return f"noproc: no connected node hosts {self.table.service.removeprefix('Main.')}"
+        return NO_HOST + self.table.service.removeprefix("Main.")
 
     def fail_waiting(self, reason: str) -> None:
         """Fail all waiting entries with `reason`."""

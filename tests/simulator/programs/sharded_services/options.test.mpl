@@ -330,3 +330,17 @@ test("a single instance runs once in the cluster, and moves") do
     await_notes("down", ["total"])
   end)
 end
+
+test("an HTTP handler answers 503 while no node hosts the service") do
+  Sim.run(fn ->
+    Sim.allow_panic("no connected node hosts")
+    Sim.start("front", fn ->
+      Node.start_from_env().unwrap()
+      HTTP.router()
+        |> HTTP.on_get("/", fn _ -> HTTP.response(200, "${Room.add(1, 1)}") end)
+        |> HTTP.serve(8080)
+    end)
+    Timer.sleep(2000)
+    assert_eq(Http.send(Http.build(:get, "http://front:8080/")).unwrap().status, 503)
+  end)
+end
