@@ -337,7 +337,7 @@ test("an HTTP handler answers 503 while no node hosts the service") do
     Sim.start("front", fn ->
       Node.start_from_env().unwrap()
       HTTP.router()
-        |> HTTP.on_get("/", fn _ -> HTTP.response(200, "${Room.add(1, 1)}") end)
+        |> HTTP.on_get("/", fn _ -> HTTP.response(200, "${Room.next(1)}") end)
         |> HTTP.serve(8080)
     end)
     Timer.sleep(2000)

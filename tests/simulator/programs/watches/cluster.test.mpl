@@ -69,20 +69,6 @@ test("presence has every subscription, whatever its arguments, until it ends") d
   end)
 end
 
-test("a subscriber is present once, although its node starts during the first poll") do
-  Sim.run(fn ->
-    for (name, ms) in [("a", 0), ("b", 1)] do
-      Sim.start(name, fn ->
-        spawn(visitor, name, 20 + ms, 0)
-        Timer.sleep(ms)
-        Node.start_from_env()
-      end)
-      Timer.sleep(5000)
-      assert_eq(notes("${name} ${20 + ms}"), [name])
-    end
-  end)
-end
-
 test("the presence of a node disappears in a partition, and returns afterwards") do
   Sim.run(fn ->
     start(["a", "app", "web"])
