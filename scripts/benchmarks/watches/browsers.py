@@ -142,7 +142,8 @@ class Board:
 
         `seed` determines the new positions and texts, so that boards can get the same ones.
         """
-        contents, ids, edits = Random(seed), [*self._cards], []
+        contents, ids = Random(seed), [*self._cards]
+        edits: list[Edit] = []
         with closing(self._connect()) as connection:
             connection.connect()
             while len(edits) < count:

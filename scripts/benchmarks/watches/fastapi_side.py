@@ -74,8 +74,8 @@ app = FastAPI(lifespan=lifespan)
 
 @app.put("/boards/{room}", status_code=204)
 async def fill(room: str, content: Content) -> None:
-    cards = {card.id: card.model_dump_json() for card in content.cards.values()}
-    await redis.hset(f"cards:{room}", mapping=cards)
+    cards = content.cards.values()
+    await redis.hset(f"cards:{room}", mapping={card.id: card.model_dump_json() for card in cards})
 
 
 @app.post("/boards/{room}", status_code=204)
@@ -90,7 +90,7 @@ async def put(room: str, card: Card, idempotency_key: Annotated[str, Header()]) 
 
 async def send_changes(socket: WebSocket, room: str, queue: asyncio.Queue[str]) -> None:
     cards = await redis.hgetall(f"cards:{room}")
-    members = ",".join(f"{json.dumps(key)}:{card}" for key, card in cards.items())
+    members = ",".join(f"{json.dumps(key)}:{card!s}" for key, card in cards.items())
     snapshot = f'[{{"op":"replace","path":"","value":{{"cards":{{{members}}},"names":[]}}}}]'
     with suppress(WebSocketDisconnect):
         await socket.send_text(snapshot)
