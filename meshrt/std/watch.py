@@ -35,10 +35,13 @@ def subscribe(watch: Watch, wrap: Callable[[Any], Any]) -> None:
     """Send the calling process `wrap(value)` for the current value of a watch and for later ones.
 
     A new value replaces an unread one, so a slow process skips values, but always gets the last.
-    The subscription survives moves of the key and failures of nodes. It ends with the process,
-    which crashes if the watch or `wrap` panics. A key only loses the subscription.
+    The subscription survives moves of the watched key and failures of its node. It ends with the
+    calling process, which crashes if the watch or `wrap` panics. A key that subscribes only loses
+    the subscription then, as it does when it loses its state.
 
-    `wrap` is usually a variant of the caller's message type, and must be in a sharded service.
+    `wrap` is usually a variant of the caller's message type. If the caller is a key of a sharded
+    service, `wrap` must be the name of a variant.
+
     Subscribing again to an equal watch replaces `wrap` and the `as:` value, and sends the current
     value again. The call is allowed where `receive` is, and in a service that has a `receive`.
 
