@@ -9,7 +9,7 @@ from parsimonious.nodes import Node
 
 from meshc.syntax.builder.context import TreeBuilder
 from meshc.syntax.token_kinds import CODE
-from meshc.syntax.tree import Durable, Span, StoredName, ViewIndex
+from meshc.syntax.tree import Durable, FieldInit, Span, StoredName, ViewIndex
 
 _KINDS = ("cluster", "step", "workflow")
 """The decorators of which a function can have only one."""
@@ -36,6 +36,12 @@ OPTION_EXAMPLES = {
     "sharded": "@sharded(idle: 60000)",
 }
 """An example for each decorator that has named options, for error messages."""
+# The behaviour of an entity in place of each option of `@sharded`.
+_ENTITY_BEHAVIOUR = {
+    "idle": "an idle entity leaves memory by itself, and its state stays in the store",
+    "role": "every node that runs the program hosts its entities",
+    "unreadable": "an entity never discards its state, so convert an old one with `upgrade`",
+}
 _STORED_EXAMPLES = {
     "a struct": "Main.Cart",
     "a sum type": "Main.Status",
@@ -105,6 +111,10 @@ def build_service_decorators(cx: TreeBuilder, decorators: Node) -> ServiceDecora
         message = "a service cannot have both `@entity` and `@sharded`"
         cx.problem(by_word["sharded"], message, help=help_)
     if entity is not None and entity.children[2].children:
+        has_options = _argument_form(entity) == "decorator_options"
+        if has_options and (options := _durable(cx, entity).options):
+            _report_entity_options(cx, options)
+            return ServiceDecorators(True, None, None)
         if stored is None:
             return ServiceDecorators(True, _stored_name(cx, entity, "an entity"), None)
         help_ = "write `@entity` without an argument"
@@ -207,6 +217,13 @@ def _stored_name(cx: TreeBuilder, decorator: Node, target: str) -> StoredName | 
     help_ = f'write the name as a string {content}, such as `@{_word(cx, decorator)}("{example}")`'
     cx.problem_at(at, f"invalid stored name for {target}", help=help_)
     return None
+
+
+def _report_entity_options(cx: TreeBuilder, options: tuple[FieldInit, ...]) -> None:
+    for option in options:
+        instead = _ENTITY_BEHAVIOUR.get(option.name, "`@entity` accepts only a stored name")
+        message = f"an entity has no option `{option.name}:`"
+        cx.problems.report(message, *option.name_span, help=f"remove it; {instead}")
 
 
 def _report_misplaced(cx: TreeBuilder, name: Node, target: str) -> None:

@@ -5,6 +5,8 @@ from __future__ import annotations
 import pytest
 
 from meshc.build.pipeline import CompilationFailed, analyse_program
+from meshc.source import Source
+from meshc.syntax import parse
 from meshc.tools.ide.doc_items import documented_items
 from tests.support.builds import inputs_of, verified_build
 
@@ -50,6 +52,23 @@ def test_name_option_and_name_without_a_module_are_rejected() -> None:
     assert errors('@stored("Option") type Maybe do A end') == [
         "Parse error: invalid stored name for a sum type"
     ]
+
+
+@pytest.mark.parametrize(
+    ("arguments", "message", "help_"),
+    [
+        ("idle: 1000", "an entity has no option `idle:`", "leaves memory by itself"),
+        ('role: "game"', "an entity has no option `role:`", "every node"),
+        ('unreadable: "discard"', "an entity has no option `unreadable:`", "`upgrade`"),
+        ("size: 1", "an entity has no option `size:`", "only a stored name"),
+        ("", "invalid stored name for an entity", "write the name as a string"),
+    ],
+)
+def test_options_of_an_entity_are_rejected(arguments: str, message: str, help_: str) -> None:
+    text = f"@entity({arguments}) service Room do\nfn init() = 0\nend"
+    (problem,) = parse(Source("main.mpl", text))[1]
+    assert problem.message == f"Parse error: {message}"
+    assert help_ in problem.helps[0]
 
 
 def test_documentation_shows_stored_names() -> None:
