@@ -29,6 +29,15 @@ start and link the process in a function that both `init` and `resume` call:
     fn init(_id :: Int) = State { dice: linked_dice(), turns: 0 }
     fn resume(game) = %{game | dice: linked_dice()}
   end"""
+_VARIANT_HELP: Final = (
+    "name a variant with one field, such as `Joined`, and do the rest in its arm of `receive`"
+)
+_WATCH_VARIANT_HELP: Final = """\
+name a variant with one field, such as `Changed`. If its arm of `receive` needs the watched key,
+put the key into the watch's value:
+  watch Scores() do |scores|
+    (Service.key(), scores)
+  end"""
 
 
 def check_sharded_services(cx: Context, modules: Modules) -> None:
@@ -81,10 +90,7 @@ def _check_subscription(cx: Context, service: str, use: Use) -> None:
                 f"a key of `{service}` can pass only variants to `{name}`",
                 use._replace(node=wrapper).labels("this is not the name of a variant"),
                 notes=["a subscription moves to other builds, which may not have this function"],
-                helps=[
-                    "name a variant with one field, such as `Joined`, and do the rest in its "
-                    "arm of `receive`"
-                ],
+                helps=[_WATCH_VARIANT_HELP if name == "Watch.subscribe" else _VARIANT_HELP],
             )
             return
 

@@ -16,6 +16,7 @@ from meshc.types.terms.term import UNINHABITED, TCon, TFun, TTuple, TVar, Type, 
 from meshc.types.terms.unify import Failure
 
 START_HELP = "a function that returns a pid already starts a process: call it without `spawn`"
+WATCH_HELP = "a `Watch` does not contain its value; read the current one with `Watch.get(…)`"
 
 
 class Origin(NamedTuple):

@@ -7,6 +7,7 @@ decoded. Type arguments must be serializable too.
 
 from __future__ import annotations
 
+from meshc.types.constraints.errors import WATCH_HELP
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.term import TCon, TTuple, TVar, Type, all_subterms, built_in_name, prune
@@ -48,6 +49,8 @@ def _is_key(cx: Context, con: TCon, at: int, seen: set[TVar]) -> bool:
 
 def json_help(cx: Context, type_: Type) -> list[str]:
     """Return help for a type that is not JSON-serializable."""
+    if built_in_name(type_) == "Watch":
+        return [WATCH_HELP, "`HTTP.watch(request, …)` sends a client the value and its changes"]
     derives = cx.world.derives(type_) if isinstance(type_, TCon) else None
     if built_in_name(type_) == "Map" or "Json" in (derives or ()):
         return ["the keys of a JSON object must be Strings"]

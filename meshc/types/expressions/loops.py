@@ -7,7 +7,7 @@ from functools import partial
 
 from meshc.syntax import tree
 from meshc.types.constraints.coercions import coerce, expect_coercible
-from meshc.types.constraints.errors import Origin
+from meshc.types.constraints.errors import WATCH_HELP, Origin
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.iteration import ItemBound, item_type
 from meshc.types.constraints.rule_table import infer
@@ -117,14 +117,17 @@ def _iterate(cx: Context, node: tree.For, items: Sequence[Type], iterable: Type)
 
 
 def _not_iterable(cx: Context, node: tree.For, iterable: Type, expected_text: str) -> None:
+    helps = []
+    if built_in_name(iterable) == "Watch":
+        helps = [WATCH_HELP, "`Watch.subscribe` sends this process the later values as messages"]
+    elif isinstance(iterable, TCon) and iterable.module is not None and len(node.names) == 1:
+        helps = [f"add `impl Iterable for {iterable.name}`"]
     cx.error(
         "E0001",
         f"expected {expected_text}, found {show(iterable)}",
         node.iterable.span,
         label=f"`for` cannot iterate over a value of type {show(iterable)}",
-        helps=[f"add `impl Iterable for {iterable.name}`"]
-        if isinstance(iterable, TCon) and iterable.module is not None and len(node.names) == 1
-        else [],
+        helps=helps,
     )
 
 

@@ -80,6 +80,15 @@ REJECTED = [
     (main('(Room.count("a", as: 1), Room.count("a", as: ""))', COUNT), "E0001", "of one type"),
     (main('Watch.get(Room.size("a"), id: "b")'), "E0059", "has no option `id:`"),
     (main('Watch.get(Room.size("a")) <> "b"'), "E0001", "Int"),
+    (main('Watch.subscribe(Room.size("a"), Some, as: "b")'), "E0003", "`as:` belongs on the watch"),
+    (main('Room.size("a").subscribe(Some, as: "b")'), "E0003", "`as:` belongs on the watch"),
+    (main('Watch.subscribe(Room.size("a"), Some, id: "b")'), "E0003", "remove 1 argument"),
+    # A `Watch` is not its value.
+    (main('"${Room.size("a")}"'), "E0006", "`Watch.get(…)`"),
+    (main('Json.encode(Room.size("a"))'), "E0006", "`Watch.get(…)`"),
+    (main('Json.encode([Room.size("a")])'), "E0006", "`HTTP.watch(request, …)`"),
+    (main('for n in Room.size("a") do n end'), "E0001", "`Watch.get(…)`"),
+    (main('for n in Room.size("a") do n end'), "E0001", "`Watch.subscribe` sends"),
     # A `Watch` stays on its node.
     (main('Node.call("n", fn w -> Watch.get(w) end, Room.size("a"))'), "E0014", "a watch cannot"),
     (
@@ -140,13 +149,13 @@ READ = 'let size = {}.size("a")\nWatch.get(size)'
                 SIZE, EVENTS, running('Watch.subscribe(Room.size("a"), fn n -> Changed(n) end)')
             ),
             "E0096",
-            "only variants to `Watch.subscribe`",
+            "put the key into the watch's value",
         ),
         (
             "@entity",
             EVENT + room(SIZE, running('Watch.subscribe(Room.size("a"), Changed)')),
             "E0015",
-            "an entity is not a process",
+            "let the watched keys cast their changes to this entity",
         ),
         (
             "@entity",
