@@ -30,12 +30,11 @@ def violations(history: History) -> list[str]:
         *_check_order(history, history.audit),
         *_check_values(history),
         *_check_presence(history),
-        *outstanding(history, history.audit),
+        *_check_last_values(history, history.audit),
     ]
 
 
-def outstanding(history: History, audit: Audit) -> Iterator[str]:
-    """Yield the violations that time may still repair: missing last values, and wrong presence."""
+def _check_last_values(history: History, audit: Audit) -> Iterator[str]:
     live = [reader for reader in history.readers.values() if _is_live(reader, audit)]
     for reader in live:
         state = audit.states[reader.key]

@@ -15,7 +15,7 @@ from typing import Any
 
 from tests.entities.simulated.probes import economize
 from tests.watches.model.history import History
-from tests.watches.model.model import outstanding
+from tests.watches.model.model import violations
 
 
 @dataclass
@@ -42,9 +42,11 @@ def reject_commits(rate: float) -> None:
 
 
 def is_settled(notes: list[tuple[str, str]]) -> bool:
-    """Return whether all subscribers agree with the last audit."""
-    history = History(notes)
-    return history.audit is not None and not any(outstanding(history, history.audit))
+    """Return whether the model accepts the history up to the last audit.
+
+    A value may still be in transit, and so may the cast that proves a deletion.
+    """
+    return not violations(History(notes))
 
 
 def trim_trace() -> None:
