@@ -113,9 +113,9 @@ class NodeMonitor:
 class Watching:
     """A subscription to the watch with the full name `watch`, whose values the variant `wrap` gets.
 
-    `data` has the key, the arguments and the presence. They are serialized by themselves, so that a
-    change of the watch does not make the subscriber's state unreadable. `known` is as for
-    `watches.subscriptions.subscribe`.
+    `data` has the key, the arguments, the presence and the stamps of the rosters in the last value.
+    They are serialized by themselves, so that a change of the watch does not make the subscriber's
+    state unreadable. `known` is as for `watches.subscriptions.subscribe`.
     """
 
     watch: tuple[str, str, str]

@@ -72,7 +72,7 @@ def capture(
         )
     for watching, digest in watches.detach_all(me):
         watch = watching.watch
-        data = encode_term((watch.key, watch.arguments, watch.presence))
+        data = encode_term((watch.key, watch.arguments, watch.presence, watching.watcher.rosters))
         resources.append(images.Watching(watch.definition.full_name, data, watching.wrap, digest))
     if me.number in node.monitor_messages:
         for name, replacement in node.monitor_messages[me.number].items():
@@ -167,8 +167,10 @@ def _restore_watch(node: Node, me: Process, watching: images.Watching) -> None:
     problem = f"this build has no {name}{types} in {service}"
     if (definition := DEFINITIONS.get(watching.watch)) is not None:
         try:
-            watch = Watch(definition, *decode_term(watching.data))
-            watches.subscribe(me, watch, watching.wrap, watching.known)
+            *fields, rosters = decode_term(watching.data)
+            watch = Watch(definition, *fields)
+            # The watched key may have moved too, and must then wait for these.
+            watches.subscribe(me, watch, watching.wrap, watching.known).watcher.inherited = rosters
         except (UnreadableState, Panic) as error:
             problem = str(error)
         else:

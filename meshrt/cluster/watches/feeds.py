@@ -92,6 +92,7 @@ class Feed:
         joining: The watchers that wait for a poll first.
         serial: The number of values that the feed has had.
         updates: The updates that lead to the latest value, by the serial of the previous one.
+        rosters: The stamps of the rosters in the latest value.
         failure: The reason why the feed has stopped for good, or None.
     """
 
@@ -104,7 +105,7 @@ class Feed:
         self.updates: dict[int, Update] = {}
         self.failure: Panicked | None = None
         self._version = NO_VERSION
-        self._rosters: tuple[Stamp, ...] = ()
+        self.rosters: tuple[Stamp, ...] = ()
         # Whether the next poll may be parked, and whether the open one may be.
         self._may_wait = self._is_waiting = False
         self._start()
@@ -183,9 +184,10 @@ class Feed:
         stamp, presence = (roster.stamp, roster.announcement()) if roster else (None, None)
         waits = self._is_waiting = self._may_wait and not joining and presence is None
         self._may_wait = True
-        poll = Poll(
-            watch.encoded_arguments, True, self._version, waits, stamp, presence, self._rosters
-        )
+        # The key reads the stamps only in a poll whose version it does not know.
+        inherited = [each for watcher in joining for each in watcher.inherited]
+        version, stamps = NO_VERSION if inherited else self._version, (*self.rosters, *inherited)
+        poll = Poll(watch.encoded_arguments, True, version, waits, stamp, presence, stamps)
         try:
             reply = yield from watch.definition.send(me, watch.key, poll, inf)
         except CallPanic as failure:
@@ -218,7 +220,7 @@ class Feed:
             # The key's build has a field that this one lacks, so ask for the whole value.
             self._version = NO_VERSION
             return None
-        self._version, self._rosters = reply.version, reply.rosters
+        self._version, self.rosters = reply.version, reply.rosters
         woken = joining = [watcher for watcher in joining if watcher in self.joining]
         for watcher in joining:
             self.watchers[watcher] = self.joining.pop(watcher)
@@ -251,15 +253,21 @@ class Watcher:
     """A subscription to `watch`, which lasts until `close` or the exit of `owner`.
 
     Raises `Panic` if the arguments or the presence of the watch are too large.
+
+    Attributes:
+        inherited: The `rosters` of the subscription that this one continues. Set it at once.
     """
 
-    __slots__ = ("_feed", "_is_open", "_owner", "_serial", "_value", "_waiter", "watch")
+    __slots__ = (
+        *("_feed", "_is_open", "_owner", "_serial", "_value", "_waiter", "inherited", "watch"),
+    )
 
     def __init__(self, owner: Process, watch: Watch) -> None:
         size = rosters.measure(watch) if watch.presence else 0
         if (feed := FEEDS.get(watch.identity)) is None:
             feed = FEEDS[watch.identity] = Feed(watch)
         self.watch = watch
+        self.inherited: tuple[Stamp, ...] = ()
         self._owner = owner
         self._feed = feed
         self._is_open = True
@@ -271,6 +279,11 @@ class Watcher:
         if watch.presence:
             rosters.join(self, size)
         owner.at_exit(self._leave)
+
+    @property
+    def rosters(self) -> tuple[Stamp, ...]:
+        """The stamps of the rosters that the subscriber's next value must not lack."""
+        return self._feed.rosters if self._serial else self.inherited
 
     def close(self) -> None:
         """End the subscription. Further calls do nothing."""

@@ -19,7 +19,7 @@ from meshrt.cluster.terms.digest import hash_value
 from meshrt.cluster.terms.stored import encode_term
 from meshrt.cluster.watches.client import open_watcher
 from meshrt.cluster.watches.definition import Watch
-from meshrt.cluster.watches.feeds import WatchFailed, warn
+from meshrt.cluster.watches.feeds import Watcher, WatchFailed, warn
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import NORMAL, PROGRAM_END, ExitSignal, error
 from meshrt.process.core.run_state import per_run
@@ -103,6 +103,12 @@ class Subscription:
         self._read = self._sent
         return False
 
+    @property
+    def watcher(self) -> Watcher:
+        """The watcher of a key's subscription. A key never runs in a client."""
+        assert isinstance(self._watcher, Watcher)
+        return self._watcher
+
     def detach(self) -> bytes:
         """End the subscription of a key that moves, and return `known` for its next node."""
         self.cancel()
@@ -140,7 +146,7 @@ def _digest(value: object) -> bytes:
 
 def subscribe(
     subscriber: Process, watch: Watch, wrap: Callable[[Any], Any], known: bytes = b""
-) -> None:
+) -> Subscription:
     """Subscribe a process, in place of its subscription to an equal watch. Raises `Panic`.
 
     `known` is the result of `Subscription.detach` on the previous node of a key.
@@ -152,6 +158,7 @@ def subscribe(
         subscriber.at_exit(_cancel_all)
     unsubscribe(subscriber, watch)
     SUBSCRIPTIONS[subscriber][watch.identity] = subscription
+    return subscription
 
 
 def unsubscribe(subscriber: Process, watch: Watch) -> None:
