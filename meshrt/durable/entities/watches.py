@@ -62,7 +62,7 @@ class EntityWatch(Definition):
         except EntityCallFailed as failure:
             if failure.status != PANICKED or failure.crash_site:
                 raise
-            # This is no panic of `init`, but a body that has exceeded the time limit of a turn.
+            # A panic of `init` has a crash site, so the body has exceeded the timeout of a turn.
             return Panicked(failure.text, "")
 
     def parked(self, key: Key) -> Iterable[Poll]:
