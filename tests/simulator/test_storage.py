@@ -239,7 +239,7 @@ result service set signal sql string string_lazy_split supervisor test test_runn
 SIMULATED = """
 blocking_calls continuity crypto datetime debug entity env file global_names group http_server io
 job lease log metric migration name node path pool prelude process random repo sim sim_run singleton
-sqlite stream tcp test_properties timer trace workflow ws ws_client
+sqlite stream tcp test_properties timer trace watch workflow ws ws_client
 """
 NOT_SIMULATED = "command http_client http_shortcuts pg pg_schema test_snapshots"
 
