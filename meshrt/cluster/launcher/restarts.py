@@ -36,10 +36,10 @@ class RestartPolicy:
 
         `code` is the exit status, or the negated number of the signal that killed the node.
         `uptime` is the number of seconds for which the node has worked. `is_forbidden` is whether
-        the store has refused the node's build, which can happen long after its start.
+        the node's build was refused, which can happen long after its start.
         """
         if is_forbidden:
-            self.verdict = "because the store has refused its build"
+            self.verdict = "because its build was refused"
             return math.inf
         if uptime >= STABLE_SECONDS:
             self.failures, self.verdict = 0, ""

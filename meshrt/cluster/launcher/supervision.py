@@ -146,7 +146,7 @@ class Supervision:
             self._old_ports = self._old_ports or OldPorts(self.nodes, self.ports)
             self._restart = RollingRestart(self.nodes, self._old_ports)
             self._restart_wait = ReadinessWait(now)
-            # The new build may repair the nodes that keep failing, or that the store has refused.
+            # The new build may repair the nodes that keep failing, or whose build was refused.
             for node in unfinished:
                 if node.run is None:
                     node.start_afresh(now)

@@ -124,6 +124,8 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
         elif isinstance(message, GroupMessage):
             host.receive_group_message(connection, message)
         elif isinstance(message, ShardMessage):
+            if isinstance(message, ShardView) and ENTITIES.runtime is not None:
+                ENTITIES.runtime.peer_hosts_sharded(session.name, _services(message, session.name))
             try:
                 if SHARDING.value is not None:
                     SHARDING.value.receive(session, message)
@@ -152,6 +154,12 @@ def receive_instrumented(host: Host, connection: Connection, messages: list[Mess
     receive(host, connection, messages)
     for instrument in INSTRUMENTS:
         instrument.batch_delivered()
+
+
+def _services(marker: ShardView, node: str) -> set[str]:
+    """Return the stored names of the services that `node` hosts. A view has `NAME(KEY_TYPE)`."""
+    hosted = (member.services for member in marker.members if member.name == node)
+    return {identity.partition("(")[0] for services in hosted for identity in services}
 
 
 def _deliver_many(

@@ -12,7 +12,7 @@ still become a client starts it only with a call, and only if `MESH_STORE` is se
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from typing import Any, Final
 
@@ -69,6 +69,12 @@ _CONNECT_IGNORED: Final = (
     f"host the entities and workflows in this program, unset {CONNECT} or set {STORE}"
 )
 
+_SHARDED_REMEDY: Final = (
+    "An entity does not take over the states of a sharded service.\n"
+    "To discard them, stop all nodes and then start this build.\n"
+    "To keep them, keep the sharded service, rename the entity, and copy the states."
+)
+
 
 class Sandbox:
     """The in-memory store of a test. Creating it stops the wall clock until the test is over."""
@@ -81,6 +87,8 @@ class Sandbox:
 _driver: Final[RunLocal[Driver]] = RunLocal()
 _sandbox: Final[RunLocal[Sandbox]] = RunLocal()
 _refusal: Final[RunLocal[str]] = RunLocal()
+# The refusal for a peer's sharded service. Unlike one for the store, it is never checked again.
+_sharded_conflict: Final[RunLocal[str]] = RunLocal()
 per_run(wall_clock)
 
 
@@ -169,6 +177,8 @@ def current_driver() -> Driver:
     if _refusal.value and RUN_MODE.is_standalone:
         # The program is stopping, and a `terminate` block has no error of its own to report.
         raise StartupFailure
+    if _sharded_conflict.value:
+        raise Panic(_sharded_conflict.value)
     require_store()
     try:
         settings = Settings.from_environment()
@@ -205,12 +215,32 @@ def _on_refused(text: str) -> None:
         first, *lines = text.splitlines()
         fields = {"details": lines}
         log.report("error", "mesh.entities", first, prefix=log.PREFIX, details=lines, fields=fields)
-    if RUN_MODE.is_standalone and (driver := running_driver()):
+    if RUN_MODE.is_standalone:
         RUN_MODE.forbid_restart()
         scheduler.hooks.stop(StartupFailure())
         # Each of these processes would otherwise report a crash.
-        for call in list(driver.host.caller.calls.values()):
+        driver = running_driver()
+        for call in list(driver.host.caller.calls.values()) if driver else ():
             call.waiter.interrupt(PROGRAM_END)
+
+
+def _check_sharded_services(peer: str, services: Collection[str]) -> None:
+    """Refuse the build of a joining node if one of its entities is a sharded service on `peer`.
+
+    Each key would exist twice, and the sharded states would be lost with their last host. A node
+    that has joined only warns, because an outdated peer must not be able to stop it.
+    """
+    name = min((name for name in services if name in TYPES), default=None)
+    if name is None or _sharded_conflict.value or (node := CURRENT_NODE.value) is None:
+        return
+    conflict = f"{name} is an entity in this build, but a sharded service on {peer}"
+    if node.is_joining:
+        _sharded_conflict.value = f"this node cannot start, because {conflict}\n{_SHARDED_REMEDY}"
+        _on_refused(_sharded_conflict.value)
+        if not RUN_MODE.is_standalone:
+            scheduler.nursery.start_soon(_leave)
+    elif driver := running_driver():
+        driver.warn(f"{conflict}, so each key has two separate states. Stop one of the two builds")
 
 
 def _disconnect_clients() -> None:
@@ -346,6 +376,8 @@ def _is_ready() -> bool:
     An outage of the whole store leaves it ready. No other node could do better, and a load balancer
     without ready nodes would also refuse the requests that need no store.
     """
+    if _sharded_conflict.value:
+        return False
     driver = _driver.value
     if driver is None:
         return not _will_host() or TEST_MODE.is_active
@@ -375,6 +407,7 @@ class _Runtime:
     will_host = staticmethod(_will_host)
     node_started = staticmethod(start_hosting)
     node_stopping = staticmethod(_leave)
+    peer_hosts_sharded = staticmethod(_check_sharded_services)
 
     def program_started(self) -> None:
         if not RUN_MODE.hosts_on_demand:

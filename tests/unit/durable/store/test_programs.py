@@ -196,6 +196,6 @@ def test_refused_build_exits_with_one_message_and_changes_nothing(tmp_path: Path
     launched = meshc(
         "run", "--nodes", "2", "new.mpl", MESH_CLUSTER_PORT=str(consecutive_ports(2)[0])
     )
-    assert launched.returncode == 1 and "the store has refused its build" in launched.stderr
+    assert launched.returncode == 1 and "its build was refused" in launched.stderr
     assert meshc("entities", "delete", "Main.Account", "--all", "--yes").returncode == 0
     assert meshc("run", "new.mpl").stdout == "200\n"
