@@ -1,7 +1,7 @@
 """The wall clock of Mesh code and of stored timers.
 
-It is the clock of the operating system, except in a test that uses entities. Such a test stops the
-clock at the first use, and only `Entity.advance` moves it afterwards.
+It is the clock of the operating system, except in a test that uses entities or `Entity.advance`.
+Such a test stops the clock at the first use, and only `Entity.advance` moves it afterwards.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ class WallClock:
 
     Attributes:
         is_stopped: Whether only `advance_to` changes the time.
+        advanced: The milliseconds by which `advance_to` has moved the clock in total.
     """
 
     def __init__(self) -> None:
@@ -22,7 +23,7 @@ class WallClock:
     def clear(self) -> None:
         """Follow the operating system again, and forget the last reading."""
         self.is_stopped = False
-        self._last_reading = 0
+        self.advanced = self._last_reading = 0
 
     def now(self) -> int:
         """Return the milliseconds since the Unix epoch, rounded down."""
@@ -42,6 +43,7 @@ class WallClock:
     def advance_to(self, instant: int) -> None:
         """Move the stopped clock to `instant`, in milliseconds, unless it is already later."""
         assert self.is_stopped
+        self.advanced += max(instant - self._last_reading, 0)
         self._last_reading = max(self._last_reading, instant)
 
 

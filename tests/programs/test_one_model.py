@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import os
+import subprocess
+from itertools import product
 from pathlib import Path
 
 import pytest
@@ -215,3 +217,137 @@ def test_program_has_the_same_output(
         (tmp_path / "main.mpl").write_text(text)
         done = forking.meshc(["run", "."], tmp_path, environment, late_preemption=True)
     assert (done.stdout, done.returncode) == (output, 0), done.stderr
+
+
+CLOCK_TESTS = """\
+fn now() = DateTime.to_unix_ms(DateTime.utc_now())
+
+ATTRIBUTE service Log do
+  fn init() -> List<(String, Int)> = []
+
+  cast Add(text :: String, time :: Int) do |lines|
+    List.append(lines, (text, time))
+  end
+
+  call Read() :: List<(String, Int)> do |lines|
+    (lines, lines)
+  end
+end
+
+ATTRIBUTE service Bell do
+  fn init(_name :: String) = 0
+
+  cast Ring(text :: String) do |count|
+    # The clock must wait for a handler that suspends.
+    Timer.sleep(2)
+    Log.add(text, now())
+    count
+  end
+
+  cast Tick() do |count|
+    Log.add("tick", now())
+    Bell.tick(Service.key(), after: 3600000, timer: "tick")
+    count
+  end
+
+  cast Cancel() do |count|
+    Service.cancel("tick")
+    count
+  end
+
+  cast Leave() do |count|
+    Service.delete()
+    count
+  end
+end
+
+fn since(start :: Int) = Log.read().map(fn ((text, time)) -> "${text} ${time - start}" end)
+
+test("casts run in order, at their due times") do
+  let start = now()
+  Bell.ring("a", "late", after: 5000000)
+  Bell.ring("b", "early", after: 60000)
+  Bell.tick("c")
+  Entity.advance(59999)
+  assert_eq(since(start), ["tick 0"])
+  Entity.advance(1)
+  assert_eq(since(start), ["tick 0", "early 60000"])
+  Entity.advance(7200000)
+  assert_eq(since(start).drop(2), ["tick 3600000", "late 5000000", "tick 7200000"])
+  assert_eq(now() - start, 7260000)
+end
+
+test("an earlier test leaves no state or timer") do
+  Entity.advance(7200000)
+  assert_eq(Log.read(), [])
+end
+
+test("real time does not count on a stopped clock") do
+  Entity.advance(0)
+  let start = now()
+  Bell.ring("a", "soon", after: 1)
+  Timer.sleep(30)
+  assert_eq(Log.read(), [])
+  Entity.advance(1)
+  assert_eq(since(start), ["soon 1"])
+end
+
+test("a cancelled timer does not fire, and a cast outlives a deletion") do
+  let start = now()
+  Bell.tick("a")
+  Bell.ring("a", "kept", after: 7200000)
+  Entity.advance(1000)
+  Bell.cancel("a")
+  Entity.advance(3600000)
+  Bell.leave("a")
+  Entity.advance(3600000)
+  assert_eq(since(start), ["tick 0", "kept 7200000"])
+end
+"""
+
+
+@pytest.mark.parametrize(("log", "bell"), list(product(["@sharded", "@entity"], repeat=2)))
+def test_advance_fires_delayed_casts(tmp_path: Path, log: str, bell: str) -> None:
+    environment = {**os.environ, "XDG_CACHE_HOME": str(tmp_path / ".cache")}
+    text = CLOCK_TESTS.replace("ATTRIBUTE", log, 1).replace("ATTRIBUTE", bell)
+    (tmp_path / "main.mpl").write_text("fn main() = ()\n")
+    (tmp_path / "clock.test.mpl").write_text(text)
+    done = forking.meshc(["test", "clock.test.mpl"], tmp_path, environment, late_preemption=True)
+    assert (done.stdout.count("✓"), done.returncode) == (4, 0), done.stdout + done.stderr
+
+
+STUCK_TESTS = """\
+@sharded service Door do
+  cast Hang() do |count|
+    Timer.sleep(600000)
+    count
+  end
+
+  call Advance() :: Int do |count|
+    Entity.advance(1)
+    (count, count)
+  end
+end
+
+test("busy") do
+  Door.hang(after: 1000)
+  Entity.advance(1000)
+end
+
+test("in a key") do
+  Door.advance()
+end
+"""
+
+
+@pytest.mark.slow
+def test_advance_does_not_wait_forever_for_a_key(tmp_path: Path) -> None:
+    environment = {**os.environ, "XDG_CACHE_HOME": str(tmp_path / ".cache")}
+    (tmp_path / "main.mpl").write_text("fn main() = ()\n")
+    (tmp_path / "stuck.test.mpl").write_text(STUCK_TESTS)
+    meshc = forking.meshc_with({"meshrt.durable.entities.testing._KEY_SECONDS": 0.1})
+    done = subprocess.run(
+        [*meshc, "test"], cwd=tmp_path, env=environment, capture_output=True, text=True, check=False
+    )
+    assert "gave up after 0.1 s: Door is still busy" in done.stdout
+    assert "`Entity.advance` cannot be used in a key" in done.stdout

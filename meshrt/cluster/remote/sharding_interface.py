@@ -25,6 +25,9 @@ class Sharding(Protocol):
     def on_reply(self) -> Callable[[CallReply], None]:
         """The handler of the replies that belong to no other call."""
 
+    def busy_key(self) -> str:
+        """Return the title of a key of this node that does not wait for a message, or ""."""
+
     def configure(self) -> None:
         """Handle the start or the stop of the node, or the end of its wait for peers."""
 

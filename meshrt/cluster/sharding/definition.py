@@ -216,7 +216,7 @@ class ShardedService(ReceivingService):
         # The next `init` repeats its casts, so a key with one of those could never be deleted.
         outlives_deletion = timer is None and server.has_state
         due = monotonic() + max(ms, 0) / 1000
-        server.casts.add(DelayedCast(due, handler.full_name, values, timer, outlives_deletion))
+        server.casts.add(DelayedCast(due, handler.full_name, values, timer, outlives_deletion), ms)
         return True
 
     def keys(self, me: Process, timeout: int | None = None) -> Generator[Any, Any, List]:

@@ -5,6 +5,9 @@ cancel or replace a named timer whose request is already in the mailbox, and a m
 in one place.
 
 As with an entity, a cast that is not due yet does not keep the program alive.
+
+In a test, a cast has a second timer, which `Entity.advance` fires. Only that one counts while the
+test's clock is stopped.
 """
 
 from __future__ import annotations
@@ -21,19 +24,22 @@ from meshrt.cluster.sharding.stand_in import StandIn
 from meshrt.process.behaviours.service import Handler, accept
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.process.core.timers import Timer
+from meshrt.system.wall_clock import wall_clock
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 
 class DelayedCasts:
     """The delayed casts of the key's `process`. `refuse` reports one that this build lacks."""
 
-    __slots__ = ("_named", "_process", "_refuse", "_timers")
+    __slots__ = ("_named", "_process", "_refuse", "_test_timers", "_timers")
 
     def __init__(self, process: Process, refuse: Callable[[Entry, str], None]) -> None:
         self._process = process
         self._refuse = refuse
         self._timers: dict[DelayedCast, Timer] = {}
+        self._test_timers: dict[DelayedCast, Timer] = {}
         self._named: dict[str, DelayedCast] = {}
 
     def __len__(self) -> int:
@@ -42,12 +48,18 @@ class DelayedCasts:
     def __iter__(self) -> Iterator[DelayedCast]:
         return iter(self._timers)
 
-    def add(self, cast: DelayedCast) -> None:
-        """Start the timer of `cast`, in place of any timer with the same name."""
+    def add(self, cast: DelayedCast, delay: int | None = None) -> None:
+        """Start the timer of `cast`, in place of any timer with the same name.
+
+        `delay` is its `after:` in milliseconds, or None if it comes from another node.
+        """
         if cast.name is not None:
             self.cancel(cast.name)
             self._named[cast.name] = cast
-        self._timers[cast] = scheduler.timers.start(cast.due, partial(self._deliver, cast))
+        self._timers[cast] = scheduler.timers.start(cast.due, partial(self._on_due, cast))
+        if TEST_MODE.is_active and delay is not None:
+            due = wall_clock.advanced + max(delay, 0)
+            self._test_timers[cast] = TEST_MODE.timers.start(due, partial(self._deliver, cast))
         scheduler.wake()
 
     def cancel(self, name: str) -> None:
@@ -60,6 +72,8 @@ class DelayedCasts:
         if (timer := self._timers.pop(cast, None)) is None:
             return False
         scheduler.timers.cancel(timer)
+        if cast in self._test_timers:
+            TEST_MODE.timers.cancel(self._test_timers.pop(cast))
         if cast.name is not None:
             del self._named[cast.name]
         return True
@@ -75,7 +89,18 @@ class DelayedCasts:
         for cast in self:
             if cast.outlives_deletion:
                 delay = max(ceil((cast.due - now) * 1000), 0)
+                if wall_clock.is_stopped:
+                    delay = self._test_delay(cast, delay)
                 yield Entry(InvokeWithOptions(cast.handler, cast.arguments, None, delay))
+
+    def _test_delay(self, cast: DelayedCast, default: int) -> int:
+        """Return the milliseconds by which a test must advance its clock until `cast` is due."""
+        timer = self._test_timers.get(cast)
+        return default if timer is None else max(int(timer.due) - wall_clock.advanced, 0)
+
+    def _on_due(self, cast: DelayedCast, timer: Timer) -> None:
+        if not (wall_clock.is_stopped and self._test_delay(cast, 0)):
+            self._deliver(cast, timer)
 
     def _deliver(self, cast: DelayedCast, _timer: Timer) -> None:
         wrap = partial(_DueCast, self, cast)

@@ -134,6 +134,11 @@ class Driver:
         """The number of keys on this node, with or without a process."""
         return sum(len(host.region.running) for host in self.hosts.values())
 
+    def busy_key(self) -> str:
+        """Return the title of a key of this node that does not wait for a message, or ""."""
+        servers = (server for host in self.hosts.values() for server in host.servers())
+        return next((server.title for server in servers if not server.process.waiting), "")
+
     # ------------------------------------------------------------------------ events of the node
 
     def configure(self) -> None:

@@ -78,7 +78,8 @@ class WithOptions(StandIn):
         if operation.delay is None:
             return (yield from super().function(me, state, *arguments))
         due = self._arrival + operation.delay / 1000
-        self._server.casts.add(DelayedCast(due, operation.handler, operation.arguments, None, True))
+        cast = DelayedCast(due, operation.handler, operation.arguments, None, True)
+        self._server.casts.add(cast, operation.delay)
         self.record_reply(arguments)
         return state
 

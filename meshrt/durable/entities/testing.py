@@ -1,19 +1,23 @@
-"""`Entity.advance` and `Entity.restart`, which control the entities of a test."""
+"""`Entity.advance` and `Entity.restart`, which control the entities and keys of a test."""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Generator
+from itertools import chain, repeat
+from math import inf
 from typing import Any, Final
 
 import trio
 
+from meshrt.cluster.remote.sharding_interface import SHARDING
 from meshrt.durable.entities import runtime
 from meshrt.durable.entities.driver import Driver
 from meshrt.durable.entities.rules.turn import RUNNING
 from meshrt.durable.schema.source_names import handler_title
 from meshrt.durable.store.opening import MemoryStore
 from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values.calendar.civil import LAST
@@ -25,6 +29,9 @@ MAX_ROUNDS: Final = 20_000
 # A test may return while a step still waits, or while its casts repeat forever.
 _DRAIN_SECONDS: Final = 1.0
 
+# The seconds for which the clock waits for the keys at one stop. This is the limit of a turn too.
+_KEY_SECONDS: Final = 60.0
+
 
 def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
     """Move the test's clock from one due timer to the next, until `ms` milliseconds have passed.
@@ -35,16 +42,15 @@ def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
     if TEST_MODE.cluster is not None and (yield from TEST_MODE.cluster.advance(me, ms)):
         return
     _require_test(me, "Entity.advance")
+    if me.key_pid is not None:
+        raise Panic("`Entity.advance` cannot be used in a key of a sharded service")
     store = runtime.sandbox().store
     target = wall_clock.now() + ms
     if ms < 0 or target > LAST:
         raise Panic(f"`Entity.advance` cannot move the clock by {ms} ms")
-    is_complete = True
     stops: Counter[str] = Counter()
-    if runtime.TYPES:
-        is_complete = yield from me.trio(_run_until, runtime.current_driver(), store, target, stops)
-    else:
-        wall_clock.advance_to(target)
+    driver = runtime.current_driver() if runtime.TYPES else None
+    is_complete = yield from me.trio(_run_until, driver, store, target, stops)
     _raise_errors(store)
     if not is_complete:
         cause = "".join(f"The {title} was due {n} times. " for title, n in stops.most_common(1))
@@ -77,29 +83,58 @@ def _raise_errors(store: MemoryStore) -> None:
         raise Panic(f"a stored cast or timer failed: {'; '.join(dict.fromkeys(errors))}")
 
 
-async def _run_until(driver: Driver, store: MemoryStore, target: int, stops: Counter[str]) -> bool:
+async def _run_until(
+    driver: Driver | None, store: MemoryStore, target: int, stops: Counter[str]
+) -> bool:
     """Handle the messages that are due up to `target`. Return False after `MAX_ROUNDS`.
 
     `stops` counts the stops at each of the `Driver.due_times`, by its title.
     """
     last_round = store.rounds + MAX_ROUNDS
 
-    def is_idle() -> bool:
-        return driver.host.inbox.is_idle and all(check() for check in driver.idle_checks)
+    def is_done() -> bool:
+        assert driver is not None
+        is_idle = driver.host.inbox.is_idle and all(check() for check in driver.idle_checks)
+        return is_idle or store.rounds > last_round
 
     for _ in range(MAX_ROUNDS):
-        driver.host.inbox.scanner.restart()
-        await driver.until(lambda: is_idle() or store.rounds > last_round)
+        await _run_keys()
+        if driver:
+            driver.host.inbox.scanner.restart()
+            await driver.until(is_done)
         if store.rounds > last_round:
             return False
         now = wall_clock.now()
-        if now >= target or driver.is_stopped:
+        next_cast = TEST_MODE.timers.next_due()
+        cast_due = inf if next_cast is None else now + next_cast - wall_clock.advanced
+        if cast_due <= now or _busy_key():
+            continue
+        if now >= target or (driver and driver.is_stopped):
             return True
-        times = [(title, due_time()) for title, due_time in driver.due_times]
+        times = [(title, due_time()) for title, due_time in driver.due_times] if driver else []
+        times.append(("delayed cast of a sharded service", cast_due))
         limit = int(min([target, *[due for _, due in times]]))
         wall_clock.advance_to(await store.next_due(runtime.TYPES, now, limit))
         stops.update(title for title, due in times if due <= wall_clock.now())
     return False
+
+
+async def _run_keys() -> None:
+    """Deliver the due casts of keys, and wait until no key is busy. Panics after `_KEY_SECONDS`."""
+    TEST_MODE.timers.fire(wall_clock.advanced)
+    scheduler.wake()
+    deadline = trio.current_time() + _KEY_SECONDS
+    # An event for this would slow down the message loop of every key.
+    for pause in chain([0.0] * 10, repeat(0.001)):
+        if not (title := _busy_key()):
+            return
+        if trio.current_time() > deadline:
+            raise Panic(f"`Entity.advance` gave up after {_KEY_SECONDS:g} s: {title} is still busy")
+        await trio.sleep(pause)
+
+
+def _busy_key() -> str:
+    return "" if SHARDING.value is None else SHARDING.value.busy_key()
 
 
 def restart(me: Process) -> Generator[Any, Any, None]:

@@ -6,6 +6,7 @@ from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from meshrt.process.core.run_state import per_run
+from meshrt.process.core.timers import Timers
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
@@ -30,12 +31,14 @@ class _TestMode:
     Attributes:
         is_active: Whether entities use an in-memory store and a clock that tests control.
         stubs: The function values that replace steps in the running test, by the name of the step.
+        timers: The timers that `Entity.advance` fires, by their value of `wall_clock.advanced`.
         cluster: The machines of the simulation in which this program runs, or None.
     """
 
     def __init__(self) -> None:
         self.is_active = False
         self.stubs: dict[str, Callable[..., Any]] = per_run({})
+        self.timers = per_run(Timers())
         self.cluster: SimulatedCluster | None = None
 
 
