@@ -184,7 +184,7 @@ def to_python_exception(failure: Exception) -> Exception:
 def _call_error(failure: CallPanic, message: str) -> Exception:
     if failure.status is not None and (cls := client_error_class(failure.status)) is not None:
         return cls(message)
-    from meshrt.cluster.wire.statuses import REUSED_REQUEST_ID, REUSED_RUN_ID, UNAVAILABLE
+    from meshrt.cluster.wire.statuses import UNAVAILABLE, is_reused_id
 
     kind = failure.error.mesh_name
     # The reason is only a text if it comes from another node.
@@ -193,8 +193,7 @@ def _call_error(failure: CallPanic, message: str) -> Exception:
         message += unit_advice(int(ms))
     if kind in ("Overloaded", "NoProcess") or failure.status == UNAVAILABLE:
         return CallUnavailable(message, kind)
-    is_refused = getattr(failure, "entity_error", failure.error).mesh_name == "Refused"
-    if is_refused and message.endswith((REUSED_REQUEST_ID, REUSED_RUN_ID)):
+    if is_reused_id(failure):
         return IdReused(message, kind)
     return (CallRejected if kind in ("Panicked", "Refused") else CallInDoubt)(message, kind)
 

@@ -148,6 +148,10 @@ ATTRIBUTE service Stock do
     (count, count)
   end
 
+  call Add(amount :: Int) :: Int do |count|
+    (count + amount, count + amount)
+  end
+
   call Hang() :: Int do |count|
     Timer.sleep(600000)
     (count, count)
@@ -170,10 +174,16 @@ fn hang(item) do
   Stock.hang(item, timeout: 100)
 end
 
+fn add(request) do
+  let amount = Request.param(request, "amount").unwrap().length()
+  HTTP.response(200, "${Stock.add("e", amount, id: "key")}")
+end
+
 fn serve() do
   HTTP.router()
     |> HTTP.on_get("/hang", fn _ -> HTTP.response(200, "${hang("c")}") end)
     |> HTTP.on_get("/fail", fn _ -> HTTP.response(200, "${Stock.fail("d")}") end)
+    |> HTTP.on_get("/add/:amount", add)
     |> HTTP.serve(PORT)
 end
 
@@ -191,6 +201,7 @@ fn main() do
   println("${[1, 2].map(fn _ -> Entity.attempt(fn -> Till.fail(till) end) end)}")
   spawn(serve)
   println("${status("hang")} ${status("fail")}")
+  println("${["add/x", "add/x", "add/xx"].map(status)}")
   exit(0)
 end
 """
@@ -199,6 +210,7 @@ FAILURE_OUTPUT = """\
 Err(Timeout) Err(Unknown)
 [Err(Unknown), Err(Unavailable)]
 503 500
+[200, 200, 422]
 """
 
 

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
+from meshrt.values.panic import CallPanic
+
 OK: Final = 0
 
 REDIRECTED: Final = 1
@@ -40,6 +42,12 @@ MATCH_BUILDS: Final = (
 # The endings of the reasons of `REFUSED` by which a caller recognizes a reused id.
 REUSED_REQUEST_ID: Final = "the id was used with another handler or other arguments"
 REUSED_RUN_ID: Final = "was started with other arguments"
+
+
+def is_reused_id(failure: CallPanic) -> bool:
+    """Return whether a call was refused because its id, or that of its run, had other arguments."""
+    is_refused = getattr(failure, "entity_error", failure.error).mesh_name == "Refused"
+    return is_refused and failure.message.endswith((REUSED_REQUEST_ID, REUSED_RUN_ID))
 
 
 def with_timeout(status: int, text: str, seconds: float) -> str:
