@@ -1,4 +1,4 @@
-"""The board in FastAPI: PORT=N python -m scripts.benchmarks.watches.fastapi_side REDIS_URL
+"""The board in FastAPI: python -m scripts.benchmarks.watches.fastapi_side REDIS_URL PORT
 
 Redis has a hash of cards and a hash of names for each board, and publishes each change. The server
 has one subscription, and a queue for each WebSocket, so that a slow client delays no other. The
@@ -7,7 +7,6 @@ messages are JSON Patches, so the same client reads them and those of Mesh.
 
 import asyncio
 import json
-import os
 import sys
 from collections import defaultdict
 from collections.abc import AsyncIterator
@@ -120,5 +119,5 @@ async def page(socket: WebSocket, room: str, name: str = "guest") -> None:
 
 
 if __name__ == "__main__":
-    port = int(os.environ["PORT"])
+    port = int(sys.argv[2])
     uvicorn.run(app, port=port, loop="uvloop", http="httptools", log_level="error")

@@ -64,7 +64,7 @@ def serving(system: System) -> Iterator[Server]:
     with ExitStack() as stack:
         store = stack.enter_context(temporary_store(system.store))
         if system.packages:
-            command = peer_command(__package__, system, store.location)
+            command = [*peer_command(__package__, system, store.location), str(port)]
         else:
             program = Path(stack.enter_context(tempfile.TemporaryDirectory()), PROGRAM.name)
             program.write_text(PROGRAM.read_text().replace("@sharded", f"@{system.name}"))
