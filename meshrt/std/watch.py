@@ -25,7 +25,7 @@ def get(me: Process, watch: Watch, *, timeout: int | None = None) -> Generator[A
     has the same default timeout. The option `timeout:` sets another in milliseconds. An `as:` value
     has no effect.
 
-    Example: Watch.get(Counter.value("visits"))  # => 0
+    Example: Watch.get(Board.page("red"))  # => 0
     """
     return (yield from watch.get(me, timeout))
 
@@ -45,7 +45,7 @@ def subscribe(watch: Watch, wrap: Callable[[Any], Any]) -> None:
     Subscribing again to an equal watch replaces `wrap` and the `as:` value, and sends the current
     value again. The call is allowed where `receive` is, and in a service that has a `receive`.
 
-    Example: Watch.subscribe(Counter.value("visits"), Counted)
+    Example: Watch.subscribe(Board.page("red"), Counted)
              receive do event -> event end  # => Counted(0)
     """
     from meshrt.cluster.watches import subscriptions
@@ -60,7 +60,7 @@ def unsubscribe(watch: Watch) -> None:
 
     Does nothing without such a subscription. The `as:` values need not be equal.
 
-    Example: Watch.unsubscribe(Counter.value("visits"))
+    Example: Watch.unsubscribe(Board.page("red"))
     """
     from meshrt.cluster.watches import subscriptions
 

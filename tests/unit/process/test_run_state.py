@@ -31,6 +31,7 @@ PROCESS_WIDE = {
     "cluster.clients.gateway.permissions": {"CATALOGUES"},
     "cluster.remote.sharding_interface": {"KEYS_OF", "ON_NODE_START"},
     "cluster.sharding.services": {"SERVICES"},
+    "cluster.watches.definition": {"DEFINITIONS"},
     "cluster.wire.messages": {"MESSAGES"},
     "process.observe.health": {"BUILT_IN"},
     "process.observe.metrics": {"REGISTRY"},

@@ -35,6 +35,12 @@ type Event do
   Exited(Pid<String>)
   Socket(Frame)
   Notice((String, String)!String)
+  Counted(Int)
+end
+
+@sharded service Board do
+  fn init(_room :: String) = 0
+  watch Page() :: Int do |count| count end
 end
 
 type Inquiry do
@@ -184,7 +190,7 @@ assert_eq(Workflow.await(run, 20000), Ok(Ok(())))"""
 # The definitions and the body of the test for the examples whose name matches. The first match
 # counts. `EXAMPLE` is the function that runs the example, and `STATEMENTS` is its body.
 CONTEXTS = {
-    r"Entity\.(cancel|delete|key)$": (
+    r"(Entity|Service)\.(cancel|delete|key)$": (
         "@entity service User_EXAMPLE do\nfn init(_name :: String) = 0\n"
         "call Check() :: ()!String do |n|\nlet check = fn do\nSTATEMENTS\nOk(())\nend\n"
         "(n, check())\nend\nend",

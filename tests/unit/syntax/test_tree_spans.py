@@ -30,7 +30,9 @@ def check_spans(module: tree.Module, text: str) -> int:
         assert 0 <= start <= end <= len(text), node
         assert text[start:end] == text[start:end].strip() or isinstance(node, tree.Module), node
         for child in children(node):
-            assert start <= child.span.start <= child.span.end <= end, (node, child)
+            # The span of a handler starts after its decorator, at the line that a crash reports.
+            if not (isinstance(node, tree.Handler) and child is node.stored):
+                assert start <= child.span.start <= child.span.end <= end, (node, child)
             todo.append(child)
     return count
 

@@ -24,6 +24,8 @@ actor browser() do
   Ws.connect("ws://a:8080/", fn frame -> frame end).unwrap()
   while true do
     receive do
+      # This is the server's heartbeat.
+      Text("[]") -> ()
       frame -> Sim.note("frame", "${frame}")
     end
   end
