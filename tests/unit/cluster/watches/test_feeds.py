@@ -1,0 +1,37 @@
+"""The polls of a feed."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from typing import Any
+from unittest.mock import Mock
+
+from meshrt.cluster.terms.stored import encode_term
+from meshrt.cluster.watches.definition import Watch
+from meshrt.cluster.watches.feeds import Watcher
+from meshrt.cluster.watches.polls import NO_VERSION, Poll, Whole
+from meshrt.process.core.process import Process
+from tests.unit.durable.entities.driving import result_of
+
+STAMP = ("other@host:4370", 1, 7), 3
+
+
+def test_subscription_that_has_moved_makes_the_key_wait_for_its_rosters() -> None:
+    polls: list[Poll] = []
+
+    def send(me: Process, _key: object, poll: Poll, _timeout: float) -> Generator[Any, Any, Whole]:
+        polls.append(poll)
+        if poll.waits:
+            yield from me.receive()
+        return Whole((1, 1), (), encode_term(0))
+
+    def join_a_feed(me: Process) -> Generator[Any, Any, Poll]:
+        watch = Watch(Mock(send=send), "red", (), ())
+        yield from Watcher(me, watch).take(me)
+        moved = Watcher(me, watch)
+        moved.inherited = (STAMP,)
+        yield from moved.take(me)
+        return [poll for poll in polls if not poll.waits][-1]
+
+    poll = result_of(join_a_feed)
+    assert (poll.version, poll.rosters) == (NO_VERSION, (STAMP,))
