@@ -125,7 +125,7 @@ class Presence:
 
     def _on_gone(self, pid: Pid, monitor: Process) -> None:
         if pid in self._entries and monitor.exit_reason is not PROGRAM_END:
-            # The entry stays for now, because a parked poll may still list the roster.
+            # The entry stays until a sweep, because a parked poll may still list the roster.
             entry = self._entries[pid]
             self._entries[pid] = _Entry(expected=max(entry.revision, entry.expected))
             self.awaited.discard(pid)

@@ -267,7 +267,7 @@ class Scheduler:
 
     @contextmanager
     def stopped_at_breakpoint(self) -> Iterator[None]:
-        """Count the running process as stopped, so that no call times out meanwhile."""
+        """Count the running process as stopped, so that no call times out during the stop."""
         if not self.at_breakpoint:
             self._stopped_at = monotonic()
         self.at_breakpoint += 1
