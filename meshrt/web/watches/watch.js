@@ -128,19 +128,20 @@ let lastPost = Promise.resolve();
  *   the deadline, and the server may or may not have handled the request.
  */
 export async function post(url, body, { headers: given, timeout = POST_TIMEOUT } = {}) {
-  const address = resolve(url);
   const headers = new Headers(given);
   if (!headers.has("Idempotency-Key")) headers.set("Idempotency-Key", randomKey());
   if (!isRaw(body) && !headers.has("Content-Type")) headers.set("Content-Type", "application/json");
-  const request = { method: "POST", headers, body: isRaw(body) ? body : JSON.stringify(body) };
-  const response = lastPost.then(() => fetchWithRetries(address, request, timeout));
+  const content = isRaw(body) ? body : JSON.stringify(body);
+  // This copies a form or a buffer, which the caller may change while the request waits.
+  const request = new Request(resolve(url), { method: "POST", headers, body: content });
+  const response = lastPost.then(() => fetchWithRetries(request, timeout));
   // Only the caller handles a failure. The next post just waits for it.
   lastPost = response.catch(() => {});
   return response;
 }
 
-/** @type {(url: URL, request: RequestInit, timeout: number) => Promise<Response>} */
-async function fetchWithRetries(url, request, timeout) {
+/** @type {(request: Request, timeout: number) => Promise<Response>} */
+async function fetchWithRetries(request, timeout) {
   const deadline = performance.now() + timeout;
   for (let failures = 0; ; failures++) {
     const attempt = new AbortController();
@@ -148,7 +149,7 @@ async function fetchWithRetries(url, request, timeout) {
     const timer = setTimeout(() => attempt.abort(), Math.min(ATTEMPT_TIMEOUT, timeLeft));
     let cause;
     try {
-      const response = await fetch(url, { ...request, signal: attempt.signal });
+      const response = await fetch(request.clone(), { signal: attempt.signal });
       if (response.status < 502 || response.status > 504) return response;
       cause = new Error(`status ${response.status}`);
       attempt.abort(); // The unread body would hold its connection.
@@ -159,7 +160,7 @@ async function fetchWithRetries(url, request, timeout) {
     }
     const delay = backoff(failures);
     if (performance.now() + delay >= deadline) {
-      throw new Error(`POST ${url} timed out, and its outcome is unknown`, { cause });
+      throw new Error(`POST ${request.url} timed out, and its outcome is unknown`, { cause });
     }
     await new Promise((wake) => setTimeout(wake, delay));
   }

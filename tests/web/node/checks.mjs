@@ -157,10 +157,9 @@ await check("a post fails at its deadline, and later ones are sent", async () =>
 });
 
 await check("a body is JSON unless fetch can send it", async () => {
-  const form = new FormData();
   for (const [body, expected, type] of [
-    [undefined, undefined, null],
-    [form, form, null],
+    [undefined, "", null],
+    [new Blob(["a,b"], { type: "text/csv" }), "a,b", "text/csv"],
     [null, "null", "application/json"],
     [[1], "[1]", "application/json"],
   ]) {
@@ -172,6 +171,27 @@ await check("a body is JSON unless fetch can send it", async () => {
     respond(204);
     await response;
   }
+});
+
+await check("each attempt sends the body as it was at the call", async () => {
+  const [form, query, bytes] = [new FormData(), new URLSearchParams("n=1"), Uint8Array.of(49)];
+  form.set("n", "1");
+  const responses = [form, query, bytes, bytes.buffer].map((body) => post("/", body));
+  form.set("n", "2");
+  query.set("n", "2");
+  bytes.fill(50);
+  await settle();
+  requests[0].respond(503);
+  await nextTimer();
+  for (const response of responses) {
+    requests.at(-1).respond(204);
+    await response;
+    await settle();
+  }
+  const [first, repeated, ...others] = requests.map(({ body }) => body);
+  assert.match(first, /name="n"\s+1\s/);
+  // A new boundary would make the repetition of a form a request with other arguments.
+  assert.deepEqual([repeated, ...others], [first, "n=1", "1", "1"]);
 });
 
 console.log("passed");

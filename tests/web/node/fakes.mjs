@@ -38,13 +38,17 @@ export function dispatch(type, event) {
 
 export const requests = [];
 
-globalThis.fetch = (url, request) =>
-  new Promise((resolve, reject) => {
-    request.signal.onabort = () => reject(request.signal.reason);
-    const key = request.headers.get("Idempotency-Key");
+globalThis.fetch = async (resource, options) => {
+  const request = new Request(resource, options);
+  const { method, url, headers } = request;
+  const body = await request.text();
+  return new Promise((resolve, reject) => {
+    options.signal.onabort = () => reject(options.signal.reason);
+    const key = headers.get("Idempotency-Key");
     const respond = (status) => resolve({ status });
-    requests.push({ ...request, url: `${url}`, key, reject, respond });
+    requests.push({ method, url, headers, body, key, reject, respond });
   });
+};
 
 let now = 0;
 export const timers = new Set();
