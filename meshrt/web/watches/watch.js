@@ -5,7 +5,7 @@ const FIRST_DELAY = 250;
 const MAX_DELAY = 5_000;
 const HEARTBEAT_INTERVAL = 30_000; // The server sends at least an empty patch this often.
 const HEARTBEAT_TIMEOUT = 15_000;
-const ATTEMPT_TIMEOUT = 30_000;
+const FIRST_ATTEMPT_TIMEOUT = 30_000;
 const POST_TIMEOUT = 120_000;
 
 /**
@@ -118,7 +118,7 @@ let lastPost = Promise.resolve();
  * Sends a POST request with a random `Idempotency-Key`, after the page's earlier posts.
  *
  * The request is repeated with the same key after a network error, a status of 502 to 504, or 30
- * seconds without a response.
+ * seconds without a response. That time includes the upload, and doubles whenever it expires.
  *
  * @param {string | URL} url The route, which may be relative to the page.
  * @param {unknown} [body] A string, form, blob or buffer is sent as it is, anything else as JSON.
@@ -143,10 +143,11 @@ export async function post(url, body, { headers: given, timeout = POST_TIMEOUT }
 /** @type {(request: Request, timeout: number) => Promise<Response>} */
 async function fetchWithRetries(request, timeout) {
   const deadline = performance.now() + timeout;
+  let attemptTimeout = FIRST_ATTEMPT_TIMEOUT;
   for (let failures = 0; ; failures++) {
     const attempt = new AbortController();
     const timeLeft = deadline - performance.now();
-    const timer = setTimeout(() => attempt.abort(), Math.min(ATTEMPT_TIMEOUT, timeLeft));
+    const timer = setTimeout(() => attempt.abort(), Math.min(attemptTimeout, timeLeft));
     let cause;
     try {
       const response = await fetch(request.clone(), { signal: attempt.signal });
@@ -155,6 +156,8 @@ async function fetchWithRetries(request, timeout) {
       attempt.abort(); // The unread body would hold its connection.
     } catch (error) {
       cause = error;
+      // The timeout grows, so that a large body eventually arrives over a slow network.
+      if (attempt.signal.aborted) attemptTimeout *= 2;
     } finally {
       clearTimeout(timer);
     }

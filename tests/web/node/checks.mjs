@@ -156,6 +156,16 @@ await check("a post fails at its deadline, and later ones are sent", async () =>
   assert.deepEqual(await later, { status: 200 });
 });
 
+await check("the timeout of a post doubles while its attempts time out", async () => {
+  const response = post("/", "a large upload", { timeout: 600_000 });
+  for (const expected of [30_000, 60_000, 120_000]) {
+    assert.equal(Math.round(await nextTimer()), expected);
+    await nextTimer();
+  }
+  requests.at(-1).respond(204);
+  assert.deepEqual(await response, { status: 204 });
+});
+
 await check("a body is JSON unless fetch can send it", async () => {
   for (const [body, expected, type] of [
     [undefined, "", null],
