@@ -68,6 +68,17 @@ def test_disconnect_removes_the_presence(port: int, room: str, follow: Follow) -
 
 
 @both_transports
+def test_exit_signal_closes_a_connection(port: int, room: str, follow: Follow) -> None:
+    with follow(port, f"/page/{room}?name=ann") as page:
+        with follow(port, f"/revocable/{room}?name=bob") as revoked, Client(port) as client:
+            revoked.wait_for(lambda value: sorted(value["names"]) == ["ann", "bob"])
+            page.wait_for(lambda value: value == revoked.value)
+            assert client.request(f"/revoke/{room}").status == 204
+            revoked.expect_close(1011)
+        page.wait_for(lambda value: value["names"] == ["ann"])
+
+
+@both_transports
 @pytest.mark.parametrize("route", ["note", "generic"])
 def test_json_with_line_breaks_is_one_message(
     port: int, room: str, follow: Follow, route: str

@@ -43,6 +43,20 @@ fn note(request) do
   HTTP.watch(request, Board.note(room(request)), options: options)
 end
 
+fn sessions(request) -> Group<String> = Group.of(room(request))
+
+fn revocable(request) do
+  Group.join(sessions(request), self())
+  page(request)
+end
+
+fn revoke(request) do
+  for connection in Group.members(sessions(request)) do
+    Process.exit(connection, "shutdown")
+  end
+  HTTP.response(204, "")
+end
+
 fn serve(request, values) = HTTP.watch(request, values)
 
 fn put(request) do
@@ -63,6 +77,8 @@ fn main() do
     |> HTTP.compress()
     |> HTTP.use(guard)
     |> HTTP.on_get("/page/:room", page)
+    |> HTTP.on_get("/revocable/:room", revocable)
+    |> HTTP.on_get("/revoke/:room", revoke)
     |> HTTP.on_get("/note/:room", note)
     |> HTTP.on_get("/generic/:room", fn r -> serve(r, Board.note(room(r))) end)
     |> HTTP.on_get("/share/:room", fn r -> HTTP.watch(r, Board.share(room(r))) end)
