@@ -41,9 +41,7 @@ class EntityChecking(KeyedChecking):
         self.service.clients["keys"].type = TFun((option_of(key), INT), list_of(key))
         return (key,)
 
-    def infer_body(self, cx: Context) -> None:
-        """Check `init`, the handlers, the `upgrade` functions and `view`."""
-        super().infer_body(cx)
+    def _infer_own_functions(self, cx: Context) -> None:
         if self.entity.view is not None:
             self._view(cx, self.entity.view)
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence
 
 from meshc.syntax import tree
@@ -19,14 +20,23 @@ from meshc.types.terms.print import show, show_stored
 from meshc.types.terms.term import ERROR, INT, STRING, TFun, free_variables, resolve
 
 
-class KeyedChecking(ServiceChecking):
+class KeyedChecking(ServiceChecking, ABC):
     """Inference state of a service whose state outlives the build that created it."""
 
     def infer_body(self, cx: Context) -> None:
-        """Check the bodies of a service, and then the `upgrade` functions."""
-        super().infer_body(cx)
-        for upgrade in self.service.upgrades:
-            self._upgrade(cx, upgrade)
+        """Check all bodies, in which `Service.key` has this service's key type."""
+        cx.keyed = self.service
+        try:
+            super().infer_body(cx)
+            for upgrade in self.service.upgrades:
+                self._upgrade(cx, upgrade)
+            self._infer_own_functions(cx)
+        finally:
+            cx.keyed = None
+
+    @abstractmethod
+    def _infer_own_functions(self, cx: Context) -> None:
+        """Check the functions that only this kind of service can have."""
 
     def generalise(self, cx: Context) -> None:
         """Record the old state types, which are final now."""

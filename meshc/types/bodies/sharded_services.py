@@ -44,16 +44,7 @@ class ShardedChecking(KeyedChecking):
         self.service.clients["monitor"].type = TFun((key, cx.fresh()), INT)
         return (key,)
 
-    def infer_body(self, cx: Context) -> None:
-        """Check all bodies, in which `Service.key` has this service's key type."""
-        cx.sharded = self.service
-        try:
-            super().infer_body(cx)
-            self._resume(cx)
-        finally:
-            cx.sharded = None
-
-    def _resume(self, cx: Context) -> None:
+    def _infer_own_functions(self, cx: Context) -> None:
         """Check `resume`, which runs in the key's process like a handler."""
         if clauses := self.sharding.resume:
             frame = function_frame(cx, clauses[0], None)

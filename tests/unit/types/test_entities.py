@@ -57,7 +57,12 @@ REJECTED = [
     (entity(init="fn init() = List.map([1], fn n -> Timer.sleep(n) end)"), "E0058", "may wait"),
     (entity(init="fn init() = Iter.batch([1], 5).count()"), "E0058", "may wait"),
     ("fn run(f) = f(1)\n" + entity(init="fn init() = run(Timer.sleep)"), "E0058", "may wait"),
-    ("fn key() = Entity.key()", "E0059", "only directly in a handler"),
+    ("fn key() = Entity.key()", "E0059", "must be written inside"),
+    (
+        main("case Service.attempt(fn -> 1 end) do\nErr(Panicked(_)) -> 1\n_ -> 2\nend"),
+        "E0001",
+        "`Entity.attempt` an `EntityError`",
+    ),
     (entity(running("Entity.key()"), init=""), "E0059", "has no key"),
     (entity(running("Entity.key() + 1")), "E0001", "String"),
     (entity(init="fn init() = Entity.delete()"), "E0059", "`Entity.delete` is allowed only"),

@@ -100,7 +100,7 @@ REJECTED = [
     (room(init="fn init(_key :: Int) = Service.delete()"), "E0059", "only in a handler"),
     (room('terminate do |_n|\nService.cancel("t")\nend'), "E0059", "only in a handler"),
     (f"service A do\n{running('Service.delete()')}\nend", "E0059", "only in a handler"),
-    (f"service A do\n{running('Service.key()')}\nend", "E0059", "only directly in a handler"),
+    (f"service A do\n{running('Service.key()')}\nend", "E0059", "must be written inside"),
     (main('Room.get("a", after: 5)'), "E0059", "a call to a sharded service has no option"),
     (room(running('Room.run("a", timeout: 5)')), "E0059", "has no option `timeout:`"),
     (room(running('Room.run("a", timer: "t")')), "E0059", "`timer:` needs `after:`"),
