@@ -5,7 +5,7 @@ from __future__ import annotations
 from meshc.diagnostics.suggest import change
 from meshc.syntax import tree
 from meshc.types.constraints.coercions import coerce, join
-from meshc.types.constraints.errors import READ_DECIMAL, UNWRAP, number_help, type_label
+from meshc.types.constraints.errors import READ_DECIMAL, UNWRAP, WATCH_HELP, number_help, type_label
 from meshc.types.constraints.json_mixes import infer_as_text, is_json_or_text
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
@@ -160,6 +160,8 @@ def _help_lines(cx: Context, node: tree.Binary, left: Type, right: Type) -> list
         return ["comparisons cannot be chained; write `a < b and b < c`"]
     types = [prune(left), prune(right)]
     names = {type_.built_in for type_ in types if isinstance(type_, TCon)}
+    if "Watch" in names and len(names) == 2:
+        return [WATCH_HELP]
     if names == {"Int", "Float"}:
         for operand in (node.left, node.right):
             advice = number_help(FLOAT, cx.source.text[operand.span.start : operand.span.end])

@@ -49,7 +49,7 @@ def _replacement(report: Report, declaration: Struct | Sum, use: Use) -> str:
         and declaration.stored_name in report.old.reach(keys.state.accepts.mentions)
     ]
     if not states:
-        return f"{advice}. Use that in new handlers, functions, steps or workflows"
+        return f"{advice}. Use that in new handlers, watches, functions, steps or workflows"
     if any(state != name for _, state in states):
         advice += ". Do the same with each type that contains it"
     upgrades = [f"`fn upgrade(old :: {state})` in {entity}" for entity, state in states]

@@ -85,6 +85,8 @@ REJECTED = [
     (main('Watch.subscribe(Room.size("a"), Some, id: "b")'), "E0003", "remove 1 argument"),
     # A `Watch` is not its value.
     (main('"${Room.size("a")}"'), "E0006", "`Watch.get(…)`"),
+    (main('Room.size("a") + 1'), "E0001", "`Watch.get(…)`"),
+    (main('Timer.sleep(Room.size("a"))'), "E0001", "`Watch.get(…)`"),
     (main('Json.encode(Room.size("a"))'), "E0006", "`Watch.get(…)`"),
     (main('Json.encode([Room.size("a")])'), "E0006", "`HTTP.watch(request, …)`"),
     (main('for n in Room.size("a") do n end'), "E0001", "`Watch.get(…)`"),
