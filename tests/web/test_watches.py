@@ -209,6 +209,16 @@ def test_request_is_checked(port: int, data: bytes, status: int) -> None:
         assert client.read_head()[0] == status
 
 
+@pytest.mark.parametrize("create", [handshake, request])
+def test_presence_that_is_too_large_gets_500_and_is_logged(
+    server: Program, port: int, create: Callable[[str], bytes]
+) -> None:
+    with Client(port) as client:
+        client.send(create(f"/page/red?name={'x' * 5000}"))
+        assert client.read_head()[0] == 500
+    server.error("cannot subscribe to Board.page: the presence .* the limit is 4096")
+
+
 def test_subprotocol_is_negotiated(port: int) -> None:
     with Client(port) as client:
         client.send(handshake("/note/red", Sec_WebSocket_Protocol="v2, v1"))

@@ -9,7 +9,9 @@ from typing import TYPE_CHECKING, Any
 from meshrt.cluster.watches.client import open_watcher
 from meshrt.cluster.watches.feeds import WatchFailed
 from meshrt.system.crash.report import report
+from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.web.http.response import WrongResponse
 from meshrt.web.watches.json_patch import Encoder, json_patch, root_patch
 
 if TYPE_CHECKING:
@@ -54,13 +56,17 @@ class _SharedPatch:
 class Patches:
     """The subscription of one client. It ends at `close`, or when the process `me` exits.
 
-    Raises `Panic` if the arguments or the presence of the watch are too large.
+    Raises `WrongResponse` if the key, the arguments or the presence of the watch are too large.
     """
 
     __slots__ = ("_encode", "_watcher")
 
     def __init__(self, me: Process, watch: Watch, encode: Encoder) -> None:
-        self._watcher = open_watcher(me, watch)
+        try:
+            self._watcher = open_watcher(me, watch)
+        except Panic as failure:
+            text = f"cannot subscribe to {watch.definition.title}: {failure.message}"
+            raise WrongResponse(text) from None
         self._encode = encode
 
     @preemptible_in_callback
