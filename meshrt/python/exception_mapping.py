@@ -184,12 +184,12 @@ def to_python_exception(failure: Exception) -> Exception:
 def _call_error(failure: CallPanic, message: str) -> Exception:
     if failure.status is not None and (cls := client_error_class(failure.status)) is not None:
         return cls(message)
-    from meshrt.cluster.wire.statuses import UNAVAILABLE, is_reused_id
+    from meshrt.cluster.wire.statuses import UNAVAILABLE, is_refused, is_reused_id
 
-    kind = failure.error.mesh_name
+    kind: Any = "Refused" if is_refused(failure) else failure.error.mesh_name
     # The reason is only a text if it comes from another node.
     ms = message.partition("timed out after ")[2].partition(" ms")[0]
-    if kind not in ("Panicked", "Crashed") and ms.isdecimal() and len(ms) < 20:
+    if kind not in ("Panicked", "Refused", "Crashed") and ms.isdecimal() and len(ms) < 20:
         message += unit_advice(int(ms))
     if kind in ("Overloaded", "NoProcess") or failure.status == UNAVAILABLE:
         return CallUnavailable(message, kind)

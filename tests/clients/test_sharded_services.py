@@ -27,9 +27,9 @@ from meshrt.cluster.terms.codec import KEY_PID
 from meshrt.cluster.wire import statuses
 from meshrt.python import (
     CallInDoubt,
+    CallRejected,
     CallUnavailable,
     IdReused,
-    MeshPanic,
     NotConnected,
     PermissionDenied,
     connect,
@@ -177,7 +177,7 @@ def test_failures_say_whether_the_request_can_have_run(rooms: Any) -> None:
         rooms.Room.scale("failing")
     with pytest.raises(TypeError, match="int"):
         rooms.Room.read(1)
-    with pytest.raises(MeshPanic, match="it has 5000 bytes, and the limit is 4096"):
+    with pytest.raises(CallRejected, match="it has 5000 bytes, and the limit is 4096"):
         rooms.Room.put("k" * 5000, 1)
 
 

@@ -23,6 +23,7 @@ import meshc.importer
 from meshc.cli import main
 from meshrt.cluster.wire import statuses
 from meshrt.python import (
+    CallRejected,
     IncompatibleBuild,
     MeshCallError,
     MeshPanic,
@@ -158,6 +159,14 @@ def test_python_gets_and_follows_a_watch_with_presence(anywhere: Any, name: str)
         del unreferenced
         until(ann, names=["ann"])
     assert [*ann] == [] and not ann.is_connected
+
+
+@both_attributes
+def test_key_that_is_too_long_is_rejected(anywhere: Any, name: str) -> None:
+    watch = getattr(anywhere, name).page("k" * 5000)
+    for read in watch.get, watch.__next__:
+        with pytest.raises(CallRejected, match="has 5000 bytes"):
+            read()
 
 
 def test_single_instances_have_watches_and_none_can_be_a_presence(anywhere: Any) -> None:

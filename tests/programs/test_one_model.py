@@ -214,11 +214,48 @@ Err(Timeout) Err(Unknown)
 """
 
 
+KEYS = """\
+ATTRIBUTE service Label do
+  fn init(_name :: String) = "for ${Service.key()}"
+
+  call Read() :: String do |text|
+    (text, text)
+  end
+
+  watch Part(count :: Int) :: Int do |text|
+    text.length() / count
+  end
+end
+
+fn outcome(request) do
+  case Entity.attempt(request) do
+    Err(Refused(reason)) -> "refused ${reason.contains("5000 bytes")}"
+    other -> "${other}"
+  end
+end
+
+fn main() do
+  let long = "k".repeat(5000)
+  println(Label.read("ann"))
+  println(outcome(fn -> Label.read(long) end))
+  println(outcome(fn -> Watch.get(Label.part(long, 1)) end))
+  println(outcome(fn -> Watch.get(Label.part("ann", 0)) end))
+end
+"""
+
+KEY_OUTPUT = """\
+for ann
+refused true
+refused true
+Err(Panicked(division by zero))
+"""
+
+
 @pytest.mark.parametrize("attribute", ["@sharded", "@entity"])
 @pytest.mark.parametrize(
     ("program", "output"),
-    [(PROGRAM, OUTPUT), (FAILURES, FAILURE_OUTPUT)],
-    ids=["options", "failures"],
+    [(PROGRAM, OUTPUT), (FAILURES, FAILURE_OUTPUT), (KEYS, KEY_OUTPUT)],
+    ids=["options", "failures", "keys"],
 )
 def test_program_has_the_same_output(
     tmp_path: Path, attribute: str, program: str, output: str

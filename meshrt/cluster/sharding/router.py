@@ -32,7 +32,7 @@ from meshrt.cluster.wire.messages import (
     ShardQuery,
     TracedRequest,
 )
-from meshrt.process.behaviours.call_failure import CallFailed, exit_failure
+from meshrt.process.behaviours.call_failure import REJECTED, CallFailed, exit_failure
 from meshrt.process.behaviours.service import record_timeout
 from meshrt.process.core.process import CALL_ADDRESS, Process
 from meshrt.process.core.reason import NOCONNECTION, Reason
@@ -381,4 +381,4 @@ def checked_shard(key: Key) -> int:
     try:
         return shard_of(key)
     except ValueError as error:
-        raise CallFailed(f"noproc: invalid key of a sharded service: {error}") from None
+        raise CallFailed(f"{REJECTED}: invalid key of a sharded service: {error}") from None

@@ -17,7 +17,7 @@ from meshrt.cluster.clients.client.current import current_client
 from meshrt.cluster.terms.digest import content_digest
 from meshrt.cluster.terms.stored import UnreadableState, decode_term, serialize
 from meshrt.cluster.watches.polls import Panicked, Poll, Reply, Unreadable, Whole
-from meshrt.process.behaviours.call_failure import CallFailed, Refusal, with_crash_site
+from meshrt.process.behaviours.call_failure import PANICKED, CallFailed, Refusal, with_crash_site
 from meshrt.process.behaviours.service import CALL_TIMEOUT, WATCH_PREFIX
 from meshrt.process.core.process import Process
 from meshrt.process.observe.value_preview import preview
@@ -165,7 +165,7 @@ class Watch:
         poll = Poll(self.encoded_arguments)
         reply = yield from self.definition.send(me, self.key, poll, timeout)
         if isinstance(reply, Panicked):
-            raise CallFailed(with_crash_site(f"exit: {reply.text}", reply.crash_site))
+            raise CallFailed(with_crash_site(f"{PANICKED}: {reply.text}", reply.crash_site))
         if isinstance(reply, Unreadable):
             raise CallFailed(Refusal(f"refused: {reply.text}"))
         assert isinstance(reply, Whole)

@@ -20,7 +20,7 @@ from meshrt.cluster.watches.rosters import MAX_PRESENCE
 from meshrt.cluster.watches.streams import Event, Sender
 from meshrt.cluster.wire.messages import ClientEvent, ClientRequest
 from meshrt.cluster.wire.statuses import INCOMPATIBLE, MATCH_BUILDS, PANICKED, REFUSED
-from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.process.behaviours.call_failure import REJECTED, CallFailed
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
@@ -153,5 +153,6 @@ def _requested_watch(
     try:
         definition.prepare(key)
     except Panic as failure:
-        raise RequestFailed(PANICKED, f"exit: {failure.message}") from None
+        text = failure.text if isinstance(failure, CallFailed) else failure.message
+        raise RequestFailed(PANICKED, f"{REJECTED}: {text}") from None
     return Watch(definition, key, arguments, values)

@@ -44,10 +44,15 @@ REUSED_REQUEST_ID: Final = "the id was used with another handler or other argume
 REUSED_RUN_ID: Final = "was started with other arguments"
 
 
+def is_refused(failure: CallPanic) -> bool:
+    """Return whether a call of an entity or a service was refused, so that it has not run."""
+    variant: str = getattr(failure, "entity_error", failure.error).mesh_name
+    return variant == "Refused"
+
+
 def is_reused_id(failure: CallPanic) -> bool:
     """Return whether a call was refused because its id, or that of its run, had other arguments."""
-    is_refused = getattr(failure, "entity_error", failure.error).mesh_name == "Refused"
-    return is_refused and failure.message.endswith((REUSED_REQUEST_ID, REUSED_RUN_ID))
+    return is_refused(failure) and failure.message.endswith((REUSED_REQUEST_ID, REUSED_RUN_ID))
 
 
 def with_timeout(status: int, text: str, seconds: float) -> str:

@@ -15,7 +15,7 @@ from meshrt.cluster.watches.definition import Definition, Key
 from meshrt.cluster.watches.polls import Panicked, Poll, Reply, decode_reply, encode_reply
 from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.entities.rules.activation import KEY_CLASSES
-from meshrt.durable.entities.rules.protocol import PANICKED
+from meshrt.durable.entities.rules.protocol import PANICKED, REFUSED
 from meshrt.durable.entities.rules.turn import RUNNING, Handler, Parked, encode_name
 from meshrt.durable.entities.runtime import TYPES, current_driver, running_driver
 from meshrt.durable.store.interface import Address, encode_key
@@ -51,7 +51,10 @@ class EntityWatch(Definition):
         if key.__class__ is not KEY_CLASSES[key_type] or (isinstance(key, int) and key > INT_MAX):
             raise Panic(f"the key of {self.title} must have the type {key_type or '()'}")
         if isinstance(key, str):
-            encode_name(key, "key")
+            try:
+                encode_name(key, "key")
+            except Panic as failure:
+                raise EntityCallFailed(self.title, REFUSED, failure.message) from None
         current_driver()
 
     def send(

@@ -9,7 +9,7 @@ The reason of a failure is a string, which has the same form locally and between
     overloaded       The mailbox is full. The handler did not run.
     exit: TEXT       The service exited with the reason TEXT before it replied.
     panicked: TEXT   The handler of a key has panicked, and the key has its earlier state.
-    rejected: TEXT   The key has not run the handler, because of the request's `id:`.
+    rejected: TEXT   The key has not run the handler, because the key or the `id:` is invalid.
 
 The prefix `exit: ` keeps a program's own exit reason, such as `noproc`, from being mistaken for one
 of the other failures. The last two, and any other reason such as a signature mismatch, are
@@ -36,9 +36,10 @@ OVERLOADED: Final = "overloaded"
 """The reason of a call that a full mailbox rejected."""
 
 REJECTED: Final = "rejected"
-"""The prefix of the reason of a call whose `id:` cannot be used."""
+"""The prefix of the reason of a call whose key or `id:` cannot be used."""
 
-_PANICKED: Final = "panicked"
+PANICKED: Final = "panicked"
+"""The prefix of the reason of a call whose handler has panicked in a key."""
 
 _MAX_SITE: Final = 4096
 
@@ -48,7 +49,7 @@ _ERRORS: Final[dict[str, Variant]] = {
     "noconnection": NoConnection,
     OVERLOADED: Overloaded,
 }
-_PREFIXES: Final = (*_ERRORS, "exit", _PANICKED, REJECTED)
+_PREFIXES: Final = (*_ERRORS, "exit", PANICKED, REJECTED)
 
 
 class CrashReason(str):
@@ -87,7 +88,7 @@ def exit_failure(reason: Reason) -> str:
 
 def panic_failure(reason: Reason) -> str:
     """Return the reason of a call whose own handler has panicked in a key."""
-    return with_crash_site(f"{_PANICKED}: {reason.text}", reason.crash_site)
+    return with_crash_site(f"{PANICKED}: {reason.text}", reason.crash_site)
 
 
 class CallFailed(RequestPanic):
@@ -117,7 +118,7 @@ class CallFailed(RequestPanic):
     def _as_entity_error(self) -> Variant:
         if self.prefix == REJECTED or isinstance(self.reason, Refusal):
             return entity_error.Refused(self.text.removeprefix("refused: "))
-        if self.prefix == _PANICKED:
+        if self.prefix == PANICKED:
             return entity_error.Panicked(self.text)
         if self.kind == OVERLOADED:
             return entity_error.Overloaded
