@@ -19,6 +19,7 @@ from meshrt.cluster.watches import allowance
 from meshrt.cluster.watches.allowance import Allowance
 from meshrt.cluster.watches.streams import Event, Receiver, Sender
 from meshrt.process.core.process import PROCESSES, Process
+from meshrt.process.core.reason import KILLED
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.observe.process_info import position
 from meshrt.python import MeshPanic, running
@@ -214,6 +215,31 @@ def test_allowance_measures_a_value_whose_subscriber_has_left(
     again.outcome.result(30)
     again.leave()
     Admission(limits, "other").outcome.result(30)
+
+
+def test_allowance_keeps_the_charge_for_a_subscriber_that_returns(limits: Allowance) -> None:
+    first = Admission(limits, "a")
+    first.outcome.result(30)
+    in_scheduler(limits.measure, page_of("a"), encode_term("small"))
+    (charge,) = limits._charges.values()
+    first.leave()
+    wait_until(lambda: charge.timer is not None, "the release is scheduled")
+    release = charge.timer
+    Admission(limits, "a").outcome.result(30)
+    assert release is not None and release.action is None
+
+
+def test_presence_returns_after_its_process_is_killed(board: Any) -> None:
+    def rosters() -> list[Process]:
+        label = "presence of Board.page"
+        return [process for process in PROCESSES.values() if getattr(process, "label", "") == label]
+
+    with board.page("red", presence="ann") as page:
+        next(page)
+        (killed,) = in_scheduler(rosters)
+        in_scheduler(killed.interrupt, KILLED)
+        wait_until(lambda: in_scheduler(rosters) not in ([], [killed]), "the roster has restarted")
+        wait_until(lambda: board.page("red").get().names == ["ann"], "Ann is present")
 
 
 def test_processes_of_a_watch_have_labels(board: Any) -> None:

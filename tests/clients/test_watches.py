@@ -297,6 +297,11 @@ def test_token_cannot_send_polls_or_ill_typed_values(boards: Any, nodes: list[Bo
     assert "hostile" not in boards.Board.keys()  # noqa: SIM118
 
 
+def test_arguments_from_a_client_with_the_cookie_must_be_a_tuple(nodes: list[BoardNode]) -> None:
+    (reply,) = replies(nodes[0].address, COOKIE, request(0, "watch.get", SHARE, "a", pack("x")))
+    assert "cannot read the request" in str(reply.value)
+
+
 def test_token_cannot_fill_the_presence_of_a_key(package: Any, nodes: list[BoardNode]) -> None:
     connect(nodes[0].address, token=token_for("Board", name="crowd"), timeout=PATIENCE)
     pages = [package.Board.page("crowd", presence="p" * 4000).__enter__() for _ in range(98)]
