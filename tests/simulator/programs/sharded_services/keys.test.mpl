@@ -301,7 +301,8 @@ end
 
 test("a call with a key that is too long can be caught") do
   let result = Service.attempt(fn -> Blob.grow(String.repeat("x", 5000), 1) end)
-  assert_eq(result, Err(NoProcess))
+  let reason = "invalid key of a sharded service: it has 5000 bytes, and the limit is 4096"
+  assert_eq(result, Err(Crashed(reason)))
 end
 
 test("a stopping host waits for a successor whose connection was reset") do
