@@ -7,7 +7,7 @@ import os
 import shutil
 import signal
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 import pytest
@@ -27,6 +27,7 @@ pytestmark = pytest.mark.slow
 SAMPLE = ROOT / "samples" / "board"
 NODES = 3
 LISTENING = r"listening on \S+:(\d+)"
+BOARD_TOP = "cards.getBoundingClientRect().top"
 
 Point = tuple[int, int]
 
@@ -92,21 +93,27 @@ def open_tab(browser: Browser, port: int, user: str) -> Page:
 def drag(tab: Page, start: Point, end: Point) -> None:
     """Drag the card at `start` to `end`. Both are positions on the board."""
     tab.value("Promise.allSettled(document.getAnimations().map(motion => motion.finished))")
-    top = round(tab.value("cards.getBoundingClientRect().top"))
+    top = round(tab.value(BOARD_TOP))
     tab.drag((start[0] + 9, start[1] + top + 9), (end[0] + 9, end[1] + top + 9))
+
+
+def expect_cards(tabs: list[Page], cards: dict[str, Point]) -> None:
+    """Wait until each tab is connected, and shows exactly these cards."""
+    shown = """[
+      state.textContent,
+      [...cards.children].map(c => `${c.textContent} ${c.style.left} ${c.style.top}`).sort(),
+    ]"""
+    places = sorted(f"{text} {x}px {y}px" for text, (x, y) in cards.items())
+    for tab in tabs:
+        tab.wait(f"JSON.stringify({shown}) == JSON.stringify({json.dumps(['Live', places])})")
 
 
 def expect_board(tabs: list[Page], cards: dict[str, Point], users: list[str]) -> None:
     """Wait until each tab is connected, and shows exactly these cards and users."""
-    shown = """[
-      state.textContent,
-      [...cards.children].map(c => `${c.textContent} ${c.style.left} ${c.style.top}`).sort(),
-      [...users.children].map(item => item.textContent),
-    ]"""
-    places = sorted(f"{text} {x}px {y}px" for text, (x, y) in cards.items())
-    expected = json.dumps(["Live", places, users])
+    shown = "[...users.children].map(item => item.textContent)"
     for tab in tabs:
-        tab.wait(f"JSON.stringify({shown}) == JSON.stringify({expected})")
+        tab.wait(f"JSON.stringify({shown}) == JSON.stringify({json.dumps(users)})")
+    expect_cards(tabs, cards)
 
 
 def test_sample_has_at_most_45_lines_of_code() -> None:
@@ -177,6 +184,29 @@ def test_page_edits_cards_and_shows_users_and_status(browser: Browser, tmp_path:
 
 
 @pytest.mark.external
+@pytest.mark.parametrize("width", [360, 800])
+def test_cards_stay_in_place_when_users_or_status_change(
+    browser: Browser, tmp_path: Path, width: int
+) -> None:
+    node = start_node(tmp_path)
+    port = port_of(node)
+    tab = open_tab(browser, port, "ann")
+    tab.resize(width, 640)
+    tab.wait(f"innerWidth == {width}")
+    top = tab.value(BOARD_TOP)
+    with ExitStack() as followers:
+        for number in range(12):
+            followers.enter_context(SocketFollower(port, f"/cards?board=b&user=user{number}"))
+        tab.wait("users.children.length == 13")
+        assert tab.value(BOARD_TOP) == top
+        assert tab.value("document.documentElement.scrollWidth") == width
+    node.kill()
+    tab.wait("state.textContent == 'Reconnecting …'")
+    assert tab.value(BOARD_TOP) == top
+    tab.command("Page.close")
+
+
+@pytest.mark.external
 def test_eight_tabs_agree_after_crashes_and_a_deployment(browser: Browser, tmp_path: Path) -> None:
     users = [f"user{number}" for number in range(8)]
     cards = {user: (at % 2 * 300, at // 2 * 60) for at, user in enumerate(users)}
@@ -206,6 +236,8 @@ def test_eight_tabs_agree_after_crashes_and_a_deployment(browser: Browser, tmp_p
         for count in range(1, NODES + 1):
             move_all(6)
             launcher.expect(LISTENING, 2 * NODES + count)
+            # A drag is relative, so it must not start from the outdated card of a disconnected tab.
+            expect_cards(tabs, cards)
         launcher.expect("all nodes run the new build", 1)
         expect_board(tabs, cards, [user.upper() for user in users])
         for tab in tabs:
