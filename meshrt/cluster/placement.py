@@ -9,6 +9,20 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from hashlib import blake2b
+from typing import Final
+
+
+class _Hashing:
+    """The parameters of the hash function. A simulation varies them before the first use.
+
+    Attributes:
+        salt: Up to 16 bytes. All nodes of a cluster must have the same.
+    """
+
+    salt = b""
+
+
+HASHING: Final = _Hashing()
 
 
 def rank_nodes(key: str, nodes: Iterable[str]) -> list[str]:
@@ -18,7 +32,7 @@ def rank_nodes(key: str, nodes: Iterable[str]) -> list[str]:
 
 def score_nodes(key: str, nodes: Iterable[str]) -> list[tuple[bytes, str]]:
     """Return `nodes` with their scores for `key`, in order of preference. The lowest is first."""
-    start = blake2b(key.encode("utf-8", "replace"), digest_size=8)
+    start = blake2b(key.encode("utf-8", "replace"), digest_size=8, salt=HASHING.salt)
 
     def score(node: str) -> tuple[bytes, str]:
         hasher = start.copy()

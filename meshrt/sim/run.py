@@ -13,6 +13,7 @@ from typing import Final
 from greenlet import greenlet
 
 from meshrt import values
+from meshrt.cluster.placement import HASHING
 from meshrt.sim import failures, machines, patches
 from meshrt.sim.code.builds import BUILDS, TEST_BUILD, Build
 from meshrt.sim.code.isolates import IMPORTER
@@ -123,6 +124,8 @@ def run_seed(function: bytes, fakes: Mapping[str, bytes], options: Options) -> R
         sim.coverage.short_timeouts = 1
         sim.record("", "clock", f"short timeouts: {settings_text(options.timeouts)}")
     random.seed(options.seed)
+    # In production, other node names would place the keys differently. Seed 0 has no salt.
+    HASHING.salt = (options.seed % 2**128).to_bytes(16)
     # The scheduler collects garbage at fixed steps. Older garbage must not be finalized then.
     gc.disable()
     gc.freeze()
