@@ -17,6 +17,9 @@ from typing import Any, Final
 from meshrt.sim.kernel import Incarnation, sim
 from meshrt.sim.results import TEST
 
+PROCESS_EVENT: Final = "before process "
+"""The prefix of the event that announces the turn of a process. Only stalls aim at it."""
+
 COUNTS: Final[Counter[str]] = sim.coverage.events
 """The number of times that any machine has reached each event."""
 

@@ -19,7 +19,7 @@ A suggested regression test is late by at most the time of a graceful shutdown.
 _LISTED_EVENTS: Final = 5
 
 # The kinds of event whose names start with a module.
-_QUALIFIED_EVENTS: Final = ("commit", "reply", "step", "send", "call")
+_QUALIFIED_EVENTS: Final = ("commit", "reply", "step", "send", "call", "process")
 
 _Position = tuple[str, int] | None
 

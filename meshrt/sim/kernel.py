@@ -52,6 +52,7 @@ class Machine:
         uses_database: Whether it is external, and has used its store or a shared database.
         drops: For each pending `Sim.drop`, the milliseconds until the connection is reset.
         delays: The milliseconds of each pending `Sim.delay`.
+        stalls: The milliseconds of each pending `Sim.stall`.
         repeats: The number of pending calls of `Sim.repeat`.
         skew: The offset of the wall clock in seconds.
         incarnation: The latest incarnation, which may be dead.
@@ -65,6 +66,7 @@ class Machine:
         self.is_external = self.uses_database = False
         self.drops: list[int] = []
         self.delays: list[int] = []
+        self.stalls: list[int] = []
         self.repeats = 0
         self.skew = 0.0
         self.starts = 0

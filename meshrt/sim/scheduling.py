@@ -18,7 +18,7 @@ from functools import cached_property, wraps
 from types import FrameType
 from typing import TYPE_CHECKING, Any, Final, TypeVar, cast
 
-from meshrt.sim import patches
+from meshrt.sim import patches, stalls
 from meshrt.sim.kernel import sim
 from meshrt.values.preemption_marks import preemptible
 
@@ -58,7 +58,7 @@ _OBSERVABLE: Final = (
 # These functions of `Sim` draw no random number, so a script and its Mesh source run alike.
 _FAULT_FUNCTIONS: Final = (
     *("at", "at_within", "crash", "restart", "pause", "resume", "skew", "partition", "cut"),
-    *("outage", "heal", "reset", "reset_all", "drop", "delay", "repeat"),
+    *("outage", "heal", "reset", "reset_all", "drop", "delay", "stall", "repeat"),
 )
 
 # The modules whose frames can lie between a `send` in the program and `Process.send`.
@@ -104,6 +104,11 @@ class _RunQueue(deque[Any]):
             sim.yield_to_due_events()
             if hasattr(self[0], "budget"):
                 self._draw()
+                if stalls.intercept(self[0]):
+                    from meshrt.process.core.scheduler import Posted
+
+                    # The dispatcher expects an entry.
+                    self[0] = Posted(lambda: None)
         return super().popleft
 
     def _draw(self) -> None:

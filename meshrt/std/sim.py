@@ -379,6 +379,21 @@ def delay(name: str, ms: int) -> None:
     _inject("delay", name, ms)
 
 
+@mesh("Sim.stall", "(String, Int) -> ()", process=True)
+def stall(name: str, ms: int) -> None:
+    """Keep the next process that has work on a machine from running for `ms` virtual milliseconds.
+
+    The rest of the machine keeps running, so messages and timers collect in the mailbox of that
+    process. In the action of `Sim.at("before process …")`, this stalls the process of that event.
+    Each call stalls one process of the program. An exit signal finishes the stall.
+
+    Example: Sim.stall("a", 100)
+    """
+    _machine("stall", name)
+    _check_duration("stall", ms)
+    _inject("stall", name, ms)
+
+
 @mesh("Sim.repeat", "(String) -> ()", process=True)
 def repeat(name: str) -> None:
     """Lose the result of the next step that a workflow run finishes on a machine.
@@ -434,9 +449,9 @@ def chaos(me: Process, ms: int) -> Generator[Any, Any, None]:
     """Inject random faults for `ms` virtual milliseconds, and return when all are repaired.
 
     Each seed selects some kinds of faults, and up to 10 faults on the machines that are running.
-    Five delays or repeats count as one. Most strike at an event of `Sim.at`. Half of the seeds
-    shorten the heartbeat timeout and the lease time to fit `ms`, unless the test sets them. It
-    never takes down all of several machines at once. Panics if no machine is running.
+    Five delays, stalls or repeats count as one. Most strike at an event of `Sim.at`. Half of the
+    seeds shorten the heartbeat timeout and the lease time to fit `ms`, unless the test sets them.
+    It never takes down all of several machines at once. Panics if no machine is running.
 
     Example: Sim.chaos(1000)
     """
@@ -448,7 +463,7 @@ def chaos_of(me: Process, ms: int, kinds: List) -> Generator[Any, Any, None]:
     """Inject random faults of the given kinds only.
 
     The kinds are `:crash`, `:stop`, `:pause`, `:partition`, `:cut`, `:reset`, `:skew`, `:outage`,
-    `:drop`, `:delay` and `:repeat`.
+    `:drop`, `:delay`, `:stall` and `:repeat`.
 
     Example: Sim.chaos(1000, [:crash, :partition])
     """

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from typing import TYPE_CHECKING, Final
 
-from meshrt.sim import failures, machines, patches
+from meshrt.sim import failures, machines, patches, stalls
 from meshrt.sim.events import fast_paths, message_events, node_events
 from meshrt.sim.events.recording import call_text, group_text, message_text, record, show, title_of
 from meshrt.sim.kernel import Incarnation, mesh_position, on_kill, sim
@@ -67,6 +67,7 @@ class _ProcessRecorder:
     def process_interrupted(self, process: Process) -> None:
         from meshrt.process.api import scheduler
 
+        stalls.release(process)
         is_first = process.exit_reason is None and process.pending_exit is None
         if is_first and scheduler.exiting and (work := _interrupted_work(process)):
             sim.record(sim.running.name, "lost", f"{work[0]} at the shutdown", position=work[1])

@@ -136,6 +136,11 @@ def delay(name: str, ms: int) -> None:
     sim.machines[name].delays.append(ms)
 
 
+def stall(name: str, ms: int) -> None:
+    """Keep the machine's next process from running for `ms`. `stalls` records the strike."""
+    sim.machines[name].stalls.append(ms)
+
+
 def repeat(name: str) -> None:
     """Lose the result of the next step that a run finishes on the machine."""
     _record_at_event(f"repeat one step of {name}", [name])

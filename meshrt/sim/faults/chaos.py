@@ -12,7 +12,7 @@ from collections import Counter
 from collections.abc import Generator, Sequence
 from functools import partial
 from math import inf
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from meshrt.sim import boundaries, machines, outages
 from meshrt.sim.faults import actions, fault_plan, scripted_faults
@@ -58,22 +58,43 @@ def _stays_up(name: str) -> bool:
     return _is_up(name) and not sim.machines[name].incarnation.is_stopping
 
 
+class _Occurrence(NamedTuple):
+    """An event, its number of occurrences so far, and its `rarity` for `PlannedFault.hazard`."""
+
+    event: str
+    number: int
+    rarity: float
+
+
+class _Tally:
+    """The numbers of occurrences of some events since a call of `Sim.chaos`."""
+
+    def __init__(self) -> None:
+        self._before = boundaries.COUNTS.copy()
+        self._counts: Counter[str] = Counter()
+        self._total = 0
+
+    def update(self, event: str) -> _Occurrence:
+        """Count `event`, which a machine has just reached."""
+        count = boundaries.COUNTS[event] - self._before[event]
+        self._total += count - self._counts[event]
+        self._counts[event] = count
+        return _Occurrence(event, count, self._total / len(self._counts) / count)
+
+
 class _Chaos:
     """One call of `Sim.chaos`, which affects the machines `names`.
 
     Attributes:
-        counts: The number of times that each event has occurred since the call.
-        total: The sum of these numbers.
         last_events: The last event of each machine, with its count.
     """
 
     def __init__(self, call: int, names: Sequence[str]) -> None:
         self.call, self.names, self.start = call, names, sim.now
         self.injections: list[_Injection] = []
-        self.counts: Counter[str] = Counter()
-        self.total = 0
         self.last_events: dict[str, tuple[str, int]] = {}
-        self._counts_before = boundaries.COUNTS.copy()
+        # Turns are so frequent that they would make every other event seem rare.
+        self._turns, self._effects = _Tally(), _Tally()
 
     @property
     def elapsed(self) -> float:
@@ -82,13 +103,14 @@ class _Chaos:
 
     def on_boundary(self, incarnation: Incarnation, event: str) -> None:
         """Let the first fault that aims at this event strike the running machine."""
-        count = boundaries.COUNTS[event] - self._counts_before[event]
-        self.total += count - self.counts[event]
-        self.counts[event] = count
-        self.last_events[incarnation.name] = event, count
+        name, is_turn = incarnation.name, event.startswith(boundaries.PROCESS_EVENT)
+        occurrence = (self._turns if is_turn else self._effects).update(event)
+        if not is_turn:
+            self.last_events[name] = occurrence[:2]
         for injection in self.injections:
-            if injection.is_pending and injection.aims_at(incarnation.name, event):
-                sim.at(-inf, partial(injection.strike, incarnation.name, is_aimed=True))
+            is_candidate = injection.is_pending and injection.is_stall == is_turn
+            if is_candidate and injection.aims_at(name, occurrence):
+                sim.at(-inf, partial(injection.strike, name, occurrence))
                 sim.yield_to_due_events()
                 return
 
@@ -99,6 +121,7 @@ class _Injection:
     def __init__(self, chaos: _Chaos, fault: PlannedFault, number: int, ms: int) -> None:
         self._chaos, self._fault, self._number = chaos, fault, number
         self.is_pending, self.is_active = True, False
+        self.is_stall = fault.kind == "stall"
         self._random = sim.stream("aim", number)
         self._repetitions: Counter[str] = Counter()
         self._anchor = next(
@@ -106,23 +129,21 @@ class _Injection:
         )
         self._latest = fault.latest if self._anchor is None else ms - fault.duration
         if self._anchor is None and fault.kind not in OPERATION_EVENTS:
-            strike = partial(self.strike, fault.victim, is_aimed=False)
-            sim.at(chaos.start + fault.latest / 1000, strike)
+            sim.at(chaos.start + fault.latest / 1000, partial(self.strike, fault.victim, None))
 
-    def aims_at(self, name: str, event: str) -> bool:
-        """Decide whether to strike the machine `name`, which has reached `event`."""
-        chaos, fault = self._chaos, self._fault
+    def aims_at(self, name: str, occurrence: _Occurrence) -> bool:
+        """Decide whether to strike the machine `name`, which has reached an event."""
+        chaos, fault, (event, number, rarity) = self._chaos, self._fault, occurrence
         if chaos.elapsed >= self._latest or not self._can_strike(name):
             return False
         if not event.startswith(OPERATION_EVENTS.get(fault.kind, "")):
             return False
         if self._anchor is not None:
             digest, count = self._anchor
-            return event_digest(event) == digest and chaos.counts[event] >= count
+            return event_digest(event) == digest and number >= count
         if chaos.elapsed < fault.earliest or fault.earliest == fault.latest:
             return False
         self._repetitions[event] += 1
-        rarity = chaos.total / len(chaos.counts) / chaos.counts[event]
         return self._random.random() < fault.hazard(chaos.elapsed, self._repetitions[event], rarity)
 
     def _can_strike(self, name: str) -> bool:
@@ -137,16 +158,20 @@ class _Injection:
         # The program may have exited, or the test may have taken it down. A repair would undo that.
         return name in names and _is_up(name) and not is_last
 
-    def strike(self, name: str, *, is_aimed: bool) -> None:
-        """Inject the fault with the machine `name` as its victim, and schedule its repair."""
+    def strike(self, name: str, occurrence: _Occurrence | None) -> None:
+        """Inject the fault with the machine `name` as its victim, and schedule its repair.
+
+        `occurrence` is the event at which it was aimed, or None if its planned time has come.
+        """
         chaos, (kind, _, arguments, _, _, duration, _) = self._chaos, self._fault
         if not (self.is_pending and self._can_strike(name)):
             return
         self.is_pending, self.is_active = False, kind not in ("reset", *OPERATION_EVENTS)
         # Only a fault that can strike any machine can move to an event.
-        is_movable = is_aimed or arguments != with_machine(arguments, name)
-        event = chaos.last_events.get(name, ("", 0)) if is_movable else ("", 0)
-        timing = round(chaos.elapsed), duration, *event, is_aimed
+        is_movable = arguments != with_machine(arguments, name)
+        last_event = chaos.last_events.get(name, ("", 0)) if is_movable else ("", 0)
+        event = last_event if occurrence is None else occurrence[:2]
+        timing = round(chaos.elapsed), duration, *event, occurrence is not None
         sim.faults.append(Fault(self._number, chaos.call, kind, arguments, name, *timing))
         incarnation = sim.machines[name].incarnation
         if kind == "stop":

@@ -10,12 +10,13 @@ from collections.abc import Sequence
 from random import Random
 from typing import Any, Final, NamedTuple
 
+from meshrt.sim.boundaries import PROCESS_EVENT
 from meshrt.sim.results import MACHINE, Variables
 from meshrt.system import settings
 
 KINDS: Final = (
     *("crash", "stop", "pause", "partition", "cut", "reset"),
-    *("skew", "outage", "drop", "delay", "repeat"),
+    *("skew", "outage", "drop", "delay", "stall", "repeat"),
 )
 
 OPERATION_EVENTS: Final = {
@@ -24,6 +25,7 @@ OPERATION_EVENTS: Final = {
         *("before request ", "before response ", "before sql ", "after sql "),
         *("before step ", "after step ", "after reply "),
     ),
+    "stall": (PROCESS_EVENT,),
     "repeat": ("after step ",),
 }
 """The kinds that affect one operation, each with the prefixes of the events that announce one."""
@@ -34,12 +36,15 @@ NETWORK_KINDS: Final = ("partition", "cut", "reset")
 # Crashes and pauses expose the most bugs, because they separate any two effects. The default is 1.
 _WEIGHTS: Final = {
     **dict.fromkeys(("crash", "pause", "drop", "repeat"), 3),
-    **dict.fromkeys(("partition", "outage", "delay"), 2),
+    **dict.fromkeys(("partition", "outage", "delay", "stall"), 2),
 }
 
 # The other machines notice these kinds only if the fault outlasts a timeout.
 _LASTING_KINDS: Final = ("pause", "partition", "cut", "outage")
 _LONG_SHARE: Final = 0.35
+
+# A fault that the default heartbeat timeout just misses delivers its messages as late as possible.
+_UNDETECTED_SHARE: Final = 0.2
 
 _AIMED_SHARE: Final = 0.75
 
@@ -49,7 +54,7 @@ _EARLY_SHARE: Final = 0.3
 _MAX_FAULTS: Final = 10
 
 # These kinds hardly disturb the other work, so a plan can have several in place of another fault.
-_MILD_KINDS: Final = ("delay", "repeat")
+_MILD_KINDS: Final = ("delay", "stall", "repeat")
 _MILD_PER_FAULT: Final = 5
 
 _INSTANT_KINDS: Final = ("reset", "repeat")
@@ -116,10 +121,7 @@ def _draw_fault(
 ) -> PlannedFault:
     victim, *others = random.sample(names, len(names))
     is_aimed = kind in OPERATION_EVENTS or (kind != "cut" and random.random() < _AIMED_SHARE)
-    longest = min(ms // 2, _MAX_DELAY) if kind == "delay" else ms
-    duration = 0 if kind in _INSTANT_KINDS else _log_uniform(random, _SHORTEST, longest)
-    if kind in _LASTING_KINDS and random.random() < _LONG_SHARE:
-        duration = round(ms * random.uniform(0.55, 0.8))
+    duration = _draw_duration(random, kind, ms)
     arguments: tuple[Any, ...] = (MACHINE,)
     if kind == "partition":
         allies = [] if is_aimed else others[: random.randrange(max(len(names) // 2, 1))]
@@ -130,7 +132,7 @@ def _draw_fault(
         arguments = (MACHINE, random.choice((-1, 1)) * _log_uniform(random, _SHORTEST, _MAX_SKEW))
     elif kind == "outage":
         arguments = (random.choice([(MACHINE,), tuple(names)]),)
-    elif kind in ("drop", "delay"):
+    elif kind in ("drop", "delay", "stall"):
         arguments = (MACHINE, duration)
     last = ms - duration
     earliest = latest = random.randint(0, last)
@@ -139,6 +141,19 @@ def _draw_fault(
         latest = random.randint((earliest + last) // 2, last)
     breadth = 4 * 10 ** random.random()
     return PlannedFault(kind, victim, arguments, earliest, latest, duration, breadth)
+
+
+def _draw_duration(random: Random, kind: str, ms: int) -> int:
+    if kind in _INSTANT_KINDS:
+        return 0
+    if kind in ("delay", "stall"):
+        return _log_uniform(random, _SHORTEST, min(ms // 2, _MAX_DELAY))
+    draw = random.random() if kind in _LASTING_KINDS else 1
+    if draw < _LONG_SHARE:
+        return round(ms * random.uniform(0.55, 0.8))
+    if draw < _LONG_SHARE + _UNDETECTED_SHARE:
+        return round(min(ms, settings.NET_TICKTIME_MS.default) * random.uniform(0.4, 0.9))
+    return _log_uniform(random, _SHORTEST, ms)
 
 
 def _log_uniform(random: Random, shortest: int, longest: int) -> int:
