@@ -232,7 +232,7 @@ def _main(me: Process) -> Generator[Any, Any, None]:
                 names["__mesh_init__"] = lambda: None
         EVALUATING_LETS.pop()
         for action in _starting.pop(incarnation):
-            _post_when_started(incarnation, action)
+            post_when_started(incarnation, action)
         copy = _functions[incarnation]
         function = _main_of_build() if copy is None else copy.load()
         value = yield from call(me, function)
@@ -318,7 +318,7 @@ def _set_run_mode(_module: object) -> None:
     RUN_MODE.is_simulated = True
 
 
-def _post_when_started(incarnation: Incarnation, action: Callable[[], object]) -> None:
+def post_when_started(incarnation: Incarnation, action: Callable[[], object]) -> None:
     """Post `action` to `incarnation` once it has evaluated its `let`s and begun its `main`."""
     if incarnation in _starting:
         _starting[incarnation].append(action)
@@ -365,7 +365,7 @@ def call_on(me: Process, machine: Machine, function: Any) -> Generator[Any, Any,
         if not scheduler.exiting:
             spawn(run).at_exit(on_exit)
 
-    _post_when_started(target, start)
+    post_when_started(target, start)
     target.resources.append(waiter)
     try:
         reply = yield from waiter.wait(_CALL_SECONDS)

@@ -163,8 +163,8 @@ class Failure(NamedTuple):
     """The reason why a run failed.
 
     Attributes:
-        kind: `assertion`, `always`, `eventually`, `panic`, `deadlock`, `not simulated`,
-            `CPU limit`, `blocked` or `internal error`.
+        kind: `assertion`, `always`, `eventually`, `panic`, `deadlock`, `deployment`,
+            `not simulated`, `CPU limit`, `blocked` or `internal error`.
         name: The identity of the failure, which does not depend on times or values. Shrinking
             preserves `kind` and `name`.
         message: The complete description without the position. It may have several lines.

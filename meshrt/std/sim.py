@@ -258,6 +258,33 @@ def deploy(me: Process, name: str, function: Callable[[], Any]) -> Generator[Any
     yield from deployment.deploy(me, machine, function)
 
 
+@mesh("Sim.rolling_deploy", "(List<String>, () -> T) -> ()", suspends=True)
+def rolling_deploy(
+    me: Process, names: List, function: Callable[[], Any]
+) -> Generator[Any, Any, None]:
+    """Replace the program of these machines one at a time, and return when all are ready.
+
+    Spawn the test's clients first, so that they run during the deployment. Each step is a
+    `Sim.deploy` that waits until the running machines of the list are ready, as `/readyz` reports.
+    The seed chooses the order, the instant of each stop and the downtime. A third of the seeds also
+    restart a replaced machine once more, which moves its keys back to the old build, unless a
+    sharded service has changed its state type.
+
+    The run fails if a machine cannot become ready, or is not ready after 5 virtual minutes. Panics
+    if the list is empty or repeats a name.
+
+    Example: Sim.rolling_deploy(["a", "b"], Node.start_from_env)
+    """
+    _simulation("rolling_deploy")
+    targets = [_machine("rolling_deploy", name) for name in names]
+    if not targets or len({*targets}) < len(targets):
+        raise Panic("Sim.rolling_deploy: the list must name at least one machine, and each once")
+    from meshrt.sim.faults import rollout
+    from meshrt.sim.kernel import mesh_position
+
+    yield from rollout.run(me, targets, function, mesh_position(sys._getframe()))
+
+
 # ---------------------------------------------------------------- the network
 
 

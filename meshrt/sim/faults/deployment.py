@@ -19,11 +19,11 @@ _GRACE: Final = 60.0
 class _Replacement:
     """The start of the next incarnation once `old` has exited. It is a resource of `old`."""
 
-    def __init__(self, old: Incarnation, waiter: Waiter) -> None:
-        self._old, self._waiter = old, waiter
+    def __init__(self, old: Incarnation, waiter: Waiter, downtime: float) -> None:
+        self._old, self._waiter, self._downtime = old, waiter, downtime
 
     def close(self) -> None:
-        sim.at(sim.now, self._start)
+        sim.at(sim.now + self._downtime, self._start)
 
     def _start(self) -> None:
         # `Sim.chaos` or the test may have restarted the machine, which has started the new program.
@@ -32,12 +32,22 @@ class _Replacement:
         self._waiter.wake(True)
 
 
-def deploy(me: Process, machine: Machine, function: Callable[[], Any]) -> Generator[Any, Any, None]:
-    """Replace the program of `machine`, and suspend `me` until the new one has been started."""
+def deploy(
+    me: Process, machine: Machine, function: Callable[[], Any], downtime: float = 0.0
+) -> Generator[Any, Any, None]:
+    """Replace the program of `machine`, and restart it with `restart_gracefully`."""
     title = machines.install(machine, function)
     sim.record("", "fault", f"deploy {title} to {machine.name}")
+    yield from restart_gracefully(me, machine, downtime)
+
+
+def restart_gracefully(me: Process, machine: Machine, downtime: float) -> Generator[Any, Any, None]:
+    """Stop the program of `machine`, and start it `downtime` seconds after its exit.
+
+    This suspends `me` until the start.
+    """
     old, waiter = machine.incarnation, Waiter(me)
-    replacement = _Replacement(old, waiter)
+    replacement = _Replacement(old, waiter, downtime)
     if old.alive:
         old.resources.append(replacement)
         machines.terminate(old)

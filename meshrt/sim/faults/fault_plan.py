@@ -129,7 +129,7 @@ def _draw_fault(
     elif kind == "cut" or (kind == "reset" and not is_aimed):
         arguments = tuple(random.sample([victim, random.choice([*others, *external])], 2))
     elif kind == "skew":
-        arguments = (MACHINE, random.choice((-1, 1)) * _log_uniform(random, _SHORTEST, _MAX_SKEW))
+        arguments = (MACHINE, random.choice((-1, 1)) * log_uniform(random, _SHORTEST, _MAX_SKEW))
     elif kind == "outage":
         arguments = (random.choice([(MACHINE,), tuple(names)]),)
     elif kind in ("drop", "delay", "stall"):
@@ -147,16 +147,17 @@ def _draw_duration(random: Random, kind: str, ms: int) -> int:
     if kind in _INSTANT_KINDS:
         return 0
     if kind in ("delay", "stall"):
-        return _log_uniform(random, _SHORTEST, min(ms // 2, _MAX_DELAY))
+        return log_uniform(random, _SHORTEST, min(ms // 2, _MAX_DELAY))
     draw = random.random() if kind in _LASTING_KINDS else 1
     if draw < _LONG_SHARE:
         return round(ms * random.uniform(0.55, 0.8))
     if draw < _LONG_SHARE + _UNDETECTED_SHARE:
         return round(min(ms, settings.NET_TICKTIME_MS.default) * random.uniform(0.4, 0.9))
-    return _log_uniform(random, _SHORTEST, ms)
+    return log_uniform(random, _SHORTEST, ms)
 
 
-def _log_uniform(random: Random, shortest: int, longest: int) -> int:
+def log_uniform(random: Random, shortest: int, longest: int) -> int:
+    """Return a number up to `longest` whose order of magnitude is uniform from `shortest` on."""
     return min(longest, round(shortest * (longest / shortest) ** random.random()))
 
 
