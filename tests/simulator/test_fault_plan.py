@@ -20,7 +20,7 @@ def plans(
 def test_every_fault_is_repaired_in_time(ms: int) -> None:
     for plan in plans("abc", [*KINDS], ms):
         assert plan
-        assert sum(fault.kind not in ("delay", "repeat") for fault in plan) <= 10
+        assert sum(fault.kind not in ("delay", "stall", "repeat") for fault in plan) <= 10
         for fault in plan:
             assert 0 <= fault.earliest <= fault.latest <= fault.latest + fault.duration <= ms
 
@@ -48,6 +48,11 @@ def test_many_pauses_outlast_the_short_timeouts() -> None:
     durations = [fault.duration for plan in plans("abc", ["pause"], 10_000) for fault in plan]
     # A takeover of a lease takes two lease times.
     assert sum(duration > 2 * max(timeouts) for duration in durations) > len(durations) / 3
+
+
+def test_many_partitions_outlast_a_call_but_not_the_heartbeat_timeout() -> None:
+    durations = [fault.duration for plan in plans("abc", ["partition"], 30_000) for fault in plan]
+    assert sum(5000 < duration < 15_000 for duration in durations) > len(durations) / 4
 
 
 def test_long_chaos_keeps_the_default_timeouts() -> None:
