@@ -1,24 +1,28 @@
-from Rooms import Room
+import Api
 
 let machines = ["a", "b", "c"]
 
-fn wait_for_cluster() do
-  Sim.eventually("the nodes connect", 30000, fn ->
-    machines.all(fn name -> Sim.on(name, fn -> Node.list().length() end) == Ok(2) end)
-  end)
+fn score() = HTTP.dispatch(Api.router(), "POST", "/rooms/red/ada", "").body
+
+actor player(points :: Int) do
+  Timer.sleep(Random.int(0..100))
+  case Sim.on(machines.get(Random.int(0..3)), score) do
+    Ok(body) ->
+      assert_eq(body, json { points: points + 1 })
+      player(points + 1)
+    Err(reason) ->
+      assert_eq(reason, "down")
+      player(points)
+  end
 end
 
-test("a room keeps its points in a rolling restart") do
-  Sim.run(3, fn ->
+test("a room keeps its points in a rolling deployment") do
+  Sim.run(10, fn ->
     for name in machines do
       Sim.start(name, Sim.build("."))
     end
-    for (round, name) in machines.enumerate() do
-      wait_for_cluster()
-      assert_eq(Sim.on(name, fn -> Room.score("red", "ada") end), Ok(round + 1))
-      Sim.deploy(name, Sim.build("."))
-    end
-    wait_for_cluster()
-    assert_eq(Sim.on("a", fn -> Room.scores("red") end), Ok(%{"ada" => 3}))
+    Timer.sleep(3000)
+    spawn(player, 0)
+    Sim.rolling_deploy(machines, Sim.build("."))
   end)
 end
