@@ -136,14 +136,14 @@ def set_limit(process: Process, limit: int) -> None:
         _bounded_mailbox(process).limit = limit
 
 
-def send_counted(process: Process, message: object, window: Window) -> None:
+def send_counted(process: Process, message: object, window: Window, size: int) -> None:
     """Send a message that counts towards `window` until it is read, and that is never dropped."""
     if not process.alive:
         return
     mailbox = _bounded_mailbox(process)
     if mailbox.counted is None:
         mailbox.counted = CountedMessages(process)
-    mailbox.counted.add(message, window)
+    mailbox.counted.add(message, window, size)
     bypasses_mailbox = process.waiting
     process.send(message)
     if bypasses_mailbox:

@@ -15,13 +15,16 @@ from meshrt.process.core.scheduler import scheduler
 
 
 class Window:
-    """The `unread` messages of one producer. `on_read` is called after the count has dropped."""
+    """The `unread` messages of one producer, and their `size` in bytes.
 
-    __slots__ = ("on_read", "unread")
+    `on_read` is called after the count has dropped.
+    """
+
+    __slots__ = ("on_read", "size", "unread")
 
     def __init__(self, on_read: Callable[[], None]) -> None:
         self.on_read = on_read
-        self.unread = 0
+        self.unread = self.size = 0
 
 
 class _Taken(NamedTuple):
@@ -29,6 +32,7 @@ class _Taken(NamedTuple):
 
     message: object
     window: Window
+    size: int
 
 
 class CountedMessages:
@@ -39,16 +43,17 @@ class CountedMessages:
     def __init__(self, process: Process) -> None:
         self._process = process
         # By the `id` of the message. A constant such as `Tick` can be unread several times.
-        self._windows: dict[int, list[Window]] = {}
+        self._windows: dict[int, list[tuple[Window, int]]] = {}
         self._taken: _Taken | None = None
 
     def __contains__(self, message: object) -> bool:
         return id(message) in self._windows
 
-    def add(self, message: object, window: Window) -> None:
-        """Count `message` as unread in `window`."""
+    def add(self, message: object, window: Window, size: int) -> None:
+        """Count `message`, which occupies `size` bytes, as unread in `window`."""
         window.unread += 1
-        self._windows.setdefault(id(message), []).append(window)
+        window.size += size
+        self._windows.setdefault(id(message), []).append((window, size))
 
     def take(self, message: object) -> None:
         """Record that `receive` has taken `message`, which need not be counted."""
@@ -56,20 +61,21 @@ class CountedMessages:
         windows = self._windows.get(id(message))
         if windows is None:
             return
-        window = windows.pop(0)
+        window, size = windows.pop(0)
         if not windows:
             del self._windows[id(message)]
-        self._taken = taken = _Taken(message, window)
+        self._taken = taken = _Taken(message, window, size)
         if not self._process.mailbox:
             scheduler.post(lambda: self._forget(taken))
         window.unread -= 1
+        window.size -= size
         window.on_read()
 
     def skip(self, message: object) -> None:
         """Count `message` again if it was taken last, because `receive` has skipped it."""
         taken, self._taken = self._taken, None
         if taken is not None and taken.message is message:
-            self.add(message, taken.window)
+            self.add(message, taken.window, taken.size)
 
     def _forget(self, taken: _Taken) -> None:
         """Release the last message after the process's turn, so that it is not kept when idle."""

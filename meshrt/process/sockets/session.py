@@ -11,7 +11,8 @@ only calls `wrap`, which is user code and may wait or panic.
 
 A transport creates a session, and sets its owner with `start` on a server, or with `own` on a
 client. It then calls `receive` for each message, and `end` when no more can arrive. The owner gets
-the frames in order, and then exactly one `Close`. Reading pauses while `WINDOW` frames are unread.
+the frames in order, and then exactly one `Close`. Reading pauses while `WINDOW` frames or
+`WINDOW_BYTES` are unread.
 
 After `end`, the owner may still have frames to answer, so the socket stays open until the owner has
 read `Close`. It closes earlier if the owner exits (code 1000, or 1011 after a crash), if an exit
@@ -23,6 +24,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Generator
+from sys import getsizeof
 from time import monotonic
 from typing import Any, Final, Protocol
 
@@ -51,6 +53,9 @@ WINDOW: Final = 32
 
 A frame that is handed to a waiting owner counts as read. If it is skipped, there can be one more.
 """
+
+WINDOW_BYTES: Final = 16 << 20
+"""The memory of unread frames at which a socket stops reading. A character takes up to 4 bytes."""
 
 GRACE: Final = 5.0
 """The seconds that an owner has after `Close`. Each frame that it reads restarts them."""
@@ -157,7 +162,7 @@ class Session:
     __slots__ = (
         *("_deadline", "_has_left", "_is_half_open", "_is_paused", "_is_released"),
         *("_is_server", "_is_trivial", "_owner", "_pending", "_reason", "_transport", "_window"),
-        *("_on_frame", "_wrap", "socket"),
+        *("_on_frame", "_pending_size", "_wrap", "socket"),
     )
 
     def __init__(
@@ -176,6 +181,7 @@ class Session:
         self._window = Window(self._on_read)
         # The frames that the transport has read and the owner has not been sent.
         self._pending: deque[Text | Binary] | None = None
+        self._pending_size = 0
         # The content of `Close`, once the input has ended.
         self._reason: str | None = None
         # The grace period, which starts when the owner is sent `Close`.
@@ -244,7 +250,11 @@ class Session:
         else:
             self._pending = deque((frame,))
             self._wake()
-        if len(self._pending) + self._window.unread >= WINDOW:
+        self._pending_size += getsizeof(data)
+        if (
+            len(self._pending) + self._window.unread >= WINDOW
+            or self._pending_size + self._window.size >= WINDOW_BYTES
+        ):
             self._set_paused(True)
 
     def end(self, reason: str, *, is_half_open: bool = False) -> None:
@@ -282,7 +292,9 @@ class Session:
             # After `end`, a selective `receive` must be able to reach `Close`.
             has_room = window.unread < WINDOW or self._reason is not None
             if self._owner is not None and self._pending and has_room:
-                yield from self._deliver(me, self._pending.popleft())
+                size = getsizeof(self._pending[0]._0)
+                yield from self._deliver(me, self._pending.popleft(), size)
+                self._pending_size -= size
                 if me.budget:
                     me.budget -= 1
                 else:
@@ -292,7 +304,7 @@ class Session:
             me.awaiting = self
             if not self._pending:
                 self._pending = None
-                self._set_paused(not has_room)
+                self._set_paused(not has_room or window.size >= WINDOW_BYTES)
             yield
         yield from self._deliver_close(me)
         while (window.unread or self._is_half_open) and not (
@@ -302,13 +314,14 @@ class Session:
             yield
 
     @preemptible_in_callback
-    def _deliver(self, me: Process, frame: object) -> Generator[Any, Any, None]:
+    def _deliver(self, me: Process, frame: object, size: int = 0) -> Generator[Any, Any, None]:
         assert self._owner is not None
         if self._wrap.__class__ is Suspending:
             message = yield from _without_mailbox(me, call(me, self._wrap, frame))
         else:
             message = self._wrap(frame)
-        send_counted(self._owner, message if self._is_trivial else sendable(message), self._window)
+        message = message if self._is_trivial else sendable(message)
+        send_counted(self._owner, message, self._window, size)
 
     @preemptible_in_callback
     def _deliver_close(self, me: Process) -> Generator[Any, Any, None]:

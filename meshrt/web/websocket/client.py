@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import logging
 import ssl
+import struct
 from collections.abc import Callable, Generator
 from contextlib import suppress
 from functools import partial
@@ -61,6 +62,9 @@ _open: Final[dict[OutboundConnection, trio.Event]] = per_run({})
 # `websockets` parses all frames of one read without a checkpoint, and a frame may have 2 bytes.
 _READ_SIZE: Final = 4096
 
+# The header of a message in the outbox: whether it is text, and its length.
+_HEADER: Final = struct.Struct("=?Q")
+
 # `websockets` logs lost connections. Disable that, because the owner already gets `Close`.
 _silent: Final = logging.Logger("mesh")
 _silent.disabled = True
@@ -82,8 +86,9 @@ class OutboundConnection:
         self._has_input = False
         # Whether a ping has found the connection closed, so that its close frame must be reached.
         self._is_lost = False
-        # Each message is a payload, and whether it is text.
-        self._outbox: list[tuple[bytes, bool] | CloseFrame] = []
+        # A list of short messages would take many times the bytes that `unsent` counts.
+        self._outbox = bytearray()
+        self._last_frame: CloseFrame | None = None
         self.unsent = 0
         self._failure = LOST
         self._outbox_ready = trio.Event()
@@ -160,28 +165,26 @@ class OutboundConnection:
 
     async def _write(self, socket: ClientConnection) -> None:
         with suppress(ConnectionClosed):
-            while await self._write_outbox(socket):
-                if not self._outbox:
+            while self._outbox or self._last_frame is None:
+                if self._outbox:
+                    await self._write_message(socket)
+                else:
                     self._outbox_ready = trio.Event()
                     await self._outbox_ready.wait()
+            await socket.aclose(self._last_frame.code, self._last_frame.reason)
 
-    async def _write_outbox(self, socket: ClientConnection) -> bool:
-        """Write the queued messages, and return whether the connection stays open."""
-        messages, self._outbox = self._outbox, []
-        for message in messages:
-            if isinstance(message, CloseFrame):
-                await socket.aclose(message.code, message.reason)
-                return False
-            payload, is_text = message
-            # `websockets` has no timeout for a server that stops reading during a send.
-            timeout = PEER_TIMEOUT * (1 + len(payload) // HIGH_WATER_MARK)
-            with trio.move_on_after(timeout) as deadline:
-                await socket.send(payload, text=is_text)
-            if deadline.cancelled_caught:
-                self.drop_slow_peer()
-                return False
-            self.unsent -= len(payload)
-        return True
+    async def _write_message(self, socket: ClientConnection) -> None:
+        """Write the first message of the outbox."""
+        is_text, size = _HEADER.unpack_from(self._outbox)
+        end = _HEADER.size + size
+        payload = self._outbox[_HEADER.size : end]
+        del self._outbox[:end]
+        # `websockets` has no timeout for a server that stops reading during a send.
+        with trio.move_on_after(PEER_TIMEOUT * (1 + size // HIGH_WATER_MARK)) as deadline:
+            await socket.send(payload, text=is_text)
+        if deadline.cancelled_caught:
+            self.drop_slow_peer()
+        self.unsent -= end
 
     # Methods for the session.
 
@@ -190,8 +193,9 @@ class OutboundConnection:
         if self._is_leaving:
             return False
         payload = encode(message) if isinstance(message, str) else message
-        self.unsent += len(payload)
-        self._outbox.append((payload, isinstance(message, str)))
+        self.unsent += _HEADER.size + len(payload)
+        self._outbox += _HEADER.pack(isinstance(message, str), len(payload))
+        self._outbox += payload
         self._outbox_ready.set()
         return True
 
@@ -220,7 +224,7 @@ class OutboundConnection:
         """Close the connection after the pending messages have been sent."""
         if not self._is_leaving:
             self._is_leaving = True
-            self._outbox.append(CloseFrame(code, fit_reason(reason), b""))
+            self._last_frame = CloseFrame(code, fit_reason(reason), b"")
             self._outbox_ready.set()
 
     def depart(self) -> None:
@@ -306,6 +310,8 @@ def _connect(url: str, options: Options) -> connect:
         ping_interval=None,
         close_timeout=PEER_TIMEOUT,
         max_size=MESSAGE,
+        # This queue counts frames of any size, and precedes the window of the session.
+        max_queue=1,
         logger=_silent,
     )
 

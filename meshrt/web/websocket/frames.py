@@ -68,11 +68,6 @@ Inbox = list[str | bytes | CloseFrame]
 """Text messages, binary messages and the close event, in order of arrival."""
 
 
-def memory_size(message: str | bytes | CloseFrame) -> int:
-    """Estimate the bytes that an entry of an inbox occupies. An empty message counts too."""
-    return 64 if isinstance(message, CloseFrame) else 64 + len(message)
-
-
 def short_text(data: bytes) -> str | None:
     """Decode `data` if it is exactly one short text frame, the common case. Else return None."""
     size = len(data) - 6
