@@ -30,7 +30,7 @@ def connect(
 
     The owner receives `wrap(frame)` as for `Ws.upgrade`, and its exit closes the socket. It keeps
     running after `Close`, so it can own many sockets. The call is allowed where `receive` is, and
-    in a service that has a `receive`. `options:` takes subprotocols from `Ws.protocols`.
+    in a service that has a `receive`. `options:` takes subprotocols and a size limit.
 
     An open socket keeps the program alive. Errors have the same prefixes as those of `Http.send`.
     The function needs the extra `websocket`, and returns an `Err` without it.

@@ -13,6 +13,7 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any, ClassVar, Final
 
 from meshrt.process.sockets.reactor import BROKEN, NEVER, READ, WRITE, Reactor
+from meshrt.system import log
 
 if sys.platform == "linux":
     import fcntl
@@ -49,6 +50,11 @@ def format_address(host: str, port: int) -> str:
     """Return `host:port`, with brackets around an IPv6 address."""
     host = host.removeprefix("::ffff:")
     return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
+
+
+def report_cut(label: str, cause: str) -> None:
+    """Log that a limit has cut the connection `label` short."""
+    log.report("warning", "mesh.http", f"{label} dropped: {cause}", prefix=log.PREFIX)
 
 
 def is_sending(stream: Any) -> bool:

@@ -44,7 +44,7 @@ from meshrt.web.websocket import shutdown
 from meshrt.web.websocket.backpressure import PEER_TIMEOUT, SLOW_PEER, report_slow_peer
 from meshrt.web.websocket.connection import PING_INTERVAL
 from meshrt.web.websocket.connection_ids import HIGH_WATER_MARK, encode
-from meshrt.web.websocket.frames import LOST, MESSAGE, CloseFrame, failure, fit_reason
+from meshrt.web.websocket.frames import LOST, CloseFrame, failure, fit_reason
 from meshrt.web.websocket.options import Options
 from meshrt.web.websocket.owned import open_session, own_closing
 
@@ -309,7 +309,7 @@ def _connect(url: str, options: Options) -> connect:
         open_timeout=HANDSHAKE,
         ping_interval=None,
         close_timeout=PEER_TIMEOUT,
-        max_size=MESSAGE,
+        max_size=options.max_message_size,
         # This queue counts frames of any size, and precedes the window of the session.
         max_queue=1,
         logger=_silent,

@@ -24,6 +24,9 @@ except ImportError:
 MESSAGE: Final = 16 << 20
 """The maximum size of a message across all of its frames, in bytes."""
 
+TOO_BIG: Final = 1009
+"""The close code for a message that exceeds the limit."""
+
 CONTINUATION, TEXT, BINARY, CLOSE, PING, PONG = 0, 1, 2, 8, 9, 10
 
 _KINDS: Final = {CONTINUATION, TEXT, BINARY, CLOSE, PING, PONG}
@@ -80,16 +83,17 @@ def short_text(data: bytes) -> str | None:
 
 
 class Decoder:
-    """An incremental parser for the frames that a client sends.
+    """An incremental parser for the frames that a client sends, in messages of `limit` bytes.
 
     Attributes:
         pongs: Encoded replies to the client's pings. The caller sends and clears them.
         pong: The payload of the client's most recent pong.
     """
 
-    __slots__ = ("_fragments", "_held", "_kind", "_missing", "_validator", "pong", "pongs")
+    __slots__ = ("_fragments", "_held", "_kind", "_limit", "_missing", "_validator", "pong", "pongs")
 
-    def __init__(self) -> None:
+    def __init__(self, limit: int = MESSAGE) -> None:
+        self._limit = limit
         # The start of an incomplete frame, and a lower bound of the bytes that it lacks. With
         # bytearrays, neither time nor memory depends on how finely the client splits its data.
         self._held = bytearray()
@@ -105,6 +109,11 @@ class Decoder:
     def inside(self) -> bool:
         """Whether a frame or a fragmented message is partially received."""
         return bool(self._held or self._kind)
+
+    @property
+    def needs_next_read(self) -> bool:
+        """Whether `short_text`, which has no state and no limit, must not get the next input."""
+        return self.inside or self._limit < len(SHORT_TEXT)
 
     def read(self, data: bytes, messages: Inbox) -> None:
         """Append the messages that `data` completes to `messages`.
@@ -137,8 +146,8 @@ class Decoder:
                 size = int.from_bytes(data[at + 2 : begin], "big")
                 if size < shortest or size >> 63:
                     raise ProtocolError(1002, "protocol error")
-            if kind < CLOSE and size + len(self._fragments) > MESSAGE:
-                raise ProtocolError(1009, "message too big")
+            if kind < CLOSE and size + len(self._fragments) > self._limit:
+                raise ProtocolError(TOO_BIG, "message too big")
             end = begin + 4 + size
             if have < end:
                 self._missing = end - have

@@ -9,23 +9,36 @@ from typing import Any, Final
 from meshrt.values import Panic
 from meshrt.web.http.request_parser import TOKEN
 from meshrt.web.websocket import origins
+from meshrt.web.websocket.frames import MESSAGE
 
 
 class Options:
     """An immutable set of options.
 
     Attributes:
+        max_message_size: The limit for a received message, in bytes.
         on_bytes: The callback for binary messages, or None if they are rejected.
         origins: The normalized origins that may connect, besides the server's own.
         protocols: The subprotocols, the preferred one first.
     """
 
-    __slots__ = ("on_bytes", "origins", "protocols")
+    __slots__ = ("max_message_size", "on_bytes", "origins", "protocols")
 
     def __init__(self) -> None:
+        self.max_message_size = MESSAGE
         self.on_bytes: Callable[..., Any] | None = None
         self.origins: frozenset[str] = frozenset()
         self.protocols: tuple[str, ...] = ()
+
+    def with_max_message_size(self, size: int) -> Options:
+        """Return a copy with this limit. Panics unless it is from 1 to `MESSAGE`."""
+        if not 1 <= size <= MESSAGE:
+            raise Panic(
+                f"Ws.max_message_size: the size must be from 1 to {MESSAGE} bytes, but it is {size}"
+            )
+        changed = copy(self)
+        changed.max_message_size = size
+        return changed
 
     def with_on_bytes(self, callback: Callable[..., Any]) -> Options:
         """Return a copy that passes binary messages to `callback`."""
@@ -59,8 +72,12 @@ class Options:
 
     def mesh_contents(self) -> dict[str, Any]:
         """Return the parts that a snapshot shows."""
-        allowed = tuple(sorted(self.origins))
-        return {"origins": allowed, "protocols": self.protocols, "on_bytes": self.on_bytes}
+        return {
+            "origins": tuple(sorted(self.origins)),
+            "protocols": self.protocols,
+            "on_bytes": self.on_bytes,
+            "max_message_size": self.max_message_size,
+        }
 
     def mesh_display(self) -> str:
         """Return the display string."""

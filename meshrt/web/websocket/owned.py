@@ -73,7 +73,7 @@ class OwnedConnection(WebSocketConnection):
 
     def ready(self, events: int) -> None:
         """Handle socket events, with a fast path for one short text message."""
-        if events != READ or self._events != READ or self._inside or self._discard:
+        if events != READ or self._events != READ or self._needs_decoder or self._discard:
             Connection.ready(self, events)
             return
         receive = self.receive
