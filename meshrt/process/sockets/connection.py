@@ -8,10 +8,13 @@ writable again.
 from __future__ import annotations
 
 import socket
+import struct
 import sys
+from contextlib import suppress
 from time import monotonic
 from typing import TYPE_CHECKING, Any, ClassVar, Final
 
+from meshrt.process.sockets.progress import NO_TRAFFIC, read_traffic, time_left
 from meshrt.process.sockets.reactor import BROKEN, NEVER, READ, WRITE, Reactor
 from meshrt.system import log
 
@@ -29,7 +32,7 @@ CHUNK: Final = 65536
 _LINGER: Final = 2.0
 _LINGER_BYTES: Final = 64 << 20
 
-# The maximum seconds for which a closing connection waits until the kernel has sent its output.
+# The seconds for which a closing connection waits for the kernel's output even without progress.
 _MAX_LINGER: Final = 60.0
 
 STALLED: Final = 60.0
@@ -55,6 +58,13 @@ def format_address(host: str, port: int) -> str:
 def report_cut(label: str, cause: str) -> None:
     """Log that a limit has cut the connection `label` short."""
     log.report("warning", "mesh.http", f"{label} dropped: {cause}", prefix=log.PREFIX)
+
+
+def reset_on_close(stream: Any, resets: bool = True) -> None:
+    """Make the close of a socket a reset, so that the peer cannot take its input for complete."""
+    # The connection may be reset or closed already.
+    with suppress(OSError):
+        stream.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", resets, 0))
 
 
 def is_sending(stream: Any) -> bool:
@@ -83,6 +93,7 @@ class Connection:
         "_linger_until",
         "_number",
         "_reactor",
+        "_traffic",
         "at_eof",
         "buffer",
         "due",
@@ -109,6 +120,7 @@ class Connection:
         self.due = monotonic() + seconds
         self._discard = 0
         self._linger_until = 0.0
+        self._traffic = NO_TRAFFIC
         self._reactor = reactor
         self._number = number = stream.fileno()
         self._events = READ
@@ -131,6 +143,11 @@ class Connection:
 
     def on_closed(self) -> None:
         """Clean up after the socket has been closed."""
+
+    def drop_slow_peer(self) -> None:
+        """Log that the peer reads too slowly or not at all, and reset the connection."""
+        report_cut(self.label("Connection"), "the peer reads too slowly")
+        self.reset()
 
     # Reactor callbacks.
 
@@ -168,6 +185,8 @@ class Connection:
                 # A peer that has only shut down its side still reads the pending output.
                 self.at_eof = True
                 self.watch(False)
+            elif self._discard <= 0 and self.unsent:
+                self.drop_slow_peer()
             elif not data or self._discard <= 0:
                 self.close()
         elif data:
@@ -180,6 +199,17 @@ class Connection:
 
     def overdue(self, now: float) -> None:
         self.close()
+
+    def postpone(self, now: float, *, counts_input: bool = True) -> bool:
+        """Move `due` to `stalled` seconds after the peer's last progress, if that is after `now`.
+
+        Return whether it is. Only progress since the previous call counts.
+        """
+        before, self._traffic = self._traffic, read_traffic(self.socket)
+        seconds = time_left(before, self._traffic, self.stalled, counts_input=counts_input)
+        if seconds > 0:
+            self.due = now + seconds
+        return seconds > 0
 
     def watch(self, reading: bool) -> None:
         """Resume or pause reading, and wait for writability if output is pending."""
@@ -299,11 +329,14 @@ class Connection:
         """Close an overdue connection, unless the kernel is still sending its last output.
 
         Input after the close would cause a reset, which discards that output. The connection stays
-        overdue, so the reactor tries again.
+        overdue, so the reactor tries again. A peer cannot delay the close by sending.
         """
         self._linger_until = self._linger_until or now + _MAX_LINGER
-        if self.unsent or now >= self._linger_until or not is_sending(self.socket):
+        may_drop = self.unsent or now >= self._linger_until
+        if not (self.unsent or is_sending(self.socket)):
             self.close()
+        elif may_drop and not self.postpone(now, counts_input=False):
+            self.drop_slow_peer()
 
     def detach(self) -> Any:
         """Unregister the socket from the reactor and return it, still open."""
@@ -311,9 +344,16 @@ class Connection:
         self._reactor.remove(self._number)
         return self.socket
 
+    def reset(self) -> None:
+        """Close the socket immediately with a reset, which also discards the kernel's output."""
+        reset_on_close(self.socket)
+        self.close()
+
     def close(self) -> None:
-        """Close the socket immediately, discarding buffered data."""
+        """Close the socket immediately. If that discards buffered output, the peer gets a reset."""
         if self._events >= 0:
+            if self.unsent:
+                reset_on_close(self.socket)
             self._events = -1
             self._reactor.remove(self._number)
             self.socket.close()

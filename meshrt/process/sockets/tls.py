@@ -71,7 +71,10 @@ class EncryptedSocket:
     socket.
     """
 
-    __slots__ = ("_stream", "close", "fileno", "getpeername", "setsockopt", "shutdown")
+    __slots__ = (
+        *("_stream", "close", "fileno", "getpeername"),
+        *("getsockopt", "setsockopt", "shutdown"),
+    )
 
     def __init__(self, stream: ssl.SSLSocket) -> None:
         # With this option, `SSLEOFError` means a reset, which must not look like EOF.
@@ -81,6 +84,7 @@ class EncryptedSocket:
         self.close = stream.close
         self.fileno = stream.fileno
         self.getpeername = stream.getpeername
+        self.getsockopt = stream.getsockopt
         self.setsockopt = stream.setsockopt
         self.shutdown = stream.shutdown
 

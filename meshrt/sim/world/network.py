@@ -141,6 +141,10 @@ class _Descriptor:
 
     setblocking = setsockopt
 
+    def getsockopt(self, *_option: object) -> bytes:
+        """Fail, because there is no kernel to ask."""
+        raise _error(errno.ENOPROTOOPT)
+
     def wake(self, tasks: ParkingLot) -> None:
         if tasks:
             self.owner.post(tasks.unpark_all)

@@ -41,7 +41,7 @@ IDLE: Final = 30.0
 REQUEST_TIMEOUT: Final = 60.0
 """The timeout for receiving a complete head, and again for the body, in seconds.
 
-It starts with the first byte, and a client cannot extend it by sending data slowly.
+It starts with the first byte. Only a body that arrives at `MIN_INPUT_RATE` extends it.
 """
 
 # The number of pipelined requests that are handled before yielding to other processes.
@@ -169,7 +169,11 @@ class HttpConnection(Connection):
 
     def overdue(self, now: float) -> None:
         """Handle a timeout: respond with 408 to a partial request, and otherwise close."""
-        if self.unsent or (self._request is None and not self.buffer):
+        if (self.unsent or self._request is not None) and self.postpone(now):
+            return
+        if self.unsent:
+            self.drop_slow_peer()
+        elif self._request is None and not self.buffer:
             self.close()
         elif self.is_handling:
             # The handler of the upload reports the status.

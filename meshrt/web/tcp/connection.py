@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import socket
 import ssl
-import struct
 from collections.abc import Callable, Generator, Iterator
 from contextlib import suppress
 from time import monotonic
@@ -24,10 +23,9 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.timers import Timer
 from meshrt.process.observe.runtime_metrics import TCP_CONNECTIONS, Sample, collector
-from meshrt.process.sockets.connection import CHUNK, STALLED, Connection
+from meshrt.process.sockets.connection import CHUNK, STALLED, Connection, report_cut
 from meshrt.process.sockets.reactor import NEVER, current_reactor
 from meshrt.process.sockets.session import Session
-from meshrt.system import log
 from meshrt.web.client import errors
 from meshrt.web.tcp.lines import LineError, LineSplitter
 
@@ -41,9 +39,6 @@ _OPTIONS: Final = {
     "TCP_KEEPINTVL": 10,
     "TCP_KEEPCNT": 3,
 }
-
-# The value of `SO_LINGER` with which a close resets the connection.
-_RESET: Final = struct.pack("ii", 1, 0)
 
 _open: Final[dict[TcpConnection, None]] = per_run({})
 
@@ -106,7 +101,7 @@ class TcpConnection(Connection):
             self._deliver()
 
     def on_eof(self) -> None:
-        self._end_input("")
+        self.end_input("")
 
     def on_lost(self, error: OSError | None) -> None:
         # The kernel keeps the input that arrived before a reset.
@@ -117,18 +112,18 @@ class TcpConnection(Connection):
             error = error or failure
         # A peer that has closed normally resets the connection when it gets more output.
         if error is None or isinstance(error, BrokenPipeError):
-            self._end_input("")
+            self.end_input("")
         elif isinstance(error, ssl.SSLEOFError):
-            self._end_input("connection lost")
+            self.end_input("connection lost")
         else:
-            self._end_input(f"connection lost: {errors.text_of(error)}")
+            self.end_input(f"connection lost: {errors.text_of(error)}")
         self.close()
 
     def set_reading(self, is_reading: bool) -> None:
         self._is_paused = not is_reading
         self._deliver()
 
-    def _end_input(self, reason: str) -> None:
+    def end_input(self, reason: str) -> None:
         """Deliver the buffered lines, and then `Close(reason)`. The first reason counts."""
         if self._reason is None:
             self._reason = reason
@@ -197,19 +192,15 @@ class TcpConnection(Connection):
             process.resume(self, None)
 
     def overdue(self, now: float) -> None:
-        if self.unsent:
-            self.drop_slow_peer()
-        else:
+        if self.finishing:
             self.close_when_sent(now)
+        elif not self.postpone(now):
+            self.drop_slow_peer()
 
     def drop_slow_peer(self) -> None:
-        text = f"{self.session.socket.label} dropped: the peer reads too slowly"
-        log.report("warning", "mesh.http", text, prefix=log.PREFIX)
-        self.abandon_input("does not read")
-        # After a normal close, the peer would take the truncated output for complete.
-        with suppress(OSError):
-            self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, _RESET)
-        self.close()
+        report_cut(self.session.socket.label, "the peer reads too slowly")
+        self.end_input("does not read")
+        self.reset()
 
     # Closing.
 
@@ -233,7 +224,7 @@ class TcpConnection(Connection):
         self.has_closed.set()
         self._resume_flushers()
         scheduler.release(_HOLD)
-        self._end_input("closed")
+        self.end_input("closed")
 
     def release(self) -> None:
         self._on_release(self)

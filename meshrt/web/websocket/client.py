@@ -12,6 +12,7 @@ import struct
 from collections.abc import Callable, Generator
 from contextlib import suppress
 from functools import partial
+from math import inf
 from typing import Any, Final
 from urllib.parse import urlsplit
 from weakref import proxy as weak_proxy
@@ -34,7 +35,8 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.unique_ids import new_id
-from meshrt.process.sockets.connection import format_address
+from meshrt.process.sockets.connection import format_address, reset_on_close
+from meshrt.process.sockets.progress import read_traffic, time_left
 from meshrt.process.sockets.session import Session
 from meshrt.system.tracebacks import drop_tracebacks
 from meshrt.values import Err, Ok, Variant
@@ -65,6 +67,9 @@ _READ_SIZE: Final = 4096
 # The header of a message in the outbox: whether it is text, and its length.
 _HEADER: Final = struct.Struct("=?Q")
 
+# The seconds between two checks of whether the kernel has sent the last messages.
+_POLL_INTERVAL: Final = 0.05
+
 # `websockets` logs lost connections. Disable that, because the owner already gets `Close`.
 _silent: Final = logging.Logger("mesh")
 _silent.disabled = True
@@ -75,6 +80,7 @@ class OutboundConnection:
 
     Attributes:
         unsent: The number of bytes that wait to be written.
+        has_input: Whether any bytes have been read, or left unread, since the last ping.
     """
 
     def __init__(self, owner: Process, wrap: Callable[..., Any], options: Options) -> None:
@@ -82,14 +88,17 @@ class OutboundConnection:
         self.protocol: str | None = None
         # Exists while reading is paused.
         self._resumed: trio.Event | None = None
-        # Whether messages have been read, or left unread, since the last ping.
-        self._has_input = False
+        self.has_input = False
         # Whether a ping has found the connection closed, so that its close frame must be reached.
         self._is_lost = False
         # A list of short messages would take many times the bytes that `unsent` counts.
         self._outbox = bytearray()
         self._last_frame: CloseFrame | None = None
         self.unsent = 0
+        # The time on Trio's clock at which the current write times out.
+        self._write_due = inf
+        # The TCP stream below TLS, once the handshake is complete.
+        self._stream: Any = None
         self._failure = LOST
         self._outbox_ready = trio.Event()
         self._is_leaving = self.closed = False
@@ -109,13 +118,17 @@ class OutboundConnection:
         problem = "cancelled"
         try:
             with self.scope:
-                async with _connect(url, self.options) as socket, trio.open_nursery() as nursery:
+                async with _connect(url, self) as socket, trio.open_nursery() as nursery:
                     self.protocol = socket.subprotocol
+                    self._stream = socket.stream
+                    while isinstance(self._stream, trio.SSLStream):
+                        self._stream = self._stream.transport_stream
                     session = self._session = open_session(self, _label(url), self._wrap)
                     session.own(self._owner)
                     shutdown.begin(self)
                     self._owner.resume(self, Ok(session.socket))
                     nursery.start_soon(self._write, socket)
+                    nursery.start_soon(self._time_writes)
                     nursery.start_soon(self._ping, socket)
                     close_frame = await self._read(socket, session)
                     # If an invalid message is followed by a full queue, the reader task of
@@ -132,6 +145,7 @@ class OutboundConnection:
                 self._session.end((close_frame or self._failure).text)
             # Reference cycles inside `websockets` may keep this frame, and thus the connection.
             del self._wrap
+            self._stream = None
             self._outbox.clear()
             self.unsent = 0
             _open.pop(self).set()
@@ -142,20 +156,43 @@ class OutboundConnection:
         with suppress(ConnectionClosed):
             while True:
                 await trio.sleep(PING_INTERVAL)
-                self._has_input = self._resumed is not None
+                self.has_input = self._resumed is not None
                 pong = await socket.ping(ack_on_close=True)
-                with trio.move_on_after(PEER_TIMEOUT):
-                    await pong.wait()
-                if not pong.is_set() and not self._has_input:
-                    self.scope.cancel()
+                await self._await_sign_of_life(pong)
         self._is_lost = True
         self.set_reading(True)
+
+    async def _await_sign_of_life(self, pong: trio.Event) -> None:
+        """Abort the connection unless input arrives, or the output before the ping still flows."""
+        traffic, seconds = read_traffic(self._stream), PEER_TIMEOUT
+        while seconds > 0:
+            with trio.move_on_after(seconds):
+                await pong.wait()
+            if pong.is_set() or self.has_input:
+                return
+            before, traffic = traffic, read_traffic(self._stream)
+            seconds = time_left(before, traffic, PEER_TIMEOUT, counts_input=True)
+        reset_on_close(self._stream)
+        self.scope.cancel()
+
+    async def _time_writes(self) -> None:
+        """Drop a server that stops reading, for which `websockets` has no timeout."""
+        traffic = read_traffic(self._stream)
+        while True:
+            await trio.sleep_until(min(self._write_due, trio.current_time() + PEER_TIMEOUT))
+            if (now := trio.current_time()) >= self._write_due:
+                before, traffic = traffic, read_traffic(self._stream)
+                seconds = time_left(before, traffic, PEER_TIMEOUT, counts_input=True)
+                if seconds <= 0:
+                    self.drop_slow_peer()
+                    return
+                self._write_due = now + seconds
 
     async def _read(self, socket: ClientConnection, session: Session) -> CloseFrame:
         try:
             while True:
                 message = await socket.recv()
-                self._has_input = True
+                self.has_input = True
                 session.receive(message)
                 del message
                 if self._resumed is not None and not self._is_lost:
@@ -171,6 +208,11 @@ class OutboundConnection:
                 else:
                     self._outbox_ready = trio.Event()
                     await self._outbox_ready.wait()
+            # The timeout of the closing handshake must not include the upload.
+            self._write_due = trio.current_time() + PEER_TIMEOUT
+            while read_traffic(self._stream).waiting:
+                await trio.sleep(_POLL_INTERVAL)
+            self._write_due = inf
             await socket.aclose(self._last_frame.code, self._last_frame.reason)
 
     async def _write_message(self, socket: ClientConnection) -> None:
@@ -179,11 +221,12 @@ class OutboundConnection:
         end = _HEADER.size + size
         payload = self._outbox[_HEADER.size : end]
         del self._outbox[:end]
-        # `websockets` has no timeout for a server that stops reading during a send.
-        with trio.move_on_after(PEER_TIMEOUT * (1 + size // HIGH_WATER_MARK)) as deadline:
+        # A large message gets more time, because not every kernel reveals progress.
+        self._write_due = trio.current_time() + PEER_TIMEOUT * (1 + size // HIGH_WATER_MARK)
+        try:
             await socket.send(payload, text=is_text)
-        if deadline.cancelled_caught:
-            self.drop_slow_peer()
+        finally:
+            self._write_due = inf
         self.unsent -= end
 
     # Methods for the session.
@@ -218,6 +261,7 @@ class OutboundConnection:
             assert self._session is not None
             report_slow_peer(self._number, self._session.socket)
             self._failure = SLOW_PEER
+            reset_on_close(self._stream)
             self.scope.cancel()
 
     def leave(self, code: int, reason: str) -> None:
@@ -285,14 +329,24 @@ def _check_url(url: str) -> None:
         raise errors.RequestError(errors.INVALID_PROXY) from None
 
 
-def _create_connection(nursery: trio.Nursery, stream: Any, *rest: Any, **options: Any) -> Any:
+async def _receive(link: OutboundConnection, receive_some: Callable[..., Any]) -> Any:
+    data = await receive_some(_READ_SIZE)
+    link.has_input = True
+    return data
+
+
+def _create_connection(
+    link: OutboundConnection, nursery: trio.Nursery, stream: Any, *rest: Any, **options: Any
+) -> Any:
     # A bound method would form a reference cycle with the stream.
-    stream.receive_some = partial(type(stream).receive_some, weak_proxy(stream), _READ_SIZE)
+    receive_some = partial(type(stream).receive_some, weak_proxy(stream))
+    stream.receive_some = partial(_receive, link, receive_some)
     return ClientConnection(nursery, stream, *rest, **options)
 
 
-def _connect(url: str, options: Options) -> connect:
+def _connect(url: str, link: OutboundConnection) -> connect:
     _check_url(url)
+    options = link.options
     context: ssl.SSLContext | None = None
     if url[:4].lower() == "wss:":
         from meshrt.web.client.pool import shared_tls_context
@@ -302,7 +356,7 @@ def _connect(url: str, options: Options) -> connect:
         url,
         ssl=context,
         subprotocols=[Subprotocol(name) for name in options.protocols] or None,
-        create_connection=_create_connection,  # type: ignore[arg-type]
+        create_connection=partial(_create_connection, weak_proxy(link)),  # type: ignore[arg-type]
         # Without compression, the declared length of a frame is its real size.
         compression=None,
         user_agent_header="Mesh",

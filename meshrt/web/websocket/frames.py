@@ -87,10 +87,9 @@ class Decoder:
 
     Attributes:
         pongs: Encoded replies to the client's pings. The caller sends and clears them.
-        pong: The payload of the client's most recent pong.
     """
 
-    __slots__ = ("_fragments", "_held", "_kind", "_limit", "_missing", "_validator", "pong", "pongs")
+    __slots__ = ("_fragments", "_held", "_kind", "_limit", "_missing", "_validator", "pongs")
 
     def __init__(self, limit: int = MESSAGE) -> None:
         self._limit = limit
@@ -103,7 +102,6 @@ class Decoder:
         self._fragments = bytearray()
         self._validator: IncrementalDecoder | None = None
         self.pongs = b""
-        self.pong = b""
 
     @property
     def inside(self) -> bool:
@@ -156,12 +154,10 @@ class Decoder:
             at = end
             if kind == PING:
                 self.pongs += frame(PONG, payload)
-            elif kind == PONG:
-                self.pong = payload
             elif kind == CLOSE:
                 messages.append(_closing(payload))
                 return
-            else:
+            elif kind != PONG:
                 message = self._message(kind, first >= 128, payload)
                 if message is not None:
                     messages.append(message)
