@@ -338,6 +338,14 @@ class Connection:
         elif may_drop and not self.postpone(now, counts_input=False):
             self.drop_slow_peer()
 
+    def reset_when_sent(self) -> None:
+        """Reset the connection as soon as the kernel has sent its output."""
+        reset_on_close(self.socket)
+        self._discard = _LINGER_BYTES
+        self.watch(False)
+        self.due = monotonic()
+        self.close_when_sent(self.due)
+
     def detach(self) -> Any:
         """Unregister the socket from the reactor and return it, still open."""
         self._events = -1

@@ -17,7 +17,10 @@ the frames in order, and then exactly one `Close`. Reading pauses while `WINDOW`
 After `end`, the owner may still have frames to answer, so the socket stays open until the owner has
 read `Close`. It closes earlier if the owner exits (code 1000, or 1011 after a crash), if an exit
 signal terminates the socket, or if `wrap` panics. A server stops an owner that still runs `GRACE`
-seconds after `Close`, so each connection of a server needs an owner of its own.
+seconds after it has read `Close`, so each connection of a server needs an owner of its own.
+
+An owner that has unread frames, or that can still reply to a half-closed peer, may have work left.
+It is stopped only after `PATIENCE` seconds without reading or sending, with a warning and a reset.
 """
 
 from __future__ import annotations
@@ -41,7 +44,7 @@ from meshrt.process.core.sendable import sendable
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.process.core.timers import Timer
-from meshrt.process.sockets.connection import UNSENT
+from meshrt.process.sockets.connection import UNSENT, report_cut
 from meshrt.system import log
 from meshrt.system.crash.report import report
 from meshrt.values import Panic
@@ -58,7 +61,10 @@ WINDOW_BYTES: Final = 16 << 20
 """The memory of unread frames at which a socket stops reading. A character takes up to 4 bytes."""
 
 GRACE: Final = 5.0
-"""The seconds that an owner has after `Close`. Each frame that it reads restarts them."""
+"""The seconds that an owner has after it has read `Close`."""
+
+PATIENCE: Final = 60.0
+"""The seconds for which an owner with work left may be inactive, except in a shutdown."""
 
 NORMAL_CLOSURE: Final = 1000
 INTERNAL_ERROR: Final = 1011
@@ -87,6 +93,9 @@ class Transport(Protocol):
 
     def drop_slow_peer(self) -> None:
         """Close the connection at once, because more than `UNSENT` bytes wait to be written."""
+
+    def abort(self) -> None:
+        """Make sure that the peer sees no normal close, because the owner has run out of time."""
 
     def leave(self, code: int, reason: str, /) -> None:
         """Start to close, with 1000 for a `Close(reason)`, or with 1011 if a send has panicked.
@@ -129,6 +138,7 @@ class _Outbox(BoundedMailbox):
             if transport.unsent and transport.behind > UNSENT:
                 transport.drop_slow_peer()
                 return
+            self._session.has_sent = True
             try:
                 transport.send_message(message._0)
             except Panic as failure:
@@ -157,12 +167,14 @@ class Session:
 
     Attributes:
         socket: The `Pid<Frame>`.
+        has_sent: Whether a frame was sent since the grace period last started.
     """
 
     __slots__ = (
         *("_deadline", "_has_left", "_is_half_open", "_is_paused", "_is_released"),
         *("_is_server", "_is_trivial", "_owner", "_pending", "_reason", "_transport", "_window"),
-        *("_on_frame", "_pending_size", "_wrap", "socket"),
+        *("_active_at", "_is_replying", "_on_frame", "_pending_size", "_wrap"),
+        *("has_sent", "socket"),
     )
 
     def __init__(
@@ -186,6 +198,9 @@ class Session:
         self._reason: str | None = None
         # The grace period, which starts when the owner is sent `Close`.
         self._deadline: Timer | None = None
+        self._active_at = 0.0
+        # Whether the program has sent to a half-closed peer.
+        self._is_replying = self.has_sent = False
         self._is_server = self._is_paused = self._is_half_open = False
         self._has_left = self._is_released = False
         self.socket = socket = spawn(self._run)
@@ -391,7 +406,10 @@ class Session:
         else:
             self._release()
 
-    def _restart_grace_period(self) -> None:
+    def _restart_grace_period(self, *, is_active: bool = True) -> None:
+        self.has_sent = False
+        if is_active:
+            self._active_at = monotonic()
         if self._deadline is not None:
             scheduler.timers.cancel(self._deadline)
         if not self._is_released:
@@ -400,6 +418,21 @@ class Session:
     def _expire(self, _timer: Timer) -> None:
         owner = self._owner
         assert owner is not None
+        transport = self._transport
+        can_reply = self._is_half_open and not (self._has_left or transport.closed)
+        self._is_replying |= can_reply and self.has_sent
+        # A client's owner outlives its sockets, so its silence does not mean that it is stuck.
+        may_lose_data = self._is_server or self._is_replying
+        if self._window.unread or (can_reply and may_lose_data):
+            # The transport has its own timeout for output that waits.
+            is_active = can_reply and bool(self.has_sent or transport.unsent)
+            if not scheduler.draining and (is_active or monotonic() < self._active_at + PATIENCE):
+                self._restart_grace_period(is_active=is_active)
+                return
+            if may_lose_data:
+                cause = "its owner has not finished in time after the input ended"
+                report_cut(self.socket.label, f"{cause} (unread frames: {self._window.unread})")
+                transport.abort()
         if self._is_server:
             # This lets a `terminate` clause run, which has a deadline of its own.
             owner.interrupt(SHUTDOWN)

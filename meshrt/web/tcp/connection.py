@@ -58,7 +58,7 @@ class TcpConnection(Connection):
     """
 
     __slots__ = (
-        *("_is_paused", "_lines", "_notify_close", "_on_release", "_reason"),
+        *("_is_aborted", "_is_paused", "_lines", "_notify_close", "_on_release", "_reason"),
         *("_flushers", "_read_deadline", "has_closed", "session"),
     )
 
@@ -76,7 +76,7 @@ class TcpConnection(Connection):
         super().__init__(reactor, stream, NEVER)
         _configure(stream)
         self._lines = LineSplitter() if has_lines else None
-        self._is_paused = False
+        self._is_paused = self._is_aborted = False
         # The reason for `Close`, which follows the buffered lines. It is "" after EOF.
         self._reason: str | None = None
         self._notify_close = getattr(stream, "notify_close", None)
@@ -129,12 +129,18 @@ class TcpConnection(Connection):
             self._reason = reason
         self._deliver()
 
-    def abandon_input(self, reason: str) -> None:
+    def _abandon_input(self, reason: str) -> None:
         """Deliver `Close(reason)` instead of any further input. The owner can still reply."""
         if self._lines is not None:
             self._lines = LineSplitter()
         self._reason = reason
         self._deliver()
+
+    def _cut_input(self, reason: str, cause: str) -> None:
+        """Discard input that the owner should have got, and tell the log and the peer."""
+        report_cut(self.session.socket.label, cause)
+        self.abort()
+        self._abandon_input(reason)
 
     def _deliver(self) -> None:
         """Pass on the input that the session accepts, and read again if it accepts more."""
@@ -143,7 +149,7 @@ class TcpConnection(Connection):
             try:
                 line = lines.next_line(at_eof=self._reason == "")
             except LineError as error:
-                self.abandon_input(str(error))
+                self._cut_input(str(error), str(error))
                 return
             if line is None:
                 break
@@ -155,8 +161,9 @@ class TcpConnection(Connection):
             self.session.end(self._reason, is_half_open=True)
         elif self._reason is not None and self.closed:
             # An owner that skips its frames would wait for `Close` forever.
+            cause = "its owner has not read the remaining lines"
             self._read_deadline = scheduler.timers.start(
-                monotonic() + self.stalled, lambda _: self.abandon_input("connection lost")
+                monotonic() + self.stalled, lambda _: self._cut_input("connection lost", cause)
             )
         if not self.finishing:
             self.watch(self._reason is None and not self._is_paused)
@@ -204,8 +211,12 @@ class TcpConnection(Connection):
 
     # Closing.
 
+    def abort(self) -> None:
+        """Replace the normal close with a reset, which still follows the pending output."""
+        self._is_aborted = True
+
     def leave(self, _code: int, reason: str) -> None:
-        self.abandon_input(reason)
+        self._abandon_input(reason)
         if not self.finishing:
             self.finish()
 
@@ -213,6 +224,9 @@ class TcpConnection(Connection):
         self.leave(code, "closed")
 
     def finish(self, lingering: bool = True) -> None:
+        if self._is_aborted and not (self.unsent or self.closed):
+            self.reset_when_sent()
+            return
         if self._notify_close is not None and not self.unsent:
             # A placeholder byte makes TLS's last record wait for room like any other output.
             self.transmit, self._notify_close = self._notify_close, None

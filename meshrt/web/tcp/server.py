@@ -88,7 +88,7 @@ class Server:
         self._stop_accepting()
         owned = dict(self._owned)
         for connection in owned:
-            connection.abandon_input("shutdown")
+            connection.end_input("shutdown")
         for connection, owner_exit in owned.items():
             await owner_exit.wait()
             await connection.has_closed.wait()

@@ -172,8 +172,7 @@ class OutboundConnection:
                 return
             before, traffic = traffic, read_traffic(self._stream)
             seconds = time_left(before, traffic, PEER_TIMEOUT, counts_input=True)
-        reset_on_close(self._stream)
-        self.scope.cancel()
+        self.abort()
 
     async def _time_writes(self) -> None:
         """Drop a server that stops reading, for which `websockets` has no timeout."""
@@ -261,8 +260,12 @@ class OutboundConnection:
             assert self._session is not None
             report_slow_peer(self._number, self._session.socket)
             self._failure = SLOW_PEER
-            reset_on_close(self._stream)
-            self.scope.cancel()
+            self.abort()
+
+    def abort(self) -> None:
+        """Reset the connection."""
+        reset_on_close(self._stream)
+        self.scope.cancel()
 
     def leave(self, code: int, reason: str) -> None:
         """Close the connection after the pending messages have been sent."""

@@ -133,6 +133,10 @@ class OwnedConnection(WebSocketConnection):
         owner, session = self._owner, self.session
         return isinstance(owner, Process) and owner.waiting and session.socket.awaiting is session
 
+    def abort(self) -> None:
+        """Reset the connection."""
+        self.reset()
+
     def leave(self, code: int, reason: str) -> None:
         """Start the closing handshake, unless the close frame already has another cause."""
         if self._closing is None:
