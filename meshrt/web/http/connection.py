@@ -44,6 +44,9 @@ REQUEST_TIMEOUT: Final = 60.0
 It starts with the first byte. Only a body that arrives at `MIN_INPUT_RATE` extends it.
 """
 
+# The seconds after EOF in which a streamed response must write. Otherwise EOF is a disconnect.
+_NEXT_WRITE: Final = 5.0
+
 # The number of pipelined requests that are handled before yielding to other processes.
 _PIPELINE_BATCH: Final = 32
 
@@ -153,13 +156,15 @@ class HttpConnection(Connection):
     def on_eof(self) -> None:
         """Handle EOF from the client.
 
-        A client that half-closes the connection still receives its pending responses. During a
-        streamed response, which may never finish, EOF counts as a disconnect.
+        A client that half-closes the connection still receives its pending responses. Only a write
+        reveals whether it has disconnected instead, so a streamed response must write soon.
         """
         process = self.process
-        if process is None or process.awaiting is self or self.streaming:
+        if process is None or process.awaiting is self or self.is_endless:
             self.close()
         else:
+            if self.streaming and not self.unsent:
+                self.due = monotonic() + _NEXT_WRITE
             process.resume(_MORE, None)
 
     def on_flushed(self) -> None:
@@ -173,6 +178,8 @@ class HttpConnection(Connection):
             return
         if self.unsent:
             self.drop_slow_peer()
+        elif self.streaming:
+            self.reset()
         elif self._request is None and not self.buffer:
             self.close()
         elif self.is_handling:

@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.suspending import Suspending, call
+from meshrt.process.sockets.connection import reset_on_close
+from meshrt.process.sockets.reactor import NEVER
 from meshrt.system.crash.report import report
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import BODILESS, Deferred, Fields, Response, encode_text
@@ -68,12 +70,16 @@ class Streamed(Deferred):
         def write(me: Process, piece: str | bytes) -> Generator[Any, Any, bool]:
             data = encode_text(piece)
             if data:
+                connection.due = NEVER
                 connection.send(chunk(data) if chunked else data)
             if len(connection.unsent) > _HIGH_WATER_MARK:
                 yield from connection.wait_flushed(me)
             return not connection.closed
 
         connection.streaming = True
+        if not chunked:
+            # A normal close would mark the body as complete.
+            reset_on_close(connection.socket)
         try:
             yield from call(me, self._function, Suspending(write))
         except Exception as failure:
@@ -84,6 +90,9 @@ class Streamed(Deferred):
             return True
         finally:
             connection.streaming = False
+        connection.due = NEVER
         if chunked:
             connection.send(chunk(b""))
+        else:
+            reset_on_close(connection.socket, False)
         return connection.closed
