@@ -9,7 +9,6 @@ hard limit.
 from __future__ import annotations
 
 from collections.abc import Generator
-from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
 import trio
@@ -24,7 +23,7 @@ if TYPE_CHECKING:
     from meshrt.process.core.process import Process
 
 PEER_TIMEOUT: Final = 10.0
-"""Seconds for which a peer may read nothing, leave a ping without a pong, or lag in a room."""
+"""Seconds for which a peer may make no progress while output or a ping waits."""
 
 SLOW_PEER: Final = CloseFrame(1008, "does not read", b"")
 """The close code and reason for a peer that reads too slowly."""
@@ -34,13 +33,13 @@ class Backlog:
     """The processes that wait for a peer's output buffer to be flushed.
 
     `since` is the monotonic time, in seconds, at which the buffer became non-empty, or 0 if it is
-    empty. `lagging_since` is the time at which a room found it too full, or 0.
+    empty.
     """
 
-    __slots__ = ("_waiting", "lagging_since", "since")
+    __slots__ = ("_waiting", "since")
 
     def __init__(self) -> None:
-        self.since = self.lagging_since = 0.0
+        self.since = 0.0
         self._waiting: list[Process] = []
 
     def wait(self, me: Process) -> Generator[Any, Any, None]:
@@ -51,7 +50,7 @@ class Backlog:
 
     def clear(self) -> None:
         """Mark the buffer as empty and resume all waiting processes."""
-        self.since = self.lagging_since = 0.0
+        self.since = 0.0
         waiting, self._waiting = self._waiting, []
         for process in waiting:
             process.resume(waiting, None)
@@ -96,22 +95,9 @@ def report_slow_peer(number: int, process: Process | None) -> None:
 def wait(peer: Peer) -> None:
     """Park the running process until the peer's buffer is flushed or the peer disconnects."""
     if parkable() is None:
-        _limit(peer)
+        drop_if_full(peer)
     else:
         _wait(peer)
-
-
-def drop_if_lagging(peer: Peer, allowed: int) -> None:
-    """Drop a peer that is beyond `UNSENT`, or stays beyond `allowed` bytes for `PEER_TIMEOUT`."""
-    backlog = peer.backlog
-    if peer.behind <= allowed:
-        backlog.lagging_since = 0.0
-    elif not backlog.lagging_since:
-        backlog.lagging_since = monotonic()
-    elif monotonic() - backlog.lagging_since >= PEER_TIMEOUT:
-        peer.drop_slow_peer()
-        return
-    _limit(peer)
 
 
 def let_others_run() -> None:
@@ -120,7 +106,8 @@ def let_others_run() -> None:
         checkpoint()
 
 
-def _limit(peer: Peer) -> None:
+def drop_if_full(peer: Peer) -> None:
+    """Drop a peer that is more than `UNSENT` bytes behind."""
     if peer.behind > UNSENT:
         peer.drop_slow_peer()
 

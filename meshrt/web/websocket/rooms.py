@@ -94,7 +94,7 @@ class Room:
                 copied = 0
                 pause()
             if peer.unsent:
-                backpressure.drop_if_lagging(peer, HIGH_WATER_MARK)
+                backpressure.drop_if_full(peer)
             if not peer.send_message(message):
                 failed += 1
             copied += len(message)
