@@ -419,7 +419,8 @@ class Session:
         owner = self._owner
         assert owner is not None
         transport = self._transport
-        can_reply = self._is_half_open and not (self._has_left or transport.closed)
+        is_open = self.socket.alive and not (self._has_left or transport.closed)
+        can_reply = self._is_half_open and is_open
         self._is_replying |= can_reply and self.has_sent
         # A client's owner outlives its sockets, so its silence does not mean that it is stuck.
         may_lose_data = self._is_server or self._is_replying

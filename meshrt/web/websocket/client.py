@@ -97,7 +97,7 @@ class OutboundConnection:
         self.unsent = 0
         # The time on Trio's clock at which the current write times out.
         self._write_due = inf
-        # The TCP stream below TLS, once the handshake is complete.
+        # The TCP socket, once the handshake is complete.
         self._stream: Any = None
         self._failure = LOST
         self._outbox_ready = trio.Event()
@@ -120,9 +120,7 @@ class OutboundConnection:
             with self.scope:
                 async with _connect(url, self) as socket, trio.open_nursery() as nursery:
                     self.protocol = socket.subprotocol
-                    self._stream = socket.stream
-                    while isinstance(self._stream, trio.SSLStream):
-                        self._stream = self._stream.transport_stream
+                    self._stream = _tcp_socket(socket.stream)
                     session = self._session = open_session(self, _label(url), self._wrap)
                     session.own(self._owner)
                     shutdown.begin(self)
@@ -299,6 +297,13 @@ def _label(url: str) -> str:
     """Return the name of a connection's process. It omits the URL's password and query."""
     parsed = parse_uri(url)
     return f"WebSocket to {format_address(parsed.host, parsed.port)}"
+
+
+def _tcp_socket(stream: Any) -> Any:
+    """Return the socket below any layers of TLS."""
+    while isinstance(stream, trio.SSLStream):
+        stream = stream.transport_stream
+    return stream.socket
 
 
 def _closing(closed: ConnectionClosed) -> CloseFrame:
