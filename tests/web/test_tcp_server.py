@@ -22,7 +22,7 @@ from tests.cluster.mesh_programs import TIMEOUT, Program, killing_programs
 from tests.support.certificates import TestAuthority
 from tests.support.tiers import slow
 from tests.web.http_client import port_of
-from tests.web.tcp_peer import LARGE, read_to_end
+from tests.web.tcp_peer import LARGE, read_to_end, read_until_reset
 
 PROGRAM = Path(__file__).parent / "programs" / "tcp.mpl"
 
@@ -111,12 +111,13 @@ def test_pending_output_is_flushed_before_the_close(server: Server, kind: str, l
     [(b"x" * (MAX_LINE + 1), "line longer than 1 MiB"), (b"\xff\nlater\n", "invalid UTF-8")],
     ids=["long", "invalid"],
 )
-def test_bad_line_closes_the_connection_after_the_earlier_replies(
+def test_bad_line_resets_the_connection_after_the_earlier_replies(
     server: Server, data: bytes, reason: str
 ) -> None:
     with server.connect() as client:
         client.sendall(b"I am bad\nfirst\n" + data)
-        assert read_to_end(client) == b"first\nbye\n"
+        assert read_until_reset(client) == b"first\nbye\n"
+    server.program.error(f"dropped: {reason}")
     server.program.expect(f"bad closed: {reason}")
 
 
@@ -241,6 +242,8 @@ def impatient(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
         "meshrt.process.sockets.connection.STALLED": 0.1,
         "meshrt.process.sockets.connection._LINGER": 0.0,
         "meshrt.process.sockets.tls.HANDSHAKE": 0.1,
+        "meshrt.process.sockets.session.GRACE": 0.1,
+        "meshrt.process.sockets.session.PATIENCE": 0.1,
     }
     with killing_programs():
         yield Server(tmp_path_factory.mktemp("tcp"), constants)
@@ -276,3 +279,21 @@ def test_owner_that_skips_its_frames_gets_close_after_a_reset(impatient: Server)
         # A close with unread input resets the connection.
         assert client.recv(1) == b"i"
     impatient.program.expect("deaf closed: connection lost")
+    impatient.program.error("dropped: its owner has not read the remaining lines")
+
+
+@with_and_without_tls
+def test_half_closed_client_of_a_stuck_owner_is_reset(impatient: Server, kind: str) -> None:
+    with impatient.connect(kind) as client:
+        assert ask(client, b"first\nhang\nunread") == b"first"
+        half_close(client)
+        with pytest.raises((ConnectionResetError, ssl.SSLEOFError)):
+            read_to_end(client)
+    impatient.program.error(r"dropped: its owner has not finished in time .*unread frames: \d")
+
+
+def test_lines_that_were_read_precede_the_close_of_a_dropped_peer(server: Server) -> None:
+    with server.connect() as client:
+        client.sendall(b"I am dropped\n" + b"big 4000000\n" * 10 + b"\n" * 100 + b"print kept\n")
+        server.program.expect("dropped closed: does not read")
+    assert server.program.output[-2] == "kept"

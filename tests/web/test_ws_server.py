@@ -319,6 +319,15 @@ def test_owner_learns_the_subprotocol(sockets: Served) -> None:
         assert [client.recv(TIMEOUT) for _ in range(2)] == ["welcome", "Some(v1)"]
 
 
+def test_route_can_lower_the_message_limit(sockets: Served) -> None:
+    with Peer(sockets.port, "/rooms/small") as peer:
+        peer.send_text("12345")
+        assert peer.receive_text() == "echo 12345"
+        peer.send_text("123456")
+        assert peer.wait_for_close() == b"\x03\xf1message too big"
+    sockets.program.expect("left 1009 [message too big] -1")
+
+
 def test_client_that_is_16_mib_behind_is_dropped(sockets: Served) -> None:
     with Peer(sockets.port) as peer:
         peer.send_text("much")
@@ -332,6 +341,7 @@ def test_paused_socket_stays_open_until_its_client_has_gone() -> None:
         "meshrt.web.websocket.connection.PING_INTERVAL": 0.1,
         "meshrt.web.websocket.owned.PEER_TIMEOUT": 0.1,
         "meshrt.process.sockets.session.GRACE": 0.1,
+        "meshrt.process.sockets.session.PATIENCE": 0.1,
     }
     with killing_programs():
         program = Program(PROGRAM.with_name("sockets.mpl"), constants=constants)

@@ -43,6 +43,9 @@ class Wire:
     def drop_slow_peer(self):
         self.events.append("dropped")
 
+    def abort(self):
+        self.events.append("aborted")
+
     def leave(self, code, reason):
         self.events.append(("leave", code, reason))
         self.session.end("left")
@@ -121,6 +124,23 @@ def main(me):
         log.append((me.unread, wire.is_reading))
 """)
     assert ran.log == [(31, True), (32, False, 0), (32, False), (31, True)]
+
+
+@each_wrap
+def test_reading_pauses_at_16_mib_of_memory(program: Program, wrap: str) -> None:
+    ran = program(f"""{SOCKET}
+def main(me):
+    wire = connect(me, {wrap})
+    for _ in range(2):
+        wire.session.receive("😀" + "x" * (2 << 20))
+        log.append(wire.is_reading)
+        yield from settle(me)
+    log.append(wire.is_reading)
+    yield from receive(me)
+    yield from settle(me)
+    log.append(wire.is_reading)
+""")
+    assert ran.log == [True, False, False, True]
 
 
 @each_wrap
@@ -250,6 +270,7 @@ def test_only_a_server_stops_its_owner_after_close(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(session, "GRACE", 0.01)
+    monkeypatch.setattr(session, "PATIENCE", 0.01)
     ran = program(f"""{SOCKET}
 def main(me):
     client, server = Wire(), Wire()
@@ -262,7 +283,53 @@ def main(me):
     log.append([owner.exit_reason and owner.exit_reason.text for owner in owners])
     log.append([client.events, server.events])
 """)
-    assert ran.log[2:] == [[None, "shutdown"], [[1000, "released"]] * 2]
+    events = [[1000, "released"], ["aborted", 1000, "released"]]
+    assert ran.log[2:] == [[None, "shutdown"], events]
+    assert ran.error.count("Wire dropped: its owner has not finished in time") == 1
+
+
+def test_grace_period_starts_when_the_owner_reads_close(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(session, "GRACE", 0.001)
+    ran = program(f"""{SOCKET}
+def slow(me, socket):
+    while True:
+        yield from me.sleep(20)
+        log.append((yield from receive(me)))
+
+def main(me):
+    wire = Wire()
+    owner = spawn(slow, wire.socket)
+    yield from wire.session.start(me, lambda socket: owner)
+    wire.feed(2)
+    wire.session.end("eof")
+    yield from wait_for_exit(me, owner)
+    log.append(wire.events[0])
+""")
+    assert (ran.log, ran.error) == ([Text("0"), Text("1"), Close("eof"), 1000], "")
+
+
+@pytest.mark.parametrize("output", ["wire.socket.send(Text('part'))", "wire.unsent = 1"])
+def test_download_to_a_half_closed_peer_outlasts_all_deadlines(
+    program: Program, monkeypatch: pytest.MonkeyPatch, output: str
+) -> None:
+    monkeypatch.setattr(session, "GRACE", 3600)
+    monkeypatch.setattr(session, "PATIENCE", 0)
+    ran = program(f"""{SOCKET}
+def main(me):
+    wire = yield from serve(me, record)
+    wire.session.end("eof", is_half_open=True)
+    yield from settle(me)
+    for _ in range(3):
+        {output}
+        wire.session._expire(None)
+    log.append("aborted" in wire.events)
+    wire.unsent = 0
+    wire.session._expire(None)
+    log.append("aborted" in wire.events)
+""")
+    assert ran.log == [Close("eof"), False, True]
 
 
 def test_idle_owner_does_not_keep_its_last_frame(program: Program) -> None:

@@ -129,10 +129,12 @@ def test_binary_messages_are_unchanged() -> None:
     assert read([client_frame(2, b"a\xffb"), fragments]) == ([b"a\xffb", b"\xc3\xff"], b"")
 
 
-def test_a_ping_does_not_count_towards_the_message_size(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("meshrt.web.websocket.frames.MESSAGE", 3)
+def test_a_ping_does_not_count_towards_the_message_size() -> None:
     data = client_frame(1, b"tea", last=False) + client_frame(9, b"?") + client_frame(0, b"")
-    assert read([data]) == (["tea"], frame(10, b"?"))
+    decoder = Decoder(3)
+    messages: Inbox = []
+    decoder.read(data, messages)
+    assert (messages, decoder.pongs) == (["tea"], frame(10, b"?"))
 
 
 @pytest.mark.slow
