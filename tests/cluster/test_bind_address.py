@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import errno
 import socket
+from collections.abc import Callable
 from contextlib import closing
 
 import pytest
 
-from meshrt.cluster.formation.bootstrap import bind_address
+from meshrt.cluster.formation.bootstrap import bind_address, describe_bind_failure
 from meshrt.cluster.wire.dialling import bind
 from meshrt.cluster.wire.names import InvalidName, parse
 from tests.cluster.mesh_programs import COOKIE, MEMBER, Member, Program, killing_programs
@@ -36,6 +38,36 @@ def test_port_defaults_to_that_of_the_name(text: str, address: tuple[str, int]) 
 def test_malformed_address_is_rejected(text: str) -> None:
     with only_variables(MESH_NODE_BIND=text), pytest.raises(InvalidName, match="expected HOST or"):
         bind_address(NAME)
+
+
+UNAVAILABLE = OSError(errno.EADDRNOTAVAIL, "unavailable")
+
+
+@pytest.mark.parametrize(
+    ("name", "variable", "error", "ending"),
+    [
+        ("a@192.0.2.1:1", "", UNAVAILABLE, "set MESH_NODE_BIND=0.0.0.0"),
+        ("a@[2001:db8::1]:1", "", UNAVAILABLE, "set MESH_NODE_BIND=::"),
+        ("a@h:1", "", socket.gaierror(socket.EAI_NONAME, "unknown"), "set MESH_NODE_BIND=0.0.0.0"),
+        ("a@h:1", "", OSError(errno.EADDRINUSE, "in use"), "cannot listen on a@h:1: in use"),
+        ("a@h", "", OSError(errno.EADDRINUSE, "in use"), "port 9000. Write NAME@HOST:PORT"),
+        ("a@h:1", "192.0.2.1", UNAVAILABLE, "192.0.2.1 (MESH_NODE_BIND): unavailable"),
+        ("a@h:1", "::1:4370", UNAVAILABLE, "as in [fd00::1]:4370"),
+    ],
+)
+def test_failed_bind_names_its_remedy(
+    name: str, variable: str, error: OSError, ending: str
+) -> None:
+    with only_variables(MESH_NODE_BIND=variable):
+        assert describe_bind_failure(parse(name), error).endswith(ending)
+
+
+@pytest.mark.slow
+def test_start_from_env_returns_the_remedy(program: Callable[..., Program]) -> None:
+    name = "a@192.0.2.1:4370"
+    source = 'fn main() = println("${Node.start_from_env()}")'
+    a = program("a", source, MESH_NODE_NAME=name, MESH_PEERS=name, MESH_CLUSTER_COOKIE=COOKIE)
+    a.match(rf"Err\(cannot listen on {name}: .* set MESH_NODE_BIND=0.0.0.0\)")
 
 
 def test_ipv6_wildcard_also_accepts_ipv4() -> None:

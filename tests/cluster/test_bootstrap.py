@@ -81,5 +81,5 @@ def test_port_mismatch_and_port_in_use_are_reported(start: Start, port: int) -> 
     running = start("a", "127.0.0.1")
     running.expect(f"cluster {name} localhost {port}")
     status, output, errors = start("a", "127.0.0.1").end()
-    assert (status, output) == (0, [f"error: cannot listen on {name}"])
+    assert (status, output) == (0, [f"error: cannot listen on {name}: Address already in use"])
     assert "cannot listen" in errors

@@ -10,6 +10,8 @@ variables, if present, or from the host name, with `MESH_NODE_HOST` as the adver
 
 from __future__ import annotations
 
+import errno
+import socket
 from dataclasses import dataclass, field
 
 from meshrt.cluster.formation.static_peers import configured_peers
@@ -68,7 +70,7 @@ def plan(host_name: str) -> Plan:
         cookie, peers = configured_cookie(), configured_peers()
     except (NoCookie, names.InvalidName) as error:
         raise BadEnvironment(str(error)) from None
-    seed = DISCOVERY_SEED.get()
+    seed = discovery_seed()
     if cookie is None:
         hints = [
             hint
@@ -90,6 +92,8 @@ def plan(host_name: str) -> Plan:
         name = names.parse(text)
     except names.InvalidName as error:
         raise BadEnvironment(str(error)) from None
+    if name.port != port and not names.has_port(text):
+        raise BadEnvironment(f"{NODE_NAME} has no port: {text}{names.port_advice(text)}")
     # Only discovery needs the same port on all nodes.
     if name.port != port and (seed or CLUSTER_PORT.is_set()):
         raise BadEnvironment(
@@ -114,16 +118,33 @@ def cluster_port() -> int:
         raise BadEnvironment(text) from None
 
 
+def discovery_seed() -> str:
+    """Return the host whose addresses are those of the nodes, or "". Raises `BadEnvironment`."""
+    seed = DISCOVERY_SEED.get()
+    if not names.is_host(seed):
+        raise BadEnvironment(
+            f"{DISCOVERY_SEED} must be a host without a node name, brackets or a port: {seed}. "
+            f"Set the port in {CLUSTER_PORT}, or list node names in {PEERS}"
+        )
+    return seed
+
+
 def bind_address(name: names.NodeName) -> names.NodeName:
     """Return `name` with the address on which the node listens. Raises `InvalidName`."""
     address = NODE_BIND.get()
     return names.bound_to(name, address) if address else name
 
 
-def describe_bind(name: str) -> str:
-    """Return the address on which the node `name` listens, for an error message."""
-    address = NODE_BIND.get()
-    return f"{address} ({NODE_BIND})" if address else name
+def describe_bind_failure(name: names.NodeName, error: OSError | names.InvalidName) -> str:
+    """Return why the node `name` cannot listen, and the remedy if there is one."""
+    reason = getattr(error, "strerror", None) or error
+    if address := NODE_BIND.get():
+        return f"cannot listen on {address} ({NODE_BIND}): {reason}{names.port_advice(address)}"
+    text = f"cannot listen on {name}: {reason}{names.port_advice(name.text)}"
+    if isinstance(error, socket.gaierror) or getattr(error, "errno", 0) == errno.EADDRNOTAVAIL:
+        everywhere = "::" if ":" in name.host else "0.0.0.0"
+        text += f". If that host leads here through NAT or a proxy, set {NODE_BIND}={everywhere}"
+    return text
 
 
 def _name(host_name: str, port: int) -> str:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Protocol
 
 import trio
 
-from meshrt.cluster.formation.bootstrap import BadEnvironment, cluster_port
+from meshrt.cluster.formation.bootstrap import BadEnvironment, cluster_port, discovery_seed
 from meshrt.cluster.formation.discovery import MAX_ADDRESSES, Discovery
 from meshrt.cluster.formation.isolation import Obstacles, describe_lookup_failure
 from meshrt.cluster.state.session import Outcome
@@ -17,7 +17,7 @@ from meshrt.cluster.wire.connection import PeerInfo
 from meshrt.cluster.wire.names import NodeName
 from meshrt.cluster.wire.peer_log import Reporter, log_line
 from meshrt.system.descriptors import real_cause
-from meshrt.system.settings import DISCOVERY_INTERVAL_MS, DISCOVERY_SEED
+from meshrt.system.settings import DISCOVERY_INTERVAL_MS
 
 if TYPE_CHECKING:
     from meshrt.cluster.state.cluster import Cluster
@@ -247,13 +247,13 @@ class DiscoveryTask:
 
 
 def configured_discovery(host: Host, wire: TransportConfig) -> DiscoveryTask | None:
-    """Create the discovery task. Return None if no seed is set or the port is invalid."""
-    seed = DISCOVERY_SEED.get()
-    for choose in SEED_FILTERS:
-        seed = choose(wire.identity.name, seed)
-    if not seed:
-        return None
+    """Create the discovery task. Return None if no seed is set or a setting is invalid."""
     try:
+        seed = discovery_seed()
+        for choose in SEED_FILTERS:
+            seed = choose(wire.identity.name, seed)
+        if not seed:
+            return None
         port = cluster_port()
     except BadEnvironment as error:
         host.report(f"discovery: {error}")

@@ -20,11 +20,12 @@ def configured_peers() -> list[names.NodeName]:
         try:
             peers.append(names.parse(entry))
             # The default port of a name is not that of `Node.start_from_env`.
-            if not entry.endswith(f":{peers[-1].port}"):
+            if not names.has_port(entry):
                 raise names.InvalidName(f"node name without a port: {entry}")
         except names.InvalidName as error:
             raise names.InvalidName(
-                f"{PEERS} has an invalid entry ({error}). Use NAME@HOST:PORT, separated by commas"
+                f"{PEERS} has an invalid entry ({error}). Use NAME@HOST:PORT or NAME@[IPV6]:PORT, "
+                "separated by commas"
             ) from None
     return peers
 

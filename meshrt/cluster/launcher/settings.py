@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import fcntl
 import os
-import re
 import secrets
 from contextlib import ExitStack
 from dataclasses import replace
@@ -46,7 +45,7 @@ def node_plans(host_name: str, count: int) -> list[Plan]:
         if port + size > 65536:
             raise BadEnvironment(f"{setting} is too high for {size} consecutive ports: {port}")
     bind = settings.NODE_BIND
-    if count > 1 and re.fullmatch(r"(\[.*\]|[^:]*):\d+", bind.get()):
+    if count > 1 and names.has_port(bind.get()):
         raise BadEnvironment(f"{bind} cannot include a port, because each node needs its own")
     peers = tuple(f"{part}{index + 1}@{host}:{first.port + index}" for index in range(count))
     return [replace(first, name=name, peers=peers) for name in peers]

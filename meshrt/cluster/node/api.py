@@ -19,7 +19,7 @@ from meshrt.cluster.clients.client.current import (
     is_client,
     may_become_client,
 )
-from meshrt.cluster.formation.bootstrap import LAUNCHED, BadEnvironment, describe_bind, plan
+from meshrt.cluster.formation.bootstrap import LAUNCHED, BadEnvironment, plan
 from meshrt.cluster.formation.static_peers import configured_peers
 from meshrt.cluster.node.driver import ALREADY_STARTED, CANNOT_BIND, STARTED, Node
 from meshrt.cluster.node.joining import wait_for_peers
@@ -116,7 +116,7 @@ def start_from_env(me: Process, started: Callable[[], object]) -> Generator[Any,
     if code == ALREADY_STARTED:
         return Err("this node is already started")
     if code == CANNOT_BIND:
-        return Err(f"cannot listen on {describe_bind(startup_plan.name)}")
+        return Err(node.bind_failure)
     files = f"TLS files or {REVOKED_TOKENS_FILE}" if REVOKED_TOKENS_FILE.is_set() else "TLS files"
     return Err(f"cannot start {startup_plan.name}: invalid node name, cookie or {files}")
 
@@ -143,11 +143,20 @@ def connect(me: Process, name: str) -> IntLater:
     name).
     """
     node = program_node()
-    if node.cluster.is_started and not names.is_valid(name):
-        node.report(f"connect: not a node name: {name}")
+    if node.cluster.is_started and not _check_name(node, "connect", name):
         return REFUSED
     code: int = yield from node.call(me, lambda key: node.cluster.connect(name, key, _now()))
     return code
+
+
+def _check_name(node: Node, action: str, name: str) -> bool:
+    """Return whether `name` is a node name. If it is not, log why `action` fails."""
+    try:
+        names.parse(name)
+    except names.InvalidName as error:
+        node.report(f"{action}: not a node name: {error}")
+        return False
+    return True
 
 
 def ping(me: Process, name: str) -> Generator[Any, Any, bool]:
@@ -244,12 +253,11 @@ def spawn(
     will_retry = supervisor is not None and supervisor.will_retry_later
     yield from _reach(me, node, where, _RESTART_DIAL_WAIT if will_retry else None)
     session = node.cluster.sessions.find(where)
-    if session is not None or names.is_valid(where):
+    if session is not None or _check_name(node, f"spawn on `{where}` failed", where):
         # A failed start is repeated. Only a link stops the first process if its reply was lost.
         is_linked = linked or me in spawning.STARTED
         outcome = yield from node.spawn(me, where, is_linked, identity[:3], args)
     else:
-        node.report(f"spawn on `{where}` failed: not a node name such as `name@host:port`")
         outcome = NOCONNECTION
     if isinstance(outcome, PidTriple):
         pid = node.pid(outcome)
@@ -284,6 +292,8 @@ def call(
     seconds = cluster.settings.call_time if timeout is None else timeout
     session = None if where is None else cluster.sessions.find(where)
     if where is not None and not (session and session.ready) and where != (self_name() or None):
+        if cluster.is_started and not _check_name(node, "call", where):
+            return DISCONNECTED
         end = _now() + seconds
         # An unresponsive third node must not use up the time of a call to a healthy one.
         if not (yield from _reach(me, node, where, seconds / 2)):

@@ -27,7 +27,7 @@ from meshrt.cluster.admin.metrics import measure
 from meshrt.cluster.clients.client.current import IS_SERVER, is_client
 from meshrt.cluster.clients.gateway import services as services  # Registers its operations.
 from meshrt.cluster.clients.gateway.server import ClientServer
-from meshrt.cluster.formation.bootstrap import LAUNCHED, bind_address, describe_bind
+from meshrt.cluster.formation.bootstrap import LAUNCHED, bind_address, describe_bind_failure
 from meshrt.cluster.formation.discovery_task import DiscoveryTask, configured_discovery, outcome_of
 from meshrt.cluster.formation.isolation import Obstacles
 from meshrt.cluster.formation.static_peers import StaticPeers, configured_peers
@@ -141,6 +141,8 @@ class Node:
         self.monitor_messages: dict[int, dict[str, object]] = {}
         self._flushing = False
         self.is_starting = False
+        # The reason why `start` has last returned `CANNOT_BIND`.
+        self.bind_failure = ""
         # Whether `Node.start_from_env` is waiting for the node's peers.
         self.is_joining = False
         # Whether `stop` has been called since the last start.
@@ -293,8 +295,8 @@ class Node:
         try:
             listener = await trio.to_thread.run_sync(bind, bind_address(name))
         except (OSError, names.InvalidName) as error:
-            reason = getattr(error, "strerror", None) or error
-            self.report(f"start: cannot listen on {describe_bind(text)}: {reason}")
+            self.bind_failure = describe_bind_failure(name, error)
+            self.report(f"start: {self.bind_failure}")
             return CANNOT_BIND
         if name.port == 0:
             name = name.with_port(listener.port)

@@ -40,7 +40,7 @@ from meshrt.cluster.wire.handshake import (
     SelfConnection,
 )
 from meshrt.cluster.wire.messages import MAX_TOKEN_MESSAGE
-from meshrt.cluster.wire.names import NodeName, is_loopback
+from meshrt.cluster.wire.names import NodeName, is_loopback, port_advice
 from meshrt.cluster.wire.peer_log import Reporter
 from meshrt.cluster.wire.self_signed import Credentials, client_context
 from meshrt.cluster.wire.tls import StreamBroken, TlsStream
@@ -166,7 +166,7 @@ async def dial(
         try:
             sock = await _connect(*name.address)
         except (OSError, UnicodeError) as error:
-            text = _os_text(error)
+            text = _os_text(error) + port_advice(name.text)
             drop_tracebacks(error)
             raise DialFailed(
                 f"cannot connect to {name}: {text}",
@@ -177,7 +177,7 @@ async def dial(
         connected = True
         expected = name.text if check_name else None
         return await _initiate(wire, sock, name, expected, inspect, scope)
-    limit = f"within {round(scope.deadline - started_at, 2):g} s"
+    limit = f"within {round(scope.deadline - started_at, 2):g} s{port_advice(name.text)}"
     raise DialFailed(
         f"no response from {name} {limit}", reason=f"no response {limit}", tcp=not connected
     )

@@ -7,11 +7,14 @@ The string is the node's identity. It is compared byte for byte and never normal
 from __future__ import annotations
 
 import ipaddress
+import re
 from dataclasses import dataclass
 from typing import Final
 
 DEFAULT_PORT: Final = 9000
 MAX_NAME_BYTES: Final = 255
+
+_USE_BRACKETS: Final = "Put an IPv6 address in brackets before its port, as in [fd00::1]:4370"
 
 
 class InvalidName(ValueError):
@@ -86,8 +89,32 @@ def bound_to(name: NodeName, address: str) -> NodeName:
         parsed = parse(f"bind@{address}")
     except InvalidName:
         raise InvalidName("expected HOST or HOST:PORT, with a port from 1 to 65535") from None
-    has_port = _split_address(address, address)[1] is not None
-    return NodeName(name.text, name.part, parsed.host, parsed.port if has_port else name.port)
+    port = parsed.port if has_port(address) else name.port
+    return NodeName(name.text, name.part, parsed.host, port)
+
+
+def has_port(text: str) -> bool:
+    """Return whether a node name or an address ends with a port."""
+    return re.fullmatch(r"(\[.*\]|[^:]*):[0-9]+", text.rpartition("@")[2]) is not None
+
+
+def port_advice(text: str) -> str:
+    """Return a sentence to append to an error about a name or an address that lacks a port, or "".
+
+    `app@host` and `app@fd00::1:4370` are valid names with the default port, so only a failure
+    shows that the user meant another port.
+    """
+    address = text.rpartition("@")[2]
+    if address.count(":") > 1 and not address.startswith("["):
+        return f". {_USE_BRACKETS}"
+    if "@" in text and not has_port(text):
+        return f". A node name without a port means port {DEFAULT_PORT}. Write NAME@HOST:PORT"
+    return ""
+
+
+def is_host(text: str) -> bool:
+    """Return whether `text` can be a host name or an IP address, without a name or a port."""
+    return "@" not in text and (":" not in text or _is_ipv6(text))
 
 
 def is_loopback(host: str) -> bool:
@@ -107,7 +134,7 @@ def _split_address(address: str, text: str) -> tuple[str, str | None]:
         return host, rest[1:] if rest else None
     if address.count(":") > 1:
         if not _is_ipv6(address):
-            raise InvalidName(f"malformed IPv6 address in node name: {text}")
+            raise InvalidName(f"malformed IPv6 address in node name: {text}. {_USE_BRACKETS}")
         return address, None
     host, colon, port = address.partition(":")
     if not host or any(char in " []/" for char in host):

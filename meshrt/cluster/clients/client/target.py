@@ -124,7 +124,7 @@ def _parse_address(text: str) -> names.NodeName:
     except names.InvalidName:
         raise InvalidTarget(
             f"`{printable(text)}` is not the address of a node. Use HOST:PORT with the cluster "
-            f"port, such as shop.internal:{CLUSTER_PORT.default}"
+            f"port, such as shop.internal:{CLUSTER_PORT.default}{names.port_advice(text)}"
         ) from None
 
 

@@ -82,7 +82,16 @@ def test_cookie_is_read_from_a_private_file(tmp_path: Path) -> None:
         ({"MESH_CLUSTER_COOKIE": "c"}, "MESH_DISCOVERY_SEED is not set.*MESH_NODES=1"),
         ({**COOKIE, "MESH_NODE_NAME": "nonsense"}, "node name without @"),
         ({**COOKIE, "MESH_NODE_NAME": "a@h:0"}, "port 0"),
-        ({**COOKIE, "MESH_NODE_NAME": "a@h"}, "the port of a@h is 9000, but the cluster port"),
+        ({**COOKIE, "MESH_NODE_NAME": "a@h"}, "MESH_NODE_NAME has no port: a@h. .*NAME@HOST:PORT"),
+        (
+            {"MESH_CLUSTER_COOKIE": "c", "MESH_PEERS": "b@h:1", "MESH_NODE_NAME": "a@fd00::1:4370"},
+            "MESH_NODE_NAME has no port: .* in brackets",
+        ),
+        ({**COOKIE, "MESH_NODE_NAME": "a@::1:43700"}, "malformed IPv6 .* in brackets"),
+        ({**COOKIE, "MESH_PEERS": "a@fd00::1:9000"}, r"without a port.*NAME@\[IPV6\]:PORT"),
+        ({**COOKIE, "MESH_DISCOVERY_SEED": "h:4370"}, "MESH_DISCOVERY_SEED must be a host"),
+        ({**COOKIE, "MESH_DISCOVERY_SEED": "a@h"}, "MESH_DISCOVERY_SEED must be a host"),
+        ({**COOKIE, "MESH_DISCOVERY_SEED": "[::1]"}, "MESH_DISCOVERY_SEED must be a host"),
         ({**COOKIE, "MESH_NODE_NAME": "a@h:1", "MESH_CLUSTER_PORT": "2"}, "is 1, but .* 2"),
         ({**COOKIE, "MESH_CLUSTER_PORT": "0"}, "not a number from 1 to 65535: 0"),
         ({**COOKIE, "MESH_CLUSTER_PORT": "65536"}, "not a number"),
@@ -94,6 +103,11 @@ def test_incomplete_or_invalid_configuration_is_an_error(
 ) -> None:
     with pytest.raises(BadEnvironment, match=why):
         plan(environment, "box")
+
+
+def test_name_needs_no_port_if_the_cluster_port_is_the_default_of_names() -> None:
+    environment = {**COOKIE, "MESH_NODE_NAME": "a@::1", "MESH_CLUSTER_PORT": "9000"}
+    assert plan(environment | {"MESH_DISCOVERY_SEED": "::1"}, "box").name == "a@::1"
 
 
 def test_static_peer_that_has_stopped_is_redialled_silently() -> None:
