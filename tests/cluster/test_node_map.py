@@ -33,6 +33,13 @@ def test_invalid_option_panics(run: Run) -> None:
     ]
 
 
+def test_map_says_that_it_waits_for_a_role(program: Run) -> None:
+    waiting = program(
+        "waiting", 'fn main() = println("${Node.map([1], fn n -> n end, role: "gpu")}")'
+    )
+    waiting.error("Node.map: no running node has the role `gpu`. .* MESH_NODE_ROLES=gpu")
+
+
 @pytest.mark.slow
 def test_pipe_gets_no_bar(run: Run) -> None:
     program = run("map", "progress")

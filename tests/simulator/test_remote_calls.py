@@ -22,6 +22,8 @@ def test_lifetime_of_a_function_does_not_depend_on_the_schedule() -> None:
 def test_map_repeats_only_the_items_of_lost_and_refusing_nodes() -> None:
     found = traces("map/map.test.mpl", "--sim-seed", "0")
     assert found["a node of another build is asked once"].count("reply failed: refused") == 1
+    without_role = found["the items fail after 60 s without a node"]
+    assert "Node.map: no running node has the role `worker`" in without_role
     assert "Node.map: old@" in found["a node of another build is asked once"]
     assert "old -> d: reply 1" in found["a node that refuses an item gets the other items"]
 

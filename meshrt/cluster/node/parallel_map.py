@@ -25,6 +25,7 @@ from meshrt.process.behaviours import job
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.async_stdio import can_show_status, show_status
+from meshrt.system.settings import NODE_ROLES
 from meshrt.system.stdio import queue_error_line
 from meshrt.values import Err, Panic
 from meshrt.values.collections.list import List
@@ -70,6 +71,7 @@ class ParallelMap:
         self._slots: dict[Process, Session | None] = {}
         self._without_function: set[Session | None] = set()
         self._refusal = ""
+        self._lacks_role = False
         self._finished = self._failed = 0
         self._started_at = self._active_at = self._node.now
 
@@ -80,6 +82,7 @@ class ParallelMap:
         try:
             while self._slots or any(self._queues.values()):
                 self._start_slots(caller, concurrency)
+                self._report_missing_role()
                 deadline = inf if self._slots else self._active_at + _NODE_TIMEOUT
                 if (now := self._node.now) >= deadline:
                     self._fail_remaining()
@@ -102,6 +105,18 @@ class ParallelMap:
                 self._node.codec.encode(Send(0, 0, self._function))
         except Exception as error:
             raise Panic(unsendable_message(error)) from None
+
+    def _report_missing_role(self) -> None:
+        """Log a warning whenever the map begins to wait for a role that no node has."""
+        role, has_reported = self._role, self._lacks_role
+        self._lacks_role = not (
+            role is None or self._slots or self._node.cluster.nodes_with_role(role)
+        )
+        if self._lacks_role and not has_reported:
+            self._node.report(
+                f"Node.map: no running node has the role `{role}`. Start one with "
+                f"{NODE_ROLES}={role}, or the remaining items fail after {_NODE_TIMEOUT:g} s"
+            )
 
     def _progress_bar(self) -> str:
         finished, total = self._finished, len(self._items)
