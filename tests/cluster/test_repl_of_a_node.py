@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.cluster.mesh_programs import COOKIE, Program
+from tests.cluster.mesh_programs import COOKIE, Member, Program, killing_programs
 from tests.support import forking
 from tests.support.free_ports import reserved_ports
 from tests.support.log_lines import without_heads
@@ -77,6 +77,32 @@ def test_inputs_are_evaluated_and_logged_on_the_node(tmp_path: Path) -> None:
         log = program.end(signal.SIGTERM)[2]
         assert all(repr(line + "\n") in log for line in text.splitlines() if line[0] != ":")
         assert "opened by" in log and log.rstrip().endswith("closed")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("loss", [signal.SIGTERM, signal.SIGKILL])
+def test_session_of_a_lost_repl_is_closed(tmp_path: Path, loss: signal.Signals) -> None:
+    # After SIGTERM, the REPL itself must close the session.
+    interval = 3600 if loss == signal.SIGTERM else 3
+    constants = {"meshrt.cluster.repl.remote.HEARTBEAT_SECONDS": interval}
+    with killing_programs():
+        node = Member("a", constants=constants, MESH_REPL="allow")
+        repl = forking.Popen(
+            [*forking.MESHC, "repl", "--cookie", COOKIE, "--node", node.name],
+            stdin=subprocess.PIPE,
+            cwd=tmp_path,
+            text=True,
+        )
+        try:
+            assert repl.stdin is not None
+            repl.stdin.write("Timer.sleep(3600000)\n")
+            repl.stdin.flush()
+            node.error("Timer.sleep")
+            repl.send_signal(loss)
+            node.error("Mesh repl .*: closed")
+        finally:
+            repl.kill()
+            repl.wait()
 
 
 @pytest.mark.slow

@@ -14,7 +14,7 @@ import trio
 from meshc.effects import NodeBuild
 from meshrt.cluster.admin.admin_client import AdminRequestError, request
 from meshrt.cluster.repl.evaluation import Job, Outcome
-from meshrt.cluster.repl.remote import pack_job
+from meshrt.cluster.repl.remote import HEARTBEAT_SECONDS, pack_job
 from meshrt.process.core.scheduler import scheduler
 from meshrt.system.stdio import write_out
 
@@ -31,6 +31,7 @@ class RemoteEvaluator:
         self._target = target
         self._cookie = cookie
         self._name = secrets.token_hex(4)
+        self._heartbeats = trio.CancelScope()
 
     async def open(self) -> NodeBuild:
         """Open the remote session, and return the node's build. Raises `AdminRequestError`."""
@@ -38,7 +39,16 @@ class RemoteEvaluator:
             user = f"{getpass.getuser()}@{socket.gethostname()}"
         except (KeyError, OSError):
             user = socket.gethostname()
-        return NodeBuild(*await self._request("open", user))
+        build = NodeBuild(*await self._request("open", user))
+        scheduler.nursery.start_soon(self._send_heartbeats)
+        scheduler.at_shutdown(self.close)
+        return build
+
+    async def _send_heartbeats(self) -> None:
+        with self._heartbeats:
+            while True:
+                await trio.sleep(HEARTBEAT_SECONDS)
+                await self._quietly("heartbeat")
 
     async def run(self, job: Job, text: str) -> Outcome:
         """Evaluate a compiled input on the node, and print its output locally."""
@@ -69,8 +79,10 @@ class RemoteEvaluator:
             )
 
     async def close(self) -> None:
-        """Close the remote session."""
-        await self._quietly("close")
+        """Close the remote session, unless it is closed."""
+        if not self._heartbeats.cancel_called:
+            self._heartbeats.cancel()
+            await self._quietly("close")
 
     async def _quietly(self, action: str) -> None:
         with trio.move_on_after(_SECONDS), suppress(AdminRequestError):

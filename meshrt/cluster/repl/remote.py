@@ -4,6 +4,9 @@ A node accepts sessions only if it was started with `MESH_REPL=allow`. Like all 
 authenticates with the cookie (`meshrt.cluster.admin.admin_server`), and sends each request on a new
 connection. Output of the session's process is returned in the responses. The node logs every input
 to standard error.
+
+No connection stays open, so the node detects a lost client by its silence. The client asks for the
+result while an input runs, and sends a heartbeat otherwise.
 """
 
 from __future__ import annotations
@@ -31,6 +34,10 @@ from meshrt.system.stdio import ERROR, OUTPUT
 if TYPE_CHECKING:
     from meshrt.system.stdio import Writer
 
+HEARTBEAT_SECONDS = 5.0
+"""The interval of the client's heartbeats, and of the node's checks for them."""
+
+_MAX_SILENT_CHECKS = 6  # A session closes after 25 to 30 seconds of silence.
 _POLL_SECONDS = 5.0  # Seconds that a `result` request waits for the outcome (long polling).
 _IDLE = 600.0  # Idle timeout of a session, in seconds.
 _MAX_SESSIONS = 4
@@ -64,6 +71,8 @@ class _Session:
         self.outcome: Outcome | None = None
         self.finished = trio.Event()
         self.last_request_at = trio.current_time()
+        # A clock would also count the time for which the node was too busy to read requests.
+        self.silent_checks = 0
 
     def begin(self, job: Job) -> None:
         self.outcome = None
@@ -121,14 +130,21 @@ async def _handle_session_request(peer: str, arguments: tuple[Any, ...]) -> tupl
     session = _sessions.get(name)
     if session is None:
         if action != "open":
-            raise ValueError("the session has ended")
+            raise ValueError("the session has ended. Open a new one with `:connect NODE`")
         if len(_sessions) >= _MAX_SESSIONS:
             raise ValueError(f"this node already has the maximum of {_MAX_SESSIONS} sessions")
         log.report("warning", "mesh.node", f"Mesh repl {name}: opened by {text!r}")
         session = _sessions[name] = _Session()
         scheduler.nursery.start_soon(_watch, name, session)
+    # A client that no longer asks for the result has given up on the input.
+    if action == "result" or not session.evaluator.running:
+        session.silent_checks = 0
+    if action == "heartbeat":
+        return ()
     session.last_request_at = trio.current_time()
     if action == "run":
+        if session.evaluator.running:
+            raise ValueError("the previous input is still running. Stop it with `:connect NODE`")
         job = _unpack_job(data)
         log.report("warning", "mesh.node", f"Mesh repl {name}: {text!r}")
         session.begin(job)
@@ -149,8 +165,10 @@ async def _handle_session_request(peer: str, arguments: tuple[Any, ...]) -> tupl
 
 async def _watch(name: str, session: _Session) -> None:
     while _sessions.get(name) is session:
-        await trio.sleep(_IDLE / 10)
-        if trio.current_time() - session.last_request_at > _IDLE:
+        await trio.sleep(HEARTBEAT_SECONDS)
+        session.silent_checks += 1
+        is_idle = trio.current_time() - session.last_request_at > _IDLE
+        if is_idle or session.silent_checks >= _MAX_SILENT_CHECKS:
             _close(name)
 
 
