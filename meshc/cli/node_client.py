@@ -11,7 +11,7 @@ from collections.abc import Callable
 
 from meshc.cli.output.text import failure, json_text, try_write
 from meshc.cli.parser import UsageError
-from meshrt.cluster.admin.admin_client import AdminRequestError
+from meshrt.cluster.admin.admin_client import AdminRequestError, route_of
 from meshrt.cluster.wire import names
 from meshrt.cluster.wire.cookies import (
     CookieFiles,
@@ -69,7 +69,7 @@ def _launcher_cookie_file(target: str) -> str:
     Raises `NoCookie` for an invalid name, because the name and not the cookie needs correcting.
     """
     try:
-        name = names.parse(target)
+        name = route_of(target).first_hop()
     except names.InvalidName as error:
         raise NoCookie(f"{error}; write the full name, such as node1@127.0.0.1:4370") from None
     return launcher_cookie_file(name)

@@ -19,7 +19,7 @@ def add_options(parser: Parser) -> None:
         help="status: peers, connections and global names; continuity: records of clustered work; "
         "diagnostics: recent events of clustered work",
     )
-    parser.add_argument("target", metavar="NODE", help="node address, name@host:port")
+    parser.add_argument("target", metavar="NODE", help="name@host:port, or a forwarded host:port")
     parser.add_argument(
         "key", metavar="KEY", nargs="?", help="with continuity: show only the record for this key"
     )

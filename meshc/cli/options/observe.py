@@ -16,7 +16,7 @@ DESCRIPTION = (
 
 def add_options(parser: Parser) -> None:
     parser.usage = "meshc observe [OPTIONS] NODE [PROCESS]"
-    parser.add_argument("target", metavar="NODE", help="node address, name@host:port")
+    parser.add_argument("target", metavar="NODE", help="name@host:port, or a forwarded host:port")
     parser.add_argument(
         "process",
         metavar="PROCESS",

@@ -19,7 +19,7 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--node",
         metavar="NODE",
-        help="evaluate on a running node, name@host:port, that was started with MESH_REPL=allow",
+        help="evaluate on a node with MESH_REPL=allow: name@host:port, or a forwarded host:port",
     )
     add_cookie(parser)
     parser.add_argument(

@@ -21,7 +21,7 @@ from meshc.tools.dashboard.routes import (
     count_server_errors,
     merge_routes,
 )
-from meshrt.cluster.admin.admin_client import AdminRequestError, query_status
+from meshrt.cluster.admin.admin_client import AdminRequestError, Route, query_status, route_of
 from meshrt.process.observe.runtime_metrics import REFRESH_TIMEOUT
 
 INTERVAL = 1.0
@@ -52,7 +52,7 @@ class Node:
     """The record of one node. `due_at` and `listed_at` are monotonic times.
 
     Attributes:
-        address: The name under which the tool reaches the node.
+        address: The target of the queries to the node (see `admin_client`).
         listed_at: The last time at which the node answered, or a peer listed it.
         due_at: The time from which the pending query counts against `PATIENCE`, or None.
         thread: The polling thread, which exits when no page is open.
@@ -83,14 +83,16 @@ class Monitor:
         self._nodes: dict[str, Node] = {}
         self._leases = LeaseTable()
         self._target = ""
+        self._route = Route("", "")
         self._viewed_at = -IDLE_TIMEOUT
         self._lock = threading.Lock()
 
     def start(self, target: str) -> None:
         """Start with the node `target`. Raises `AdminRequestError` if it does not answer."""
         self._target = self.run_query(query_status, target)["name"]
+        self._route = route_of(target)
         with self._lock:
-            self._discover(self._target, target)
+            self._discover(self._target)
 
     def run_query(self, query: Callable[..., dict[str, Any]], *arguments: object) -> dict[str, Any]:
         """Return the result of `query(*arguments, cookie, timeout)`."""
@@ -126,11 +128,11 @@ class Monitor:
             increases = [increase for node in nodes for increase in node.routes.recent(now)]
         return merge_routes(increases)
 
-    def _discover(self, name: str, address: str) -> None:
+    def _discover(self, name: str) -> None:
         if name in self._nodes:
             self._nodes[name].listed_at = time.monotonic()
         elif len(self._nodes) < MAX_NODES:
-            self._nodes[name] = Node(address, time.monotonic())
+            self._nodes[name] = Node(self._route.target_for(name), time.monotonic())
             self._resume(name)
         else:
             raise AdminRequestError(f"the dashboard cannot show more than {MAX_NODES} nodes")
@@ -162,7 +164,7 @@ class Monitor:
             peers = [_peer(session) for session in status["sessions"]]
             node.latest |= {"uptime": status["uptime_ms"] / 1000, "peers": peers}
             for peer in peers:
-                self._discover(peer["name"], peer["name"])
+                self._discover(peer["name"])
         snapshot = self.run_query(query_snapshot, node.address)
         routes, creation = count_routes(snapshot["metrics"]), status["creation"]
         sample = summarize(snapshot["metrics"])

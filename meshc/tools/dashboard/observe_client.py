@@ -11,7 +11,7 @@ import json
 from types import FunctionType
 from typing import Any
 
-from meshrt.cluster.admin.admin_client import AdminRequestError, query_subject
+from meshrt.cluster.admin.admin_client import AdminRequestError, query_subject, route_of
 from meshrt.process.observe.runtime_metrics import REFRESH_TIMEOUT
 
 _STACK_DEPTH = 100
@@ -181,8 +181,10 @@ def query_process(pid_or_name: str, target: str, cookie: str, timeout: float) ->
 
     reply = query_node("process", pid_or_name, _STACK_DEPTH, target)
     if isinstance(home := reply.get("home"), str):
-        target, reply = home, query_node("process", pid_or_name, _STACK_DEPTH, home)
-    details = {"node": target, **_validate_reply(reply, _PROCESS, target), "messages": None}
+        target = route_of(target).target_for(home)
+        reply = query_node("process", pid_or_name, _STACK_DEPTH, target)
+    node = route_of(target).node or target
+    details = {"node": node, **_validate_reply(reply, _PROCESS, target), "messages": None}
     if details.pop("shows_messages"):
         pid = details["process"].get("pid", pid_or_name)
         details |= _validate_reply(

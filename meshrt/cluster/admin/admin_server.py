@@ -2,6 +2,9 @@
 
 An admin tool authenticates with the cookie like a node, but does not join the cluster. It has no
 session, appears in no node list, and receives only the reply.
+
+A tool that can reach only one port asks that node to relay its queries. The node then acts as a
+tool itself, so the peer authenticates the connection and applies its own `MESH_REPL` as usual.
 """
 
 from __future__ import annotations
@@ -75,6 +78,10 @@ class Host(Protocol):
     def unauthenticated_count(self) -> int:
         """The number of connections that have not authenticated yet."""
 
+    @property
+    def cookie(self) -> str:
+        """The current cookie of the started node."""
+
     def flush(self) -> None:
         """Execute the cluster's pending effects."""
 
@@ -144,15 +151,24 @@ class AdminServer:
 
     def messages_received(self, connection: Connection, messages: list[Message]) -> None:
         """Handle the connection's single query. Abort the connection on any other message."""
-        message = messages[0]
+        message, node = messages[0], self._host.cluster.name
+        match message:
+            case Call(request, name="relay", args=(str(node), "status", ())):
+                message = StatusRequest(request)
+            case Call(request, name="relay", args=(str(node), str(subject), tuple(arguments))):
+                message = Call(request, 0, subject, len(arguments), "", "", arguments)
         is_first_query = len(messages) == 1 and connection not in self._queried
-        if is_first_query and isinstance(message, StatusRequest):
+        is_local = node == self._host.cluster.name
+        if is_first_query and is_local and isinstance(message, StatusRequest):
             self._queried.add(connection)
             self._host.cluster.request_status(connection, message.request, trio.current_time())
             self._host.flush()
-        elif is_first_query and isinstance(message, Call) and message.name in _ALL_SUBJECTS:
+        elif is_first_query and (
+            isinstance(message, StatusRequest)
+            or (isinstance(message, Call) and message.name in _ALL_SUBJECTS)
+        ):
             self._queried.add(connection)
-            scheduler.nursery.start_soon(_handle_query, self._host, connection, message)
+            scheduler.nursery.start_soon(_handle_query, self._host, connection, node, message)
         else:
             connection.abort("invalid admin query")
 
@@ -165,10 +181,15 @@ class AdminServer:
         self._queried.discard(connection)
 
 
-async def _handle_query(host: Host, connection: Connection, call: Call) -> None:
+async def _handle_query(
+    host: Host, connection: Connection, node: str, call: StatusRequest | Call
+) -> None:
     try:
-        reply_value = await _handle_call(host, connection, call)
-        connection.send(CallReply(call.request, CallStatus.OK, reply_value, ""))
+        if isinstance(call, Call) and node == host.cluster.name:
+            reply_value = await _handle_call(host, connection, call)
+            connection.send(CallReply(call.request, CallStatus.OK, reply_value, ""))
+        else:
+            connection.send(await _relay(host, node, call))
     except ValueError as error:
         connection.send(CallReply(call.request, CallStatus.FAILED, None, str(error)))
     except Exception as error:
@@ -177,6 +198,19 @@ async def _handle_query(host: Host, connection: Connection, call: Call) -> None:
             CallReply(call.request, CallStatus.FAILED, None, f"internal error: {error!r}")
         )
     connection.close("answered")
+
+
+async def _relay(host: Host, node: str, query: StatusRequest | Call) -> Message:
+    from meshrt.cluster.admin.admin_client import AdminRequestError, send_query
+
+    # A tool must not make this node dial an arbitrary address.
+    if host.cluster.sessions.find(node) is None:
+        raise ValueError(f"{host.cluster.name} is not connected to this node")
+    try:
+        # The tool must get a timeout's error before its own connection closes.
+        return await send_query(node, host.cookie, DEADLINE - 1, query)
+    except AdminRequestError as error:
+        raise ValueError(f"{host.cluster.name} cannot relay the query: {error}") from None
 
 
 async def _handle_call(host: Host, connection: Connection, call: Call) -> Any:

@@ -220,6 +220,12 @@ class Node:
         assert self._wire is not None
         return self._wire.codec
 
+    @property
+    def cookie(self) -> str:
+        """The current cookie. The node must be started."""
+        assert self._wire is not None
+        return self._wire.with_current_secrets().identity.cookie
+
     @cached_property
     def terms(self) -> TermCodec:
         """The codec for the values of peers. It is also valid after the node has stopped."""

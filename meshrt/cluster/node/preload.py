@@ -28,6 +28,7 @@ _ALWAYS: Final = (
     "meshrt.cluster.wire.ca_certificates",
     "meshrt.cluster.wire.dialling",
     "meshrt.process.core.trio_call",
+    "meshrt.cluster.admin.admin_client",
     "meshrt.cluster.admin.observe_queries",
     # Values, which peers can send even if this program never creates them.
     "decimal",
