@@ -156,11 +156,11 @@ class OutboundConnection:
                 await trio.sleep(PING_INTERVAL)
                 self.has_input = self._resumed is not None
                 pong = await socket.ping(ack_on_close=True)
-                await self._await_sign_of_life(pong)
+                await self._await_pong(pong)
         self._is_lost = True
         self.set_reading(True)
 
-    async def _await_sign_of_life(self, pong: trio.Event) -> None:
+    async def _await_pong(self, pong: trio.Event) -> None:
         """Abort the connection unless input arrives, or the output before the ping still flows."""
         traffic, seconds = read_traffic(self._stream), PEER_TIMEOUT
         while seconds > 0:

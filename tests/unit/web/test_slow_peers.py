@@ -293,7 +293,7 @@ def test_part_of_a_message_answers_the_ping_of_a_client() -> None:
 
     async def wait() -> None:
         await client._receive(outbound, AsyncMock())
-        await outbound._await_sign_of_life(trio.Event())
+        await outbound._await_pong(trio.Event())
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(client, "read_traffic", lambda _socket: Traffic())
@@ -316,7 +316,7 @@ def test_client_waits_while_its_upload_flows_and_then_resets(
         with outbound.scope, trio.fail_after(100):
             async with trio.open_nursery() as nursery:
                 if waits_for == "pong":
-                    nursery.start_soon(outbound._await_sign_of_life, trio.Event())
+                    nursery.start_soon(outbound._await_pong, trio.Event())
                 else:
                     nursery.start_soon(outbound._time_writes)
                     nursery.start_soon(outbound._write, Mock(send=send))

@@ -69,8 +69,12 @@ end
 fn room(request) do
   case Request.param(request, "name") do
     Some("actor") -> Ws.upgrade(request, fn frame -> Socket(frame) end, guest)
-    Some("small") ->
-      Ws.upgrade(request, Socket, guest, options: Ws.max_message_size(Ws.options(), 5))
+    Some("small") -> Ws.upgrade(
+      request,
+      Socket,
+      guest,
+      options: Ws.max_message_size(Ws.options(), 5)
+    )
     Some("panic") -> Ws.upgrade(request, Socket, fn _ -> panic("not today") end)
     Some("bytes") ->
       let options = Ws.options()
