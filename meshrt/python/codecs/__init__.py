@@ -5,6 +5,8 @@ Like a user's codec, each has `encode(value)` and `decode(data)`. `encode` raise
 first use, so its library is not a dependency of Mesh.
 
     checks         the validation that the codecs share
+    expansion      the limit for the expanded size of an Arrow stream
+    flatbuffers    the reader of Arrow's metadata
     numpy_array    `numpy.ndarray` as NPY
     arrow_table    `pyarrow.Table` as an Arrow IPC stream
     pandas_frame   `pandas.DataFrame`, through `arrow_table`

@@ -24,9 +24,9 @@ def encode(table: Any) -> bytes:
     return data
 
 
-def decode(data: bytes) -> Any:
-    """Return a table that shares the memory of `data`."""
-    check_stream(data)
+def decode(data: bytes, member_size: int = 0) -> Any:
+    """Return a table that shares the memory of `data`. `member_size` is as for `check_stream`."""
+    check_stream(data, member_size)
     table = pa.ipc.open_stream(data).read_all()
     # The reader does not check offsets and indices, so a later access could crash the OS process.
     table.validate(full=True)

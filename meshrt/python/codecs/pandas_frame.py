@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import math
+import re
 from typing import Any
 
 import pandas as pd
@@ -20,6 +21,11 @@ _FREQUENCY = b"mesh.frequency"
 # Nor does it record which object marks a missing value in a column of Python scalars.
 _MARKERS = b"mesh.markers"
 _MISSING = {repr(marker): marker for marker in (None, math.nan, pd.NaT, pd.NA)}
+
+# The bytes of an entry in a dict. pandas makes a Python object of each nested value.
+_MEMBER_SIZE = 40
+_CODES = ("int8", "int16", "int32", "int64")
+_LABEL_TYPE = re.compile(r"(?!bytes|string_)[A-Za-z_-]{3,}(\d\d?|128)?(\[[^]]*\])?")
 
 
 def encode(frame: Any) -> bytes:
@@ -68,21 +74,52 @@ def _with_metadata(table: Any, key: bytes, text: str) -> Any:
 
 def decode(data: bytes) -> Any:
     """Return a new frame, which has a copy of the columns that pandas keeps in NumPy arrays."""
-    table = arrow_table.decode(data)
-    check_time_units(table.schema.pandas_metadata)
-    frame = table.to_pandas(use_threads=False)
+    table = arrow_table.decode(data, _MEMBER_SIZE)
     metadata = table.schema.metadata or {}
+    markers = dict(json.loads(metadata.get(_MARKERS, "[]")))
+    check_time_units(table.schema.pandas_metadata)
+    if not _is_plain(table, markers):
+        raise ValueError("the metadata of the pandas frame does not match its columns")
+    frame = table.to_pandas(use_threads=False)
     for at, dtype in enumerate(frame.dtypes):
         if isinstance(dtype, pd.CategoricalDtype):
             # Its codes would be a read-only view of `data`.
             frame.isetitem(at, frame.iloc[:, at].copy())
-    for at, name in json.loads(metadata.get(_MARKERS, "[]")):
+    for at, name in markers.items():
         marker = _MISSING.get(name)
         values = [marker if value is None else value for value in table[at].to_pylist()]
         frame.isetitem(at, pd.Series(values, frame.index, dtype=object))
     if frequency := metadata.get(_FREQUENCY):
         return frame.set_axis(type(frame.index)(frame.index, freq=frequency.decode()))
     return frame
+
+
+def _is_plain(table: Any, markers: dict[int, str]) -> bool:
+    """Return whether a table's metadata converts each column once, and adds no bytes to it."""
+    described = table.schema.pandas_metadata or {}
+    columns = described.get("columns", [])
+    if described and [column["field_name"] for column in columns] != table.column_names:
+        return False
+    # A range takes no memory, unless it is one of several levels.
+    levels = described.get("index_columns", [])
+    if len(levels) > max(len({level for level in levels if isinstance(level, str)}), 1):
+        return False
+    # Any other dtype than that of the codes would copy a category into each row.
+    for at, field in enumerate(table.schema):
+        is_converted = at in markers or (columns and columns[at]["numpy_type"] not in _CODES)
+        if is_converted and pa.types.is_dictionary(getattr(field.type, "storage_type", field.type)):
+            return False
+    # Negative positions and equal names would get around the previous check.
+    is_unique = min(markers, default=0) >= 0 and len({*table.column_names}) == table.num_columns
+    return is_unique and all(map(_has_plain_labels, described.get("column_indexes", [])))
+
+
+def _has_plain_labels(level: dict[str, Any]) -> bool:
+    """Return False for a dtype such as `S1000000`, and for `Decimal("1e1000000")` as an integer."""
+    kind, dtype = level["pandas_type"], level["numpy_type"]
+    if kind in ("bytes", "decimal"):
+        return bool(dtype == "object")
+    return all(_LABEL_TYPE.fullmatch(name) for name in (kind, dtype))
 
 
 def _levels(frame: Any) -> list[Any]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import json
 import subprocess
 import sys
 from decimal import Decimal
@@ -139,6 +140,107 @@ def test_hostile_dtype_in_the_metadata_of_pandas_is_rejected() -> None:
     codec, frame = codec_and_value("pandas_frame", "pd.DataFrame({'a': np.zeros(1, 'M8[ms]')})")
     with pytest.raises(ValueError, match="invalid time unit"):
         codec.decode(codec.encode(frame).replace(b'"datetime64[ms]"', b'"M8[s/0]"       '))
+
+
+def stream_of(table: Any) -> bytes:
+    """Return the stream of a table, as a hostile client would write it."""
+    sink = io.BytesIO()
+    with import_module("pyarrow").ipc.new_stream(sink, table.schema) as writer:
+        writer.write_table(table)
+    return sink.getvalue()
+
+
+ZEROS = "pa.array(np.zeros(20_000, 'i4'))"
+ONES = "pa.array(np.ones(20_000, 'i4'))"
+TEXT = "pa.array(['x' * 100_000])"
+CATEGORIES = f"pa.DictionaryArray.from_arrays({ZEROS}, {TEXT})"
+VIEW = "np.array([100_000, 0x78787878, 0, 0], 'i4').tobytes()"
+VIEW_BUFFERS = f"[None, pa.py_buffer({VIEW} * 20_000), pa.py_buffer(b'x' * 100_000)]"
+
+
+@pytest.mark.parametrize("name", ["arrow_table", "pandas_frame", "polars_frame"])
+@pytest.mark.parametrize(
+    "column",
+    [
+        f"pa.Array.from_buffers(pa.string_view(), 20_000, {VIEW_BUFFERS})",
+        f"pa.Array.from_buffers(pa.binary_view(), 20_000, {VIEW_BUFFERS})",
+        f"pa.ListViewArray.from_arrays({ZEROS}, {ONES}, {TEXT})",
+        f"pa.LargeListViewArray.from_arrays([0] * 20_000, [20_000] * 20_000, {ZEROS})",
+        f"pa.RunEndEncodedArray.from_arrays([20_000], {TEXT})",
+        "pa.RunEndEncodedArray.from_arrays([2**30], [1])",
+        f"pa.UnionArray.from_dense({ZEROS}.cast('int8'), {ZEROS}, [{TEXT}])",
+        f"pa.StructArray.from_arrays([{CATEGORIES}], ['a'])",
+        f"pa.DictionaryArray.from_arrays({ZEROS}, {TEXT}.cast(pa.binary(100_000)))",
+        "pa.DictionaryArray.from_arrays(pa.nulls(999, 'int8'), pa.array([], pa.binary(10**6)))",
+        f"pa.chunked_array([{CATEGORIES}[:1]] * 5000)",
+        "pa.Array.from_buffers(pa.null(), 2**30, [None])",
+        "pa.Array.from_buffers(pa.struct([]), 2**30, [None])",
+    ],
+)
+def test_stream_that_expands_is_rejected(name: str, column: str) -> None:
+    codec, table = codec_and_value(name, f"pa.table({{'a': {column}}})")
+    with pytest.raises(ValueError, match="expands"):
+        codec.decode(stream_of(table))
+
+
+@pytest.mark.parametrize(
+    ("name", "expression"),
+    [
+        ("arrow_table", "pa.table(pl.DataFrame({'a': ['x' * 200] * 10**5, 'b': [['y']] * 10**5}))"),
+        ("arrow_table", "pa.table({'a': pa.RunEndEncodedArray.from_arrays([10**5], ['x'])})"),
+        ("arrow_table", "pa.table({'a': pa.array([[1], []], pa.list_view(pa.int8()))})"),
+        ("arrow_table", "pa.table({'a': pa.array([{'x': 1}], pa.map_(pa.utf8(), pa.int8()))})"),
+        ("arrow_table", "pa.table({'a': np.zeros(10**8, bool)})"),
+        ("arrow_table", f"pa.table({{'a': {CATEGORIES}, 'b': pa.nulls(20_000)}})"),
+        (
+            "pandas_frame",
+            "pd.DataFrame({'a': pd.Categorical.from_codes([0] * 10**6, ['x' * 999])})",
+        ),
+        ("pandas_frame", "pd.DataFrame({'a': pd.Categorical(np.arange(10**6) % 100)})"),
+        ("pandas_frame", "pd.DataFrame({'a': [1]}, pd.CategoricalIndex(['x']))"),
+        ("pandas_frame", "pd.DataFrame(np.eye(2))"),
+        ("pandas_frame", "pd.DataFrame([[1]], columns=pd.to_datetime(['2020'], utc=True))"),
+        ("pandas_frame", "pd.DataFrame([[1]], columns=pd.MultiIndex.from_tuples([('a', 'b')]))"),
+        ("pandas_frame", "pd.DataFrame()"),
+        ("polars_frame", "pl.DataFrame({'a': ['x' * 999] * 10**5}, {'a': pl.Categorical})"),
+        ("polars_frame", "pl.DataFrame({'a': [['x', 'y']]}, {'a': pl.List(pl.Enum(['x', 'y']))})"),
+        (
+            "polars_frame",
+            "pl.DataFrame({'a': [[1, 2]], 'b': None}, {'a': pl.Array(int, 2), 'b': None})",
+        ),
+    ],
+)
+def test_ordinary_repetition_is_accepted(name: str, expression: str) -> None:
+    codec, value = codec_and_value(name, expression)
+    assert codec.decode(codec.encode(value)).equals(value)
+
+
+RANGE = {"kind": "range", "name": None, "start": 0, "stop": 1, "step": 1}
+CODES = {"name": "a", "field_name": "a", "pandas_type": "categorical", "numpy_type": "int8"}
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        {"index_columns": [RANGE, RANGE]},
+        {"columns": [CODES, CODES]},
+        {"columns": [CODES | {"numpy_type": "large_string[pyarrow]"}]},
+        {"column_indexes": [{"name": None, "pandas_type": "unicode", "numpy_type": "S1000000"}]},
+        {"column_indexes": [{"name": None, "pandas_type": "decimal", "numpy_type": "int64"}]},
+        {"markers": [[0, "None"]]},
+        {"markers": [[-1, "None"]]},
+    ],
+)
+def test_metadata_of_pandas_that_expands_is_rejected(change: dict[str, Any]) -> None:
+    codec, table = codec_and_value(
+        "pandas_frame", "pa.table(pd.DataFrame({'a': pd.Categorical(['x'])}))"
+    )
+    metadata = {
+        "pandas": json.dumps(table.schema.pandas_metadata | change),
+        "mesh.markers": json.dumps(change.get("markers", [])),
+    }
+    with pytest.raises(ValueError, match="does not match its columns"):
+        codec.decode(stream_of(table.replace_schema_metadata(metadata)))
 
 
 FUZZER = """

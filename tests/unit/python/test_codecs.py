@@ -31,14 +31,37 @@ def schema(depth: int, width: int = 1) -> bytes:
     )
 
 
+def column(type_: int) -> bytes:
+    """Return a schema with one field, whose type has the number `type_`."""
+    field = pack("<8HiIIB3x2Hi", 16, 16, 0, 0, 12, 4, 0, 8, 16, 16, 16, type_, 4, 4, 4)
+    return message(1, pack("<6HiI2I", 12, 8, 0, 4, 0, 0, 12, 4, 1, 20) + field + bytes(4))
+
+
 def batch(rows: int = 1, buffer: int = 8, *, is_compressed: bool = False) -> bytes:
     """Return a record batch with one column, one buffer and a body of 8 bytes."""
     table = pack("<6Hi3I", 12, 16, 0, 4, 8, 12 * is_compressed, 12, 12, 28, 0)
     return message(3, table + pack("<I2QI2Q", 1, rows, 0, 1, 0, buffer), 8)
 
 
+def views(rows: int, length: int) -> bytes:
+    """Return a stream with a column of string views, each of which claims `length` bytes."""
+    table = pack("<6Hi3I", 12, 16, 0, 4, 8, 0, 12, 12, 28, 0)
+    parts = pack("<I2QI4Q", 1, rows, 0, 2, 0, 0, 0, 16 * rows)
+    head = message(3, table + parts, 16 * rows)[: -16 * rows]
+    return column(24) + head + pack("<I12x", length) * rows + END
+
+
 def test_complete_stream_is_accepted() -> None:
-    check_stream(schema(64) + batch() + END)
+    check_stream(schema(64) + END)
+    check_stream(schema(1) + batch() + END)
+    check_stream(views(1000, 1000))
+
+
+def test_python_objects_count_towards_the_expanded_size() -> None:
+    empty_structs = schema(1) + batch(rows=10**6) + END
+    check_stream(empty_structs)
+    with pytest.raises(ValueError, match="expands"):
+        check_stream(empty_structs, member_size=40)
 
 
 @pytest.mark.parametrize(
@@ -47,10 +70,15 @@ def test_complete_stream_is_accepted() -> None:
         (schema(1) + batch(), "truncated"),
         (schema(1) + END + END, "unpack"),
         (schema(1) + batch(is_compressed=True) + END, "compressed"),
-        (schema(1) + batch(rows=2**40) + END, "values in only"),
+        (schema(1) + batch(rows=2**40) + END, "expands to more than 64 times"),
+        (views(1000, 10**6), "expands"),
+        (schema(2) + batch() + END, "does not match its schema"),
+        (schema(1) + schema(1) + END, "exactly one"),
+        (column(27) + END, "unknown type"),
+        (column(12) + END, "unknown type"),
         (schema(1) + batch(buffer=2**40) + END, "exceed their message"),
         (schema(65) + END, "nested too deeply"),
-        (schema(20, width=2) + END, "nested too deeply"),
+        (schema(20, width=2) + END, "expands"),
         (message(1, bytes(16), version=3) + END, "version 5"),
         (message(1, b"arrow.py_extension_type") + END, "pickled"),
     ],
