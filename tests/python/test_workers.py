@@ -118,6 +118,22 @@ def is_running(pid: int) -> bool:
     return read_text(f"/proc/{pid}/stat").rpartition(") ")[2][:1] not in ("", "Z")
 
 
+@pytest.mark.slow
+def test_idle_worker_returns_its_memory_and_keeps_its_state(project: Project) -> None:
+    main = """
+        println(text(exclusive("thread_variables")))
+        let pid = text(exclusive("fragment"))
+        length("x".repeat(60000000))
+        while File.read("/proc/${pid}/statm").unwrap().split(" ")[1].to_int().unwrap() > 20000 do
+          Timer.sleep(20)
+        end
+        println(text(exclusive("kept")))
+        """
+    definition = '@python("len", :process) fn length(text :: String) -> Int'
+    variables = {"OMP_NUM_THREADS": "", "MKL_NUM_THREADS": "3", "BLIS_NUM_THREADS": ""}
+    assert project.run(main, definition, **variables) == ["1 3 1", "200"]
+
+
 def test_ordinary_python_works_in_a_worker(project: Project) -> None:
     shared, again, own, *lines = project.run(
         """

@@ -241,3 +241,20 @@ def wrap_output():
     sys.stdout = io.TextIOWrapper(sys.stdout.buffer, encoding="utf-8")
     print("printed")
     return "returned"
+
+
+def thread_variables():
+    return " ".join(os.environ.get(f"{name}_NUM_THREADS", "-") for name in ("OMP", "MKL", "BLIS"))
+
+
+def fragment():
+    """Leave 200 MB that are free or in cycles, between small blocks that stay in use."""
+    cycles = []
+    for _ in range(200):
+        cycles.append([cycles, b"x" * 10**6])
+        KEPT.append(bytes(5000))
+    return pid()
+
+
+def kept():
+    return str(len(KEPT))
