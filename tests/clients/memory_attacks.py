@@ -125,6 +125,10 @@ def _room(number: int) -> ClientRequest:
     return replace(message, timeout_ms=50)
 
 
+def _rooms(number: int) -> ClientRequest:
+    return replace(_room(number), args=(str(number), *_room(number).args[1:]))
+
+
 def _news(number: int) -> ClientRequest:
     if number % 20:
         return request(number, "subscribe", "news", "String", ())
@@ -198,6 +202,7 @@ ATTACKS: Final = {
         lambda n: _desk(n, "service.call", "parse", "(Json) -> Int", _document()), 4, 5
     ),
     "sharded-timeouts": Attack(_room, 4, 100),
+    "sharded-keys": Attack(_rooms, 4, 100),
     "subscriptions": Attack(_news, 100, 40, reads=False),
     "schemas": Attack(_schema, 50, 10),
     "unfinished": Attack(lambda n: request(n, "hello", _text(_LARGEST)), 50, 1, is_stalled=True),

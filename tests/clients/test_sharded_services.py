@@ -4,17 +4,19 @@ from __future__ import annotations
 
 import asyncio
 import os
+import re
 import shutil
 import signal
 import sys
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from dataclasses import replace
 from datetime import timedelta
 from importlib import import_module
+from itertools import count, cycle, islice
 from pathlib import Path
 from typing import Any, Final
 
@@ -25,6 +27,7 @@ from meshc.cli import main
 from meshrt.cluster.remote.sharding_interface import SHARDING
 from meshrt.cluster.terms.codec import KEY_PID
 from meshrt.cluster.wire import statuses
+from meshrt.cluster.wire.messages import ClientRequest
 from meshrt.python import (
     CallInDoubt,
     CallRejected,
@@ -49,6 +52,9 @@ from tests.support.python_host import python_host
 ROOMS: Final = Path(__file__).with_name("rooms")
 PATIENCE: Final = 60_000
 ADD: Final = ("Main.Room", "add", "(Int) -> Int")
+DROP: Final = ("Main.Sink", "drop", "(String)")
+# This counts as a quarter of the backlog for busy receivers.
+LARGE: Final = "x" * (3 << 20)
 IS: Final = "(Pid<Int>) -> Bool"
 
 
@@ -144,16 +150,67 @@ def test_client_passes_ids_and_delays(rooms: Any) -> None:
     assert [rooms.Total.add(2, id="once") for _ in range(2)] == [3, 3]
 
 
-def test_delayed_casts_of_a_token_count_as_its_backlog(nodes: list[RoomNode]) -> None:
-    put = ("Main.Room", "note", "(String)")
-    large = pack(["x" * 900_000])
-    secret, statuses_seen = token_for("Room"), set()
-    for _ in range(40):
-        sent = replace(
-            request(0, "service.cast", "flood", put, large, None, 3_600_000), timeout_ms=300
-        )
-        statuses_seen.add(replies(nodes[0].address, secret, sent)[0].status)
-    assert len(statuses_seen) == 2 and statuses.OK in statuses_seen
+def remote_sinks(rooms: Any, node: RoomNode, prefix: str) -> Iterator[str]:
+    """Yield keys that run on `node`."""
+    keys = (f"{prefix} {number}" for number in count())
+    return (key for key in keys if rooms.Sink.host(key, timeout=PATIENCE) == node.name)
+
+
+def pause(rooms: Any, node: RoomNode, key: str, gate: Path) -> None:
+    """Keep a key busy until the file `gate` exists."""
+    rooms.Sink.pause(key, str(gate), timeout=PATIENCE)
+    node.match(re.escape(f"waiting for {gate}"))
+
+
+def accepted(node: RoomNode, token: str, requests: Iterable[ClientRequest]) -> int:
+    """Repeat `requests` until the backlog of `token` is full. Return the number of successes."""
+    secret = token_for("Sink", "Group", name=token)
+    successes = 0
+    for sent in islice(cycle(requests), 200):
+        (reply,) = replies(node.address, secret, replace(sent, timeout_ms=200))
+        if "MiB of unhandled messages" in str(reply.value):
+            return successes
+        successes += reply.status == statuses.OK
+        assert successes < 10
+    raise AssertionError("no request was refused")
+
+
+@pytest.mark.parametrize("way", ["cast", "delayed", "publication"])
+def test_backlog_of_a_token_is_limited_on_the_node_of_its_keys(
+    rooms: Any, nodes: list[RoomNode], tmp_path: Path, way: str
+) -> None:
+    keys = [*islice(remote_sinks(rooms, nodes[1], way), 3)]
+    options = (None, 3_600_000) if way == "delayed" else ()
+    flood = [request(0, "service.cast", key, DROP, pack([LARGE]), *options) for key in keys]
+    if way == "publication":
+        flood = [request(0, "group.publish", "sinks", "String", pack(LARGE))]
+    for key in () if options else keys:
+        pause(rooms, nodes[1], key, tmp_path / key)
+    # A gateway would not wait for the verdict of a peer that a loaded machine delays.
+    assert accepted(nodes[way == "publication"], way, flood) <= 4
+    if not options:
+        poll = request(0, "watch.get", ("Main.Sink", "watch count", "() -> Int"), keys[0], pack([]))
+        assert accepted(nodes[0], way, [poll]) == 0
+        for key in keys:
+            (tmp_path / key).touch()
+        sent = [replace(flood[0], timeout_ms=PATIENCE)] * 5
+        later = replies(nodes[0].address, token_for("Sink", "Group", name=way), *sent)
+        assert {reply.status for reply in later} == {statuses.OK}
+
+
+def test_backlog_of_a_token_survives_the_deletion_of_its_key(
+    rooms: Any, nodes: list[RoomNode], tmp_path: Path
+) -> None:
+    key = next(remote_sinks(rooms, nodes[1], "deleted"))
+    pause(rooms, nodes[1], key, tmp_path / "first")
+    rooms.Sink.close(key, timeout=PATIENCE)
+    rooms.Sink.pause(key, str(tmp_path / "second"), timeout=PATIENCE)
+    flood = [request(0, "service.cast", key, DROP, pack([LARGE]))]
+    accepted(nodes[0], "deleted", flood)
+    (tmp_path / "first").touch()
+    nodes[1].match("waiting for .*second")
+    assert accepted(nodes[0], "deleted", flood) == 0
+    (tmp_path / "second").touch()
 
 
 @pytest.mark.parametrize("options", [(1, None), ("x" * 513, None), (None, 5), ("x",)])

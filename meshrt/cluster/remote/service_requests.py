@@ -26,6 +26,7 @@ from meshrt.process.behaviours.service import (
     record_timeout,
     timeout_reason,
 )
+from meshrt.process.behaviours.token_backlog import NO_ROOM, label_of, token_refusal
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.message_types import portable, with_type
@@ -62,6 +63,9 @@ NAME_GRACE: Final = 2.0
 _FIRST_PAUSE: Final = 2
 _MAX_PAUSE: Final = 100
 
+# A token's request pauses at least a millisecond for this many bytes, because it is sent again.
+_BYTES_PER_MS: Final = 128 << 10
+
 # The remote services whose last call was given up, oldest first, and the limit of their number.
 _unanswered: Final[dict[Pid, None]] = per_run({})
 _MAX_UNANSWERED: Final = 1000
@@ -79,7 +83,8 @@ def call(
         return _call_remote(me, pid, handler, arguments, end)
 
     try:
-        return (yield from _repeat(me, target, handler[0], attempt, end, waits_for_room=False))
+        steps = _repeat(me, target, handler[0], attempt, end, arguments, waits_for_room=False)
+        return (yield from steps)
     except CallFailed as failure:
         if failure.kind != "timeout":
             raise
@@ -108,21 +113,25 @@ def deliver(
         fields = handler, arguments[:1] if omits_type else arguments
         return (yield from pid.call(me, DELIVERY, fields, _ms_until(end)))
 
-    yield from _repeat(me, target, handler[0] if handler else "", attempt, end, waits_for_room=True)
+    service = handler[0] if handler else ""
+    yield from _repeat(me, target, service, attempt, end, arguments, waits_for_room=True)
 
 
-def wait_for_room(
-    me: Process, target: Pid | str, service: str, backlog: int, timeout: float
-) -> Generator[Any, Any, None]:
-    """Wait until a service has fewer than `backlog` unread messages. Raises `CallFailed`."""
+def with_room(
+    me: Process, request: Callable[[], Generator[Any, Any, Any]], timeout: float
+) -> Generator[Any, Any, Any]:
+    """Return the result of `request()`. Repeat it for `timeout` s while its token has no room."""
+
+    def attempt(_pid: Pid) -> _Attempt:
+        try:
+            return (yield from request()), None
+        except CallFailed as failure:
+            if not failure.reason.startswith(NO_ROOM):
+                raise
+            return None, failure.reason
+
     end = monotonic() + timeout
-
-    def attempt(pid: Pid) -> _Attempt:
-        if isinstance(pid, Process):
-            return None, refusal_of(pid, backlog)
-        return (yield from pid.call(me, DELIVERY, (backlog,), _ms_until(end)))
-
-    yield from _repeat(me, target, service, attempt, end, waits_for_room=True)
+    return (yield from _repeat(me, NULL_PID, "", attempt, end, (), waits_for_room=False))
 
 
 def serve_delivery(process: Process, connection: Connection, request: Request) -> None:
@@ -150,8 +159,6 @@ def accept_delivery(process: Process, fields: tuple[Any, ...], context: str) -> 
             return _enqueue(process, handler, arguments, context)
         case (None, (_,) | (_, _) as arguments):
             return _enqueue(process, None, tuple(arguments), context)
-        case (int(backlog),):
-            return refusal_of(process, backlog)
         case () if not process.alive:
             return NOPROC.text
         case ():
@@ -185,6 +192,7 @@ def _repeat(
     service: str,
     attempt: Callable[[Pid], _Attempt],
     end: float,
+    arguments: tuple[Any, ...],
     *,
     waits_for_room: bool,
 ) -> Generator[Any, Any, Any]:
@@ -196,7 +204,10 @@ def _repeat(
         if reason is None:
             return reply
         is_missing = reason == NOPROC.text
-        limit = name_end if is_missing else end if waits_for_room and reason == OVERLOADED else -inf
+        is_full = reason.startswith(NO_ROOM) or (waits_for_room and reason == OVERLOADED)
+        limit = name_end if is_missing else end if is_full else -inf
+        if is_full and (label := label_of(arguments)):
+            pause = max(pause, label.size // _BYTES_PER_MS)
         # The last attempt needs time for its reply, or its failure would look like a timeout.
         if monotonic() + 2 * pause / 1000 >= limit:
             is_named = is_missing and isinstance(target, str)
@@ -240,6 +251,12 @@ def incompatible(text: str) -> CallFailed:
     return failure
 
 
+def cast_refusal(arguments: tuple[Any, ...], *, must_wait: bool) -> str | None:
+    """Return the `token_refusal` for a client's cast, or None if the client has no token."""
+    label = label_of(arguments)
+    return None if label is None else token_refusal(label.token, must_wait=must_wait)
+
+
 def _enqueue(
     process: Process,
     handler: HandlerName | None,
@@ -252,7 +269,8 @@ def _enqueue(
     if (refusal := refusal_of(process, MAX_BACKLOG if limits_backlog else inf)) is not None:
         return refusal
     if handler is not None:
-        return accept(process, handler, arguments, None, context)
+        refusal = cast_refusal(arguments, must_wait=process.unread > 0)
+        return refusal or accept(process, handler, arguments, None, context)
     message, *type_ = arguments
     process.send(with_type(process, message, portable(type_[0])) if type_ else message)
     return None

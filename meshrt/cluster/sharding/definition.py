@@ -95,9 +95,6 @@ class KeyTarget(Pid):
             operation = _invocation(handler, arguments, self.id, self.delay)
         elif len(arguments) == 2 and (self.id, self.delay) != (None, None):
             operation = _invocation(arguments[0], arguments[1], self.id, self.delay)
-        elif self.delay is not None:
-            # This asks for room, which the delayed casts of the key take as well.
-            operation = ClientCast((*arguments, True))
         else:
             operation = ClientCast(arguments)
         router = program_driver().router

@@ -22,6 +22,7 @@ from meshrt.cluster.sharding.images import DelayedCast
 from meshrt.cluster.sharding.protocol.entries import Entry, Invoke, InvokeWithOptions
 from meshrt.cluster.sharding.stand_in import StandIn
 from meshrt.process.behaviours.service import Handler, accept
+from meshrt.process.behaviours.token_backlog import Charge, label_of
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.test_mode import TEST_MODE
@@ -33,13 +34,14 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 class DelayedCasts:
     """The delayed casts of the key's `process`. `refuse` reports one that this build lacks."""
 
-    __slots__ = ("_named", "_process", "_refuse", "_test_timers", "_timers")
+    __slots__ = ("_charges", "_named", "_process", "_refuse", "_test_timers", "_timers")
 
     def __init__(self, process: Process, refuse: Callable[[Entry, str], None]) -> None:
         self._process = process
         self._refuse = refuse
         self._timers: dict[DelayedCast, Timer] = {}
         self._test_timers: dict[DelayedCast, Timer] = {}
+        self._charges: dict[DelayedCast, Charge] = {}
         self._named: dict[str, DelayedCast] = {}
 
     def __len__(self) -> int:
@@ -56,6 +58,8 @@ class DelayedCasts:
         if cast.name is not None:
             self.cancel(cast.name)
             self._named[cast.name] = cast
+        if label := label_of(cast.arguments):
+            self._charges[cast] = Charge(label)
         self._timers[cast] = scheduler.timers.start(cast.due, partial(self._on_due, cast))
         if TEST_MODE.is_active and delay is not None:
             due = wall_clock.advanced + max(delay, 0)
@@ -72,6 +76,7 @@ class DelayedCasts:
         if (timer := self._timers.pop(cast, None)) is None:
             return False
         scheduler.timers.cancel(timer)
+        self._charges.pop(cast, None)
         if cast in self._test_timers:
             TEST_MODE.timers.cancel(self._test_timers.pop(cast))
         if cast.name is not None:

@@ -9,7 +9,12 @@ from functools import partial
 from time import monotonic, time_ns
 from typing import TYPE_CHECKING, Final
 
-from meshrt.cluster.remote.service_requests import MAX_BACKLOG, accept_ask, accept_delivery
+from meshrt.cluster.remote.service_requests import (
+    MAX_BACKLOG,
+    accept_ask,
+    accept_delivery,
+    cast_refusal,
+)
 from meshrt.cluster.sharding.callers import Callers, KeyCaller, OpenMonitor
 from meshrt.cluster.sharding.images import Image, UnreadableState, decode_image, encode_image
 from meshrt.cluster.sharding.instance import Blocked, Dormant, KeyInstance, stopped
@@ -32,6 +37,7 @@ from meshrt.process.behaviours.ask import refusal_of
 from meshrt.process.behaviours.call_failure import BlockedRefusal, CallFailed, Refusal
 from meshrt.process.behaviours.delayed_messages import Delivery, schedule
 from meshrt.process.behaviours.service import STOP, DeferredRequest, accept
+from meshrt.process.behaviours.token_backlog import NO_ROOM, label_of
 from meshrt.process.core.dead_letters import DEAD_LETTERS
 from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.links import by_request
@@ -286,6 +292,14 @@ class Instances:
         else:
             self._perform(self.wake(instance) if isinstance(instance, Dormant) else instance, entry)
 
+    def refusal_to_wait(self, entry: Entry) -> str | None:
+        """Refuse a token's request, which a slot would hold without a charge. It is repeated."""
+        match entry.operation:
+            case ops.Invoke(_, arguments) | ops.ClientCast((_, tuple(arguments))):
+                if label := label_of(arguments):
+                    return f"{NO_ROOM} `{label.token}` has a request for a key that moves or stops"
+        return None
+
     def _add_watcher(self, instance: KeyInstance, entry: Entry) -> None:
         if (caller := self._callers.of(entry, 0)).is_waiting:
             if instance.monitors is None:
@@ -325,6 +339,8 @@ class Instances:
             elif entry.request is not None and not is_call:
                 # A client must not get around its backlog by delaying its casts.
                 reason = refusal_of(process, MAX_BACKLOG - len(server.casts))
+                must_wait = process.unread > 0 or invoke.delay is not None
+                reason = reason or cast_refusal(invoke.arguments, must_wait=must_wait)
         caller = self._callers.of(entry, process.number) if is_call else None
         if reason is None:
             reason = accept(process, invoke.handler, invoke.arguments, caller, entry.context, wrap)
@@ -351,8 +367,6 @@ class Instances:
                 notification = SystemMessage(parts)
                 notification.content, notification.kind = content, kind
                 process.send(notification)
-            case ops.ClientCast((int(backlog), True)):
-                self._confirm(entry, refusal_of(process, backlog - len(server.casts)))
             case ops.ClientCast(fields):
                 server.is_used = True
                 self._confirm(entry, accept_delivery(process, fields, entry.context))

@@ -659,8 +659,8 @@ class KeyServer(Server):
         if not isinstance(caller, KeyCaller):
             if isinstance(handler, StandIn) and handler.operation is not None:
                 return ops.Entry(handler.operation, context=context)
-            invoke = ops.Invoke(handler.full_name, request.arguments[handler.hidden :])
-            return ops.Entry(invoke, context=context)
+            arguments = getattr(request.arguments, "labelled", request.arguments[handler.hidden :])
+            return ops.Entry(ops.Invoke(handler.full_name, arguments), context=context)
         entry = caller.entry
         entry.context = context or entry.context
         if request not in self.requests:

@@ -8,9 +8,11 @@ changes. Parked polls do not move. They fail when the process exits, and their f
 from __future__ import annotations
 
 from collections.abc import Callable, Generator, Iterable
+from functools import partial
 from math import inf
 from typing import Any, Final, NamedTuple
 
+from meshrt.cluster.remote.service_requests import with_room
 from meshrt.cluster.remote.sharding_interface import SHARDING
 from meshrt.cluster.sharding.key_server import ControlHandler, KeyServer, PollHandler
 from meshrt.cluster.sharding.protocol.entries import Invoke
@@ -28,6 +30,7 @@ from meshrt.process.behaviours.service import (
     Server,
     Service,
 )
+from meshrt.process.behaviours.token_backlog import Label
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
@@ -65,14 +68,21 @@ class ShardedWatch(Definition):
         self.router()
 
     def send(
-        self, me: Process, key: Key, poll: Poll, timeout: float | None
+        self, me: Process, key: Key, poll: Poll, timeout: float | None, token: str
     ) -> Generator[Any, Any, Reply]:
         assert key is not None
         name = self.full_name
         ms = CALL_TIMEOUT if timeout is None else None if timeout == inf else int(timeout)
         router = self.router()
-        invoke = Invoke(name, (tuple(poll),))
-        return decode_reply((yield from router.call(me, name[0], key, invoke, name, ms)))
+        arguments: tuple[Any, ...] = (tuple(poll),)
+        if token:
+            size = len(poll.arguments) + len(poll.presence or b"")
+            arguments += (Label(token, size).as_argument(),)
+        call = partial(router.call, me, name[0], key, Invoke(name, arguments), name, ms)
+        steps = (
+            with_room(me, call, (CALL_TIMEOUT if ms is None else ms) / 1000) if token else call()
+        )
+        return decode_reply((yield from steps))
 
     def parked(self, key: Key) -> Iterable[Poll]:
         polls = _POLLS.get(self._server(key))

@@ -97,12 +97,13 @@ class Definition(ABC):
 
     @abstractmethod
     def send(
-        self, me: Process, key: Key, poll: Poll, timeout: float | None
+        self, me: Process, key: Key, poll: Poll, timeout: float | None, token: str
     ) -> Generator[Any, Any, Reply]:
         """Send a poll to the node of `key`, and return the reply. Raises `CallPanic`.
 
         `timeout` is in milliseconds, or None for the default of a call. A poll with an infinite
-        timeout does not keep the program alive while it is parked.
+        timeout does not keep the program alive while it is parked. `token` is the name of the token
+        to whose backlog the poll counts in a mailbox, or "".
         """
 
     @abstractmethod
@@ -124,12 +125,18 @@ def _lookup(full_name: tuple[str, str, str]) -> Definition:
 
 @dataclass(frozen=True, eq=False)
 class Watch:
-    """A value of the type `Watch<T>`. `presence` has the `as:` value, if there is one."""
+    """A value of the type `Watch<T>`.
+
+    Attributes:
+        presence: The `as:` value, if there is one.
+        token: On a gateway, the name of the token whose client has requested the watch, or "".
+    """
 
     definition: Definition
     key: Key
     arguments: tuple[object, ...]
     presence: tuple[object, ...]
+    token: str = ""
 
     def mesh_display(self) -> str:
         """Format the watch as the call that has created it, without the presence."""
@@ -163,7 +170,7 @@ class Watch:
             data: bytes = yield from ask(me, client, "watch.get", self.request_fields(), seconds)
             return data
         poll = Poll(self.encoded_arguments)
-        reply = yield from self.definition.send(me, self.key, poll, timeout)
+        reply = yield from self.definition.send(me, self.key, poll, timeout, self.token)
         if isinstance(reply, Panicked):
             raise CallFailed(with_crash_site(f"{PANICKED}: {reply.text}", reply.crash_site))
         if isinstance(reply, Unreadable):

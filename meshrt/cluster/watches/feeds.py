@@ -188,8 +188,11 @@ class Feed:
         inherited = [each for watcher in joining for each in watcher.inherited]
         version, stamps = NO_VERSION if inherited else self._version, (*self.rosters, *inherited)
         poll = Poll(watch.encoded_arguments, True, version, waits, stamp, presence, stamps)
+        # A token can abandon any number of first polls. Its backlog must not delay other watchers.
+        is_own = not self.watchers and all(each.watch.token == watch.token for each in joining)
+        token = watch.token if is_own else ""
         try:
-            reply = yield from watch.definition.send(me, watch.key, poll, inf)
+            reply = yield from watch.definition.send(me, watch.key, poll, inf, token)
         except CallPanic as failure:
             return failure.message
         finally:

@@ -155,4 +155,5 @@ def _requested_watch(
     except Panic as failure:
         text = failure.text if isinstance(failure, CallFailed) else failure.message
         raise RequestFailed(PANICKED, f"{REJECTED}: {text}") from None
-    return Watch(definition, key, arguments, values)
+    claims = connection.peer.claims
+    return Watch(definition, key, arguments, values, "" if claims is None else claims.name)

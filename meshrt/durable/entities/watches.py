@@ -58,7 +58,7 @@ class EntityWatch(Definition):
         current_driver()
 
     def send(
-        self, me: Process, key: Key, poll: Poll, timeout: float | None
+        self, me: Process, key: Key, poll: Poll, timeout: float | None, token: str
     ) -> Generator[Any, Any, Reply]:
         try:
             return decode_reply((yield from self.call(me, key, tuple(poll), timeout)))

@@ -1,5 +1,7 @@
 pub fn rooms() -> Group<Int> = Group.of("rooms")
 
+fn sinks() -> Group<String> = Group.of("sinks")
+
 @sharded service Room do
   fn init(_name :: String) -> List<Int> = []
 
@@ -9,10 +11,6 @@ pub fn rooms() -> Group<Int> = Group.of("rooms")
 
   call Add(number :: Int) :: Int do |numbers|
     (List.append(numbers, number), List.length(numbers) + 1)
-  end
-
-  cast Note(_text :: String) do |numbers|
-    numbers
   end
 
   call Read() :: List<Int> do |numbers|
@@ -68,6 +66,40 @@ end
 
   cast Put(amount :: Int) do |total|
     total + amount
+  end
+end
+
+@sharded service Sink do
+  fn init(_name :: String) = 0
+
+  call Host() :: String do |count|
+    (count, Node.self())
+  end
+
+  cast Pause(path :: String) do |count|
+    Group.join(sinks(), self())
+    println("waiting for ${path}")
+    while !File.exists(path) do
+      Timer.sleep(5)
+    end
+    count
+  end
+
+  cast Drop(_text :: String) do |count|
+    count + 1
+  end
+
+  cast Close() do |count|
+    Service.delete()
+    count
+  end
+
+  watch Count() :: Int do |count|
+    count
+  end
+
+  receive do |count|
+    text -> count + String.length(text)
   end
 end
 

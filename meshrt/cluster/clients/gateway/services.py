@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Generator, Iterator
+from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.cluster.clients.gateway.budget import decoded_size
@@ -31,6 +32,7 @@ from meshrt.cluster.wire.statuses import INCOMPATIBLE, MATCH_BUILDS, PANICKED
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.group_relay import relay
 from meshrt.process.behaviours.service import CALL_TIMEOUT, HANDLER_NAMES
+from meshrt.process.behaviours.token_backlog import Label
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
@@ -38,15 +40,12 @@ from meshrt.values import Panic
 
 if TYPE_CHECKING:
     from meshrt.cluster.wire.connection import Connection
+    from meshrt.cluster.wire.tokens import Claims
 
 Steps = Generator[Any, Any, Any]
 
 MAX_UNREAD_EVENTS: Final = 8 << 20
 """The bytes that a client may leave unread before its subscriptions pause."""
-
-# A token's request that is not small waits until a mailbox of such requests would have this size.
-_MAILBOX_BYTES: Final = 32 << 20
-_SMALL_VALUE: Final = 16 << 10
 
 _SUBSCRIBE: Final = Action("group", "", "subscribe")
 _PUBLISH: Final = Action("group", "", "publish")
@@ -135,17 +134,18 @@ def _service_request(
             receiver = _sharded(handler[0]).target(target, handler, *options or (None, None))
         except ValueError as error:
             raise _incompatible(str(error)) from None
-    if claims and (size := decoded_size(data, count_elements(data))) > _SMALL_VALUE:
-        # A cast, and a call that has timed out, stay in the mailbox when their charge ends.
-        backlog = max(_MAILBOX_BYTES // size, 1)
-        steps = service_requests.wait_for_room(me, receiver, service, backlog, timeout_of(request))
-        yield from reporting(steps)
     arguments = _decode(request, data)
     if not isinstance(receiver, Pid | str) or arguments.__class__ is not tuple:
         raise malformed(request)
     if handler is None and len(arguments) not in (1, 2):
         raise malformed(request)
+    if claims is not None:
+        arguments += (_label(claims, data).as_argument(),)
     return receiver, handler, arguments
+
+
+def _label(claims: Claims, data: bytes) -> Label:
+    return Label(claims.name, decoded_size(data, count_elements(data)))
 
 
 def _is_name(target: bytes) -> bool:
@@ -182,9 +182,14 @@ def _publish(me: Process, connection: Connection, request: ClientRequest) -> Ste
         case (str(text), str(type_), bytes(data)):
             message = Value(data, type_, is_signature=False)
             yield from authorize(me, connection, _PUBLISH, message, text=text)
-            _node().groups.publish((text, type_), _decode(request, data))
         case _:
             raise malformed(request)
+    label = None
+    if (claims := connection.peer.claims) is not None:
+        check = partial(_node().groups.check_room, me, claims.name)
+        yield from reporting(service_requests.with_room(me, check, timeout_of(request)))
+        label = _label(claims, data)
+    _node().groups.publish((text, type_), _decode(request, data), label)
 
 
 @operation("group.members")

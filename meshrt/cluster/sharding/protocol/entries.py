@@ -53,8 +53,7 @@ class InvokeWithOptions(Invoke):
 class ClientCast(Operation):
     """A client's cast, whose reply confirms that it is in the mailbox.
 
-    `fields` are those of `service_requests.accept_delivery`. If True follows a backlog, the key's
-    delayed casts count towards it.
+    `fields` are those of `service_requests.accept_delivery`.
     """
 
     fields: tuple[Any, ...]

@@ -73,6 +73,9 @@ class Host(Protocol):
     def accept(self, instance: Instance | None, entry: Entry) -> None:
         """Perform an entry. `instance` is None if the key is not running."""
 
+    def refusal_to_wait(self, entry: Entry) -> str | None:
+        """Return the reason why an entry that expects a reply must not wait in a slot, or None."""
+
     def resume_later(self, key: Key) -> None:
         """Call `Region.resume` soon, unless the instance of `key` has exited by then."""
 
@@ -153,6 +156,9 @@ class Region:
             self._host.refuse(entry, self.no_host)
             return
         self._agreement.is_new = False
+        if entry.request is not None and (reason := self._host.refusal_to_wait(entry)):
+            self._host.refuse(entry, reason)
+            return
         waiting = len(self.slots[key].waiting) if key in self.slots else 0
         if entry.request is not None and not entry.operation.is_control:
             is_refused = max(waiting, 0 if is_open else self._closed_entries) >= MAX_WAITING

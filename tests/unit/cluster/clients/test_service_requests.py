@@ -62,11 +62,3 @@ def test_service_name_from_a_client_does_not_become_a_metric_label(
     monkeypatch.setattr(service, "CALL_TIMEOUTS", counts)
     assert "Invented.peek" in service.record_timeout(("Invented", "peek", "()"), 0)
     assert counts == {"(unknown)": 1}
-
-
-def test_large_request_waits_for_a_short_mailbox() -> None:
-    pid: Any = RemoteService(3)
-    no_process: Any = None
-    assert not [*service_requests.wait_for_room(no_process, pid, "Main.Till", 4, 0)]
-    with pytest.raises(CallFailed, match="overloaded"):
-        next(service_requests.wait_for_room(no_process, pid, "Main.Till", 3, 0))

@@ -79,6 +79,9 @@ class Node:
             instance.events.append(entry.context)
             instance.is_closing |= entry.context == "exit"
 
+    def refusal_to_wait(self, entry: Entry) -> str | None:
+        return "no room" if entry.context == "token" else None
+
     def resume_later(self, key: Key) -> None:
         pass
 
@@ -123,6 +126,15 @@ def saved(data: bytes = b"state", *mailbox: Entry, born: int = 10, side: int = 1
 
 def stopped(*mailbox: Entry) -> Stopped:
     return Stopped(1, 50, 0, [*mailbox])
+
+
+def test_host_can_refuse_a_request_that_would_wait_in_a_slot() -> None:
+    node = Node()
+    node.send(OWN, request("token"))
+    assert not node.refused
+    node.processes[OWN].is_closing = True
+    node.send(OWN, request("token"))
+    assert (node.refused, node.region.slots) == ([("token", "no room")], {})
 
 
 def test_announced_key_waits_for_its_slot_and_gets_its_requests_in_order() -> None:

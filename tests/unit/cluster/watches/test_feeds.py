@@ -19,7 +19,7 @@ STAMP = ("other@host:4370", 1, 7), 3
 def test_subscription_that_has_moved_makes_the_key_wait_for_its_rosters() -> None:
     polls: list[Poll] = []
 
-    def send(me: Process, _key: object, poll: Poll, _timeout: float) -> Generator[Any, Any, Whole]:
+    def send(me: Process, _key: object, poll: Poll, *_: object) -> Generator[Any, Any, Whole]:
         polls.append(poll)
         if poll.waits:
             yield from me.receive()
@@ -35,3 +35,22 @@ def test_subscription_that_has_moved_makes_the_key_wait_for_its_rosters() -> Non
 
     poll = result_of(join_a_feed)
     assert (poll.version, poll.rosters) == (NO_VERSION, (STAMP,))
+
+
+def test_poll_counts_for_a_token_only_if_it_serves_no_other_watcher() -> None:
+    tokens: list[str] = []
+
+    def send(me: Process, _key: object, poll: Poll, *rest: Any) -> Generator[Any, Any, Whole]:
+        if poll.waits:
+            yield from me.receive()
+        tokens.append(rest[1])
+        return Whole((1, 1), (), encode_term(0))
+
+    def subscribe(me: Process) -> Generator[Any, Any, None]:
+        definition = Mock(send=send)
+        yield from Watcher(me, Watch(definition, "alone", (), (), "web")).take(me)
+        shared = [Watcher(me, Watch(definition, "shared", (), (), token)) for token in ("web", "")]
+        yield from shared[0].take(me)
+
+    result_of(subscribe)
+    assert tokens == ["web", ""]
