@@ -1,6 +1,6 @@
 """The expanded size of an Arrow stream: its size with a copy in place of each reference.
 
-Views, dictionaries, runs and the texts of a schema can refer to the same bytes many times, and a
+Views, dictionaries, runs and the names in a schema can refer to the same bytes many times, and a
 column of nulls has no bytes at all. The time and memory for validating and converting a stream grow
 with its expanded size. This module computes an upper bound of it, without an Arrow library.
 
