@@ -68,6 +68,14 @@ def call(me: Process, pid: Process, order: str, timeout: float) -> Steps:
     return service_requests.call(me, pid, CALL, (order, HALF.as_argument()), timeout)
 
 
+def failure_of(request: Steps) -> Generator[Any, Any, str]:
+    try:
+        yield from request
+    except CallFailed as failure:
+        return failure.text
+    return ""
+
+
 def until(me: Process, condition: Callable[[], object]) -> Steps:
     while not condition():
         yield from me.sleep(1)
@@ -88,13 +96,11 @@ def test_backlog_counts_all_mailboxes_of_one_token(is_call: bool) -> None:
         first, second, third = (DESK.start([]) for _ in range(3))
         for pid in first, second:
             if is_call:
-                with pytest.raises(CallFailed, match="timed out"):
-                    yield from call(me, pid, "hang", 0)
+                assert "timed out" in (yield from failure_of(call(me, pid, "hang", 0)))
             else:
                 yield from cast(me, pid, "hang")
         for request in cast(me, third, "late"), call(me, third, "late", 0):
-            with pytest.raises(CallFailed, match="`web` has 96 MiB of unhandled messages"):
-                yield from request
+            assert "`web` has 96 MiB of unhandled messages" in (yield from failure_of(request))
         yield from cast(me, third, "other", Label("other", 1))
         for pid in first, second:
             pid.interrupt(KILLED)
@@ -111,8 +117,7 @@ def test_service_that_hangs_leaves_room_for_the_idle_ones() -> None:
         yield from until(me, lambda: not hung.unread)
         yield from cast(me, hung, "unread")
         for request in cast(me, hung, "late"), call(me, hung, "late", 0):
-            with pytest.raises(CallFailed, match="48 MiB"):
-                yield from request
+            assert "48 MiB" in (yield from failure_of(request))
         assert (yield from call(me, idle, "read", 60)) == 1
         hung.interrupt(KILLED)
 
@@ -130,8 +135,7 @@ def test_only_the_requests_of_tokens_may_not_wait_in_a_slot() -> None:
 def test_charge_ends_with_a_crash() -> None:
     def main(me: Process) -> Steps:
         pid = DESK.start([])
-        with pytest.raises(CallFailed):
-            yield from call(me, pid, "crash", 60)
+        assert (yield from failure_of(call(me, pid, "crash", 60)))
         yield from me.sleep(1)
         assert has_room()
 
@@ -170,7 +174,6 @@ def test_publication_needs_room_on_each_peer(monkeypatch: pytest.MonkeyPatch) ->
     def test(me: Process, node: Node, first: Line, second: Line) -> Steps:
         spawn(answer, node, first, None)
         spawn(answer, node, second, f"{NO_ROOM} is full")
-        with pytest.raises(CallFailed, match="is full"):
-            yield from node.groups.check_room(me, "web")
+        assert "is full" in (yield from failure_of(node.groups.check_room(me, "web")))
 
     with_peers(test)
