@@ -121,6 +121,8 @@ class Scheduler:
         parked: The dispatcher's Trio task while it sleeps.
         wake_deadline: The monotonic time at which the dispatcher wakes up, or None.
         turn: The number of turns of the dispatcher, including those of `hooks.in_turn`.
+        publishing: Whether a message is being passed to the members of a group or a room.
+        overrun: The process whose time slice has expired during a publication.
         worker: The greenlet that steps processes.
         idle: Greenlets that can replace the worker.
         main_greenlet: The greenlet of Trio's loop.
@@ -152,7 +154,9 @@ class Scheduler:
         "main_greenlet",
         "nursery",
         "operations",
+        "overrun",
         "parked",
+        "publishing",
         "resumed",
         "running",
         "shutdown_hooks",
@@ -192,6 +196,8 @@ class Scheduler:
         self.wake_deadline: float | None = None
         self.sockets: Sockets | None = None
         self.turn = 0
+        self.publishing = False
+        self.overrun: Pid | None = None
         self.main = None
         self.thread = threading.get_ident()
         self.token: trio.lowlevel.TrioToken | None = None

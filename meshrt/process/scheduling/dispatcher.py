@@ -179,6 +179,9 @@ async def _dispatch() -> None:
     computing = postponed = False
     while True:
         scheduler.turn += 1
+        if not background:
+            # The first process to be preempted has just had its tick.
+            computing = True
         if QUEUE:
             # Arm the timer only when there is work, or it would wake an idle program.
             preemption.arm()

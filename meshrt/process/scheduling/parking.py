@@ -19,7 +19,7 @@ from greenlet import getcurrent
 from meshrt.library.functions import PARKS
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.scheduling.preemption import is_safepoint
+from meshrt.process.scheduling.preemption import is_safepoint, preempt
 
 if TYPE_CHECKING:
     from types import FrameType
@@ -40,3 +40,10 @@ def parkable() -> Process | None:
     while frame is not None and frame.f_code not in PARKS:
         frame = frame.f_back
     return process if frame is not None and is_safepoint(frame.f_back) else None
+
+
+def preempt_after_overrun(process: Process | None) -> None:
+    """Preempt the running, parkable `process` if its time slice has expired in a publication."""
+    overrun, scheduler.overrun = scheduler.overrun, None
+    if process is not None and process is overrun:
+        preempt(process)

@@ -243,7 +243,7 @@ def _pause() -> None:
     scheduler.main_greenlet.switch(None)
 
 
-_PAUSE = Posted(_pause)
+PAUSE = Posted(_pause)
 """A run queue entry that makes the dispatcher check timers and sockets before the next process."""
 
 
@@ -286,7 +286,7 @@ def _process_to_preempt(frame: FrameType | None) -> Process | None:
                 _state.spared += 1
                 if _state.spared * POLL_INTERVAL >= TICK:
                     _state.spared = 0
-                    QUEUE.appendleft(_PAUSE)
+                    QUEUE.appendleft(PAUSE)
                 return None
         _state.seen_count += 1
         if _state.seen_count * POLL_INTERVAL < TICK and not sockets.pending():
@@ -301,13 +301,17 @@ def _process_to_preempt(frame: FrameType | None) -> Process | None:
     if not leaves:
         # A resumed process without a budget has already had a chance to yield in an earlier turn.
         if not process.budget and (process is _state.last_unsafe or process is scheduler.resumed):
-            signal.setitimer(signal.ITIMER_REAL, _RETRY, _interval())
+            if scheduler.publishing:
+                # Retries would make a large publication five times as slow. It yields afterwards.
+                scheduler.overrun = process
+            else:
+                signal.setitimer(signal.ITIMER_REAL, _RETRY, _interval())
             return None
         # Clear the budget so that the process yields voluntarily at its next check, which refills
         # it.
         _state.last_unsafe = process
         process.budget = 0
-        QUEUE.appendleft(_PAUSE)
+        QUEUE.appendleft(PAUSE)
         return None
     return process if process is scheduler.resumed or not _is_in_grace_period() else None
 
@@ -318,7 +322,7 @@ def _is_in_grace_period() -> bool:
     if _state.grace_ends is None:
         _state.grace_ends = now + GRACE
         # This entry runs as soon as the turn is over, and discards the period.
-        QUEUE.appendleft(_PAUSE)
+        QUEUE.appendleft(PAUSE)
     if now >= _state.grace_ends:
         return False
     signal.setitimer(signal.ITIMER_REAL, _state.grace_ends - now + _RETRY, _interval())
