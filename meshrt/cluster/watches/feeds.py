@@ -31,6 +31,7 @@ from meshrt.cluster.wire.peer_log import Reporter
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import NORMAL, PROGRAM_END
 from meshrt.process.core.run_state import RunLocal, per_run
+from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn_unowned
 from meshrt.values.changes import Change, InapplicableChange, apply, diff
 from meshrt.values.panic import CallPanic, Panic
@@ -42,6 +43,9 @@ _T = TypeVar("_T")
 _FIRST_DELAY: Final = 10
 _LOGGED_DELAY: Final = 1000
 _MAX_DELAY: Final = 5000
+
+# The number of watchers that enter the run queue together.
+_WOKEN_AT_ONCE: Final = 300
 
 _reporter: Final[RunLocal[Reporter]] = RunLocal()
 
@@ -232,8 +236,7 @@ class Feed:
             self.value = value
             self.serial += 1
             woken = [*self.watchers]
-        for watcher in woken:
-            watcher.wake()
+        _wake(woken)
         return None
 
     @preemptible_in_callback
@@ -246,6 +249,15 @@ class Feed:
         value = apply(self.value, changes)
         # A later step may undo an earlier one, whose state may never have been committed.
         return value, diff(self.value, value) if len(reply.steps) > 1 else changes
+
+
+def _wake(watchers: list[Watcher], start: int = 0) -> None:
+    """Wake the watchers in groups, so that other processes do not queue behind all of them."""
+    end = start + _WOKEN_AT_ONCE
+    for watcher in watchers[start:end]:
+        watcher.wake()
+    if end < len(watchers):
+        scheduler.post(lambda: _wake(watchers, end))
 
 
 FEEDS: Final[dict[object, Feed]] = per_run({})
