@@ -50,7 +50,7 @@ def test_a_broadcast_reaches_the_room_on_other_nodes() -> None:
             here.send(client_frame(2, b"\xff\x00"))
             assert [there.frame(), there.frame()] == [(2, b"\xff\x00"), (2, b"\xff")]
             assert here.frame() == (2, b"\xff")
-            # The sender and the other node's listener both pause within a broadcast of this size.
+            # The socket of a client does not accept a broadcast of this size in one write.
             large = bytes(5 << 20)
             with Peer(ports[0]) as near, Peer(ports[1]) as far:
                 assert [near.receive_text(), far.receive_text()] == ["welcome", "welcome"]

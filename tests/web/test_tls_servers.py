@@ -18,6 +18,7 @@ from tests.web.websocket_client import Peer, handshake
 pytestmark = pytest.mark.slow
 
 PROGRAM = Path(__file__).parent / "programs" / "secure.mpl"
+BURSTS = PROGRAM.with_name("bursts.mpl")
 
 
 @pytest.fixture(scope="module")
@@ -126,3 +127,28 @@ def test_servers_use_a_renewed_certificate_but_not_a_half_written_one(tmp_path: 
         new = TestAuthority(tmp_path, "new")
         new.files("localhost")
         connect_to_both(ssl.create_default_context(cafile=new.path))
+
+
+def test_graceful_stop_delivers_a_burst_of_mixed_sizes(
+    authority: TestAuthority, context: ssl.SSLContext
+) -> None:
+    sizes = [1, 600, 20_000, 3, 300_000, 70_000] * 25
+    with killing_programs():
+        program = Program(BURSTS, *authority.files("localhost"))
+        port = port_of(program)
+        with Peer(port, "/", context) as sender, Peer(port, "/", context) as reader:
+            assert [sender.receive_text(), reader.receive_text()] == ["welcome", "welcome"]
+            sender.send_text(" ".join(map(str, sizes)))
+            program.expect("published")
+            program.process.terminate()
+            assert [len(reader.receive_text()) for _ in sizes] == sizes
+            assert reader.frame() == (8, b"\x03\xe9")
+
+
+def test_publication_precedes_an_exit(authority: TestAuthority, context: ssl.SSLContext) -> None:
+    with killing_programs():
+        program = Program(BURSTS, *authority.files("localhost"))
+        with Peer(port_of(program), "/", context) as peer:
+            assert peer.receive_text() == "welcome"
+            peer.send(client_frame(2, b""))
+            assert peer.receive_text() == "last"

@@ -4,6 +4,7 @@ reactor       the event loop and its Trio task
 busy_polling  adaptive busy polling
 connection    buffered stream sockets
 progress      the kernel's view of a connection's progress
+batch         batched writes to many sockets
 session       sockets as pids, for WebSockets and TCP
 listener      listening sockets
 sharing       listening sockets that the nodes of a launcher share

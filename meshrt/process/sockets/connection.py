@@ -2,7 +2,7 @@
 
 Reading pauses while the application does not need more input, which limits how far a client can
 send ahead. Output that the socket does not accept immediately is buffered until the socket is
-writable again.
+writable again. The buffer refers to large data instead of copying it, so connections can share it.
 """
 
 from __future__ import annotations
@@ -11,9 +11,11 @@ import socket
 import struct
 import sys
 from contextlib import suppress
+from itertools import accumulate
 from time import monotonic
 from typing import TYPE_CHECKING, Any, ClassVar, Final
 
+from meshrt.process.sockets.batch import WRITES, Batch
 from meshrt.process.sockets.progress import NO_TRAFFIC, read_traffic, time_left
 from meshrt.process.sockets.reactor import BROKEN, NEVER, READ, WRITE, Reactor
 from meshrt.system import log
@@ -44,9 +46,11 @@ UNSENT: Final = 16 << 20
 BEFORE_SEND: Final[list[Callable[[Connection, bytes], None]]] = []
 """Hooks that see the data of each `send`, even on a closed connection."""
 
-
-# The shared empty output buffer. It is never mutated, because `send` allocates a new buffer.
-_NOTHING: Final = bytearray()
+# Sizes of output in bytes: below which a slow peer gets a copy, up to which pieces are joined for
+# one write, and above which a connection does not wait for its batch.
+_COPIED: Final = 512
+_JOINED: Final = 256 << 10
+_BATCHED: Final = 1 << 20
 
 
 def format_address(host: str, port: int) -> str:
@@ -74,12 +78,18 @@ def is_sending(stream: Any) -> bool:
     return any(fcntl.ioctl(stream.fileno(), termios.TIOCOUTQ, bytes(4)))
 
 
+def _count_joined(pieces: list[bytes | bytearray | memoryview]) -> int:
+    """Return the number of leading pieces for one write, which is at least 1."""
+    sizes = enumerate(accumulate(map(len, pieces)))
+    return next((count for count, size in sizes if count and size > _JOINED), len(pieces))
+
+
 class Connection:
     """A buffered connection that is registered with the reactor.
 
     Attributes:
         buffer: The input that has been read but not consumed.
-        unsent: The output that the socket has not accepted yet.
+        unsent: The number of bytes that the socket has not accepted yet.
         due: The monotonic time, in seconds, at which `overdue` is called.
         at_eof: Whether the input has reached EOF.
         receive, transmit: The socket's `recv` and `send`. They raise BlockingIOError, or another
@@ -90,8 +100,10 @@ class Connection:
     __slots__ = (
         "_discard",
         "_events",
+        "_is_batched",
         "_linger_until",
         "_number",
+        "_pieces",
         "_reactor",
         "_traffic",
         "at_eof",
@@ -108,14 +120,16 @@ class Connection:
 
     receive: Callable[[int], bytes]
     transmit: Callable[[Any], int]
-    unsent: bytearray
 
     def __init__(self, reactor: Reactor, stream: Any, seconds: float) -> None:
         self.socket = stream
         self.receive = stream.recv
         self.transmit = stream.send
         self.buffer = b""
-        self.unsent = _NOTHING
+        self.unsent = 0
+        self._pieces: list[bytes | bytearray | memoryview] = []
+        # Whether the output waits for a batch, and not for the peer.
+        self._is_batched = False
         self.at_eof = False
         self.due = monotonic() + seconds
         self._discard = 0
@@ -137,6 +151,11 @@ class Connection:
     def on_flushed(self) -> None:
         """React to the output buffer becoming empty."""
 
+    def on_written(self) -> None:
+        """React to the first write of a message. `unsent` counts what the socket has refused."""
+        if not self.unsent:
+            self.on_flushed()
+
     def on_lost(self, error: OSError | None) -> None:
         """Close the broken connection. `error` is None if no read or write has revealed it."""
         self.close()
@@ -154,7 +173,7 @@ class Connection:
     def ready(self, events: int) -> None:
         # In the common case the socket is only readable, and these checks are skipped.
         if events != READ or self._events != READ:
-            if events & WRITE and self.unsent:
+            if events & WRITE and self.behind:
                 self._flush()
             if self._events < 0 or not events & ~WRITE:
                 return
@@ -213,7 +232,7 @@ class Connection:
 
     def watch(self, reading: bool) -> None:
         """Resume or pause reading, and wait for writability if output is pending."""
-        events = (READ if reading and not self.at_eof else 0) | (WRITE if self.unsent else 0)
+        events = (READ if reading and not self.at_eof else 0) | (WRITE if self.behind else 0)
         if events != self._events >= 0:
             self._events = events
             self._reactor.change(self._number, events)
@@ -229,8 +248,8 @@ class Connection:
 
     @property
     def behind(self) -> int:
-        """The number of bytes that wait to be written."""
-        return len(self.unsent)
+        """The number of bytes that wait for the peer to read."""
+        return 0 if self._is_batched else self.unsent
 
     @property
     def reading(self) -> bool:
@@ -261,7 +280,7 @@ class Connection:
             for hook in BEFORE_SEND:
                 hook(self, data)
         if self.unsent:
-            self.unsent += data
+            self._append(data)
             return
         if self._events < 0:
             return
@@ -274,24 +293,91 @@ class Connection:
             self.on_lost(error)
             return
         if sent < len(data):
-            self.unsent = bytearray(memoryview(data)[sent:])
+            self._append(memoryview(data)[sent:])
             self.watch(self.reading)
 
-    def _flush(self) -> None:
-        try:
-            sent = self.transmit(self.unsent)
-        except BlockingIOError:
+    def send_shared(self, message: str | bytes, encode: Callable[[Any], bytes]) -> None:
+        """Send `encode(message)`, which other connections may get too, now or with a batch."""
+        if not self.unsent and len(message) < CHUNK and WRITES.admit():
+            self.send(encode(message))
+            if self.unsent:
+                self.on_written()
+        else:
+            self.send_batched(message, encode)
+
+    def send_batched(self, message: str | bytes, encode: Callable[[Any], bytes]) -> None:
+        """Queue `encode(message)` for the open batch. Does nothing if the connection is closed."""
+        if self.unsent > _BATCHED:
+            self.write_batched()
+        if self._events < 0:
             return
+        batch = WRITES.batch
+        if batch is None:
+            batch = WRITES.batch = Batch()
+        data = batch.encode(message, encode)
+        if not self.unsent:
+            self._is_batched = True
+            batch.connections.append(self)
+        if self._is_batched:
+            self._pieces.append(data)
+            self.unsent += len(data)
+        else:
+            self._append(data)
+
+    def write_batched(self) -> None:
+        """Write the output that waits for a batch, if there is any."""
+        if not self._is_batched:
+            return
+        try:
+            self._write()
         except OSError as error:
             self.on_lost(error)
             return
-        if self.due != NEVER:
-            self.due = max(self.due, monotonic() + self.stalled)
-        # This is cheap, because a bytearray drops a prefix without moving the remaining bytes.
-        del self.unsent[:sent]
-        if not self.unsent:
-            self.unsent = _NOTHING
+        if self.unsent:
             self.watch(self.reading)
+        elif self._discard:
+            self.finish()
+        self.on_written()
+
+    def _append(self, data: bytes | memoryview) -> None:
+        pieces = self._pieces
+        self.unsent += len(data)
+        if len(data) >= _COPIED:
+            pieces.append(data)
+        elif pieces and isinstance(pieces[-1], bytearray):
+            # An object for each short message would take many times the memory that is counted.
+            pieces[-1] += data
+        else:
+            pieces.append(bytearray(data))
+
+    def _write(self) -> None:
+        """Write as much output as the socket accepts. Raises OSError if the connection is lost."""
+        self._is_batched = False
+        pieces = self._pieces
+        while pieces:
+            count = len(pieces) if self.unsent <= _JOINED else _count_joined(pieces)
+            data = pieces[0] if count == 1 else b"".join(pieces[:count])
+            try:
+                sent = self.transmit(data)
+            except BlockingIOError:
+                return
+            self.unsent -= sent
+            if sent < len(data):
+                pieces[:count] = [memoryview(data)[sent:]]
+                return
+            del pieces[:count]
+
+    def _flush(self) -> None:
+        before = self.unsent
+        try:
+            self._write()
+        except OSError as error:
+            self.on_lost(error)
+            return
+        if self.unsent < before and self.due != NEVER:
+            self.due = max(self.due, monotonic() + self.stalled)
+        self.watch(self.reading)
+        if not self.unsent:
             if self._discard:
                 self.finish()
             else:
@@ -360,11 +446,16 @@ class Connection:
     def close(self) -> None:
         """Close the socket immediately. If that discards buffered output, the peer gets a reset."""
         if self._events >= 0:
+            if self._is_batched:
+                # A direct write would have preceded the close.
+                with suppress(OSError):
+                    self._write()
             if self.unsent:
                 reset_on_close(self.socket)
             self._events = -1
             self._reactor.remove(self._number)
             self.socket.close()
             self.buffer = b""
-            self.unsent = _NOTHING
+            self.unsent = 0
+            self._pieces.clear()
             self.on_closed()

@@ -72,7 +72,7 @@ class Streamed(Deferred):
             if data:
                 connection.due = NEVER
                 connection.send(chunk(data) if chunked else data)
-            if len(connection.unsent) > _HIGH_WATER_MARK:
+            if connection.unsent > _HIGH_WATER_MARK:
                 yield from connection.wait_flushed(me)
             return not connection.closed
 

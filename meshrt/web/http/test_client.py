@@ -48,7 +48,7 @@ class _Recorder:
 
     address = ""
     closed = False
-    unsent = b""
+    unsent = 0
     streaming = False
 
     def __init__(self, body: bytes) -> None:

@@ -171,13 +171,17 @@ class TcpConnection(Connection):
     # Output.
 
     def send_message(self, message: str | bytes) -> None:
-        if self.finishing:
+        if self._discard or self._events < 0:
             return
-        if isinstance(message, str):
-            message = (message if self._lines is None else message + "\n").encode()
-        if message:
-            self.send(message)
-        if self.unsent and self.due == NEVER:
+        if isinstance(message, str) and self._lines is not None:
+            self.send_shared(message, _line)
+        elif message:
+            self.send_shared(message, str.encode if isinstance(message, str) else bytes)
+
+    def on_written(self) -> None:
+        if not self.unsent:
+            self._resume_flushers()
+        elif self.due == NEVER:
             self.due = monotonic() + self.stalled
 
     def flush(self, me: Process) -> Generator[Any, Any, None]:
@@ -242,6 +246,10 @@ class TcpConnection(Connection):
 
     def release(self) -> None:
         self._on_release(self)
+
+
+def _line(text: str) -> bytes:
+    return (text + "\n").encode()
 
 
 def _configure(stream: Any) -> None:

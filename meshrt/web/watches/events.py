@@ -64,6 +64,10 @@ def _event(patch: str) -> bytes:
     return b"data: %b\n\n" % patch.encode()
 
 
+def _chunked_event(patch: str) -> bytes:
+    return chunk(_event(patch))
+
+
 class _EventStream:
     """The body of a response, with its events and its regular comments."""
 
@@ -84,7 +88,7 @@ class _EventStream:
                 # The client has disconnected while the handler ran.
                 return
             while (patch := (yield from patches.take(me))) is not None:
-                self._write(_event(patch))
+                connection.send_shared(patch, _chunked_event if self._is_chunked else _event)
                 # An idle connection must not keep its last message.
                 del patch
                 yield from connection.wait_flushed(me)
@@ -94,13 +98,10 @@ class _EventStream:
             # Without the final chunk, the client sees an incomplete body.
             connection.close()
 
-    def _write(self, data: bytes) -> None:
-        self._connection.send(chunk(data) if self._is_chunked else data)
-
     def _start_timer(self) -> None:
         self._timer = scheduler.timers.start(monotonic() + KEEP_ALIVE_INTERVAL, self._keep_alive)
 
     def _keep_alive(self, _timer: Timer) -> None:
         self._start_timer()
         if not self._connection.unsent:
-            self._write(b":\n\n")
+            self._connection.send(chunk(b":\n\n") if self._is_chunked else b":\n\n")

@@ -101,7 +101,7 @@ class _Socket(WebSocketConnection):
             if self.process is not None:
                 self.process.interrupt(SHUTDOWN)
             self._stop(event)
-        elif not self.unsent:
+        elif not self.behind:
             # Otherwise the flush resumes reading.
             self.watch(True)
 

@@ -11,8 +11,6 @@ from __future__ import annotations
 from collections.abc import Generator
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
-import trio
-
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.parking import parkable
 from meshrt.process.sockets.connection import UNSENT as UNSENT
@@ -59,20 +57,18 @@ class Backlog:
 class Peer(Protocol):
     """The client of a server's connection.
 
-    `unsent` is true while data waits to be written. `protocol` is the negotiated subprotocol."""
+    `unsent` counts the bytes that wait to be written. `protocol` is the negotiated subprotocol."""
 
     backlog: Backlog
     protocol: str | None
+    unsent: int
 
     @property
     def behind(self) -> int:
-        """The number of bytes that are buffered for this peer."""
+        """The number of bytes that wait for this peer to read."""
 
     def drop_slow_peer(self) -> None:
         """Drop this peer because it is too slow, and resume the waiting senders."""
-
-    @property
-    def unsent(self) -> object: ...
 
     def send_message(self, message: str | bytes) -> bool:
         """Send a text or binary message, and return whether the connection accepted it."""
@@ -100,12 +96,6 @@ def wait(peer: Peer) -> None:
         _wait(peer)
 
 
-def let_others_run() -> None:
-    """Let other processes and Trio's tasks run, if the running process can be parked."""
-    if parkable() is not None:
-        checkpoint()
-
-
 def drop_if_full(peer: Peer) -> None:
     """Drop a peer that is more than `UNSENT` bytes behind."""
     if peer.behind > UNSENT:
@@ -115,7 +105,3 @@ def drop_if_full(peer: Peer) -> None:
 @Suspending
 def _wait(me: Process, peer: Peer) -> Generator[Any, Any, None]:
     return peer.backlog.wait(me)
-
-
-checkpoint: Final = Suspending(lambda me: me.trio(trio.lowlevel.checkpoint))
-"""A function that parks the running process for one iteration of Trio's loop."""

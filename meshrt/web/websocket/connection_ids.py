@@ -40,7 +40,7 @@ def send(number: int, message: str | bytes) -> int:
     peer = PEERS.get(number)
     if peer is None:
         return -1
-    if peer.behind > HIGH_WATER_MARK:
+    if peer.unsent > HIGH_WATER_MARK:
         from meshrt.web.websocket.backpressure import wait
 
         wait(peer)

@@ -9,24 +9,22 @@ from __future__ import annotations
 
 import sys
 from collections import deque
-from collections.abc import Callable, Generator, Iterator
+from collections.abc import Generator, Iterator
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, cast
 
 from meshrt.process.core.run_state import per_run
+from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.groups import MEMBERS
-from meshrt.process.scheduling.parking import parkable
+from meshrt.process.scheduling.parking import parkable, preempt_after_overrun
 from meshrt.web.websocket import backpressure
 from meshrt.web.websocket.connection_ids import HIGH_WATER_MARK, PEERS
 
 if TYPE_CHECKING:
     from meshrt.cluster.remote.groups import Groups
     from meshrt.process.core.process import Process
-
-# Each member gets its own copy of a message. After this many bytes, other processes may run.
-_COPIED_AT_ONCE: Final = 4 << 20
 
 # The longest interval in seconds at which a waiting sender checks the backlog of a room.
 _CHECK_INTERVAL: Final = 0.05
@@ -72,7 +70,8 @@ class Room:
         while self._inbox:
             message = self._inbox.popleft()
             self._inbox_size -= sys.getsizeof(message)
-            self.copy(message, 0, backpressure.checkpoint)
+            self.copy(message, 0)
+            preempt_after_overrun(me)
             # Senders normally wait before this limit, and they know the clients of all nodes.
             if not is_ready(backpressure.UNSENT // 2):
                 for ms in _intervals():
@@ -83,21 +82,21 @@ class Room:
 
     def backlog(self, exclude: int = 0) -> int | None:
         """Return the bytes that are buffered for the fastest client except `exclude`, if any."""
-        least = min((PEERS[n].behind for n in self.numbers if n != exclude), default=None)
+        least = min((PEERS[n].unsent for n in self.numbers if n != exclude), default=None)
         return None if least is None else least + self._inbox_size
 
-    def copy(self, message: str | bytes, exclude: int, pause: Callable[[], None]) -> int:
+    def copy(self, message: str | bytes, exclude: int) -> int:
         """Send a message to each client except `exclude`. Return the number that did not get it."""
-        failed = copied = 0
-        for peer in [PEERS[number] for number in self.numbers if number != exclude]:
-            if copied > _COPIED_AT_ONCE:
-                copied = 0
-                pause()
-            if peer.unsent:
-                backpressure.drop_if_full(peer)
-            if not peer.send_message(message):
-                failed += 1
-            copied += len(message)
+        failed = 0
+        scheduler.publishing = True
+        try:
+            for peer in [PEERS[number] for number in self.numbers if number != exclude]:
+                if peer.unsent:
+                    backpressure.drop_if_full(peer)
+                if not peer.send_message(message):
+                    failed += 1
+        finally:
+            scheduler.publishing = False
         return failed
 
 
@@ -171,7 +170,9 @@ def broadcast(name: str, message: str | bytes, *, exclude: int = 0) -> int:
     peers = _peers()
     if peers is not None:
         peers.forward(name, message)
-    failed = _room(name).copy(message, exclude, backpressure.let_others_run)
+    failed = _room(name).copy(message, exclude)
+    if scheduler.overrun is not None:
+        preempt_after_overrun(parkable())
     if peers is not None:
         peers.pace()
     return failed

@@ -139,6 +139,7 @@ def test_websocket_client_is_disconnected_when_it_stops_reading(
         connection = WebSocketConnection(WebSocketServer(hub, callbacks), ours)
         connection.number = 7
         assert connection.send_message("x" * (4 << 20))
+        connection.write_batched()
         assert PEER_TIMEOUT - 5 < time_left(connection) <= PEER_TIMEOUT
         for _ in range(5):
             # A slow client stays connected as long as it reads something.

@@ -11,6 +11,7 @@ from unittest.mock import Mock
 import pytest
 
 from meshrt.cluster.watches.feeds import Update
+from meshrt.process.sockets.batch import WRITES
 from meshrt.values.json.encode import json_value
 from meshrt.web.http.connection import HttpConnection, Server
 from meshrt.web.http.drain import Drain
@@ -77,6 +78,8 @@ def connect(monkeypatch: pytest.MonkeyPatch) -> Iterator[Connect]:
     monkeypatch.setattr(events, "scheduler", Mock())
     monkeypatch.setattr(sockets, "shutdown", Mock(AWAY=1001))
     monkeypatch.setattr(sockets, "current_reactor", Mock())
+    # Without a dispatcher, all tests would share the direct writes of one turn.
+    WRITES.clear()
     with ExitStack() as stack:
         yield lambda head, encode=json_value: Exchange(stack, head, encode)
     assert not PEERS
@@ -87,6 +90,7 @@ def test_no_value_is_taken_while_a_patch_is_unsent(connect: Connect, head: bytes
     exchange = connect(head)
     assert next(exchange.steps) is TAKING
     assert exchange.steps.send(LARGE) is not TAKING
+    exchange.connection.write_batched()
     while exchange.connection.unsent:
         exchange.peer.recv(1 << 20)
         exchange.connection.ready(4)
@@ -112,6 +116,7 @@ def test_client_that_does_not_read_is_dropped(connect: Connect, head: bytes) -> 
     exchange = connect(head)
     next(exchange.steps)
     exchange.steps.send(LARGE)
+    exchange.connection.write_batched()
     exchange.connection.overdue(exchange.connection.due)
     assert exchange.connection.closed
     exchange.me.interrupt.assert_called_once()
@@ -211,5 +216,6 @@ def test_messages_do_not_resume_reading_while_pongs_are_unsent(connect: Connect)
     exchange = connect(handshake())
     next(exchange.steps)
     exchange.steps.send(LARGE)
+    exchange.connection.write_batched()
     exchange.connection.handle_read(client_frame(9, b"ping") + client_frame(1, b""))
     assert not exchange.connection.reading

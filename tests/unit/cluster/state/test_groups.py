@@ -223,7 +223,7 @@ def test_burst_from_a_peer_waits_only_in_its_own_room(monkeypatch: pytest.Monkey
         while not (fast.received and slow.received):
             yield from me.sleep(1)
         assert slow.received == ["a"]
-        slow.behind = 0
+        slow.behind = slow.unsent = 0
         while slow.received != ["a", "b"]:
             yield from me.sleep(1)
 
