@@ -14,6 +14,7 @@ from collections import Counter
 from collections.abc import Callable, Generator
 from typing import Any, Final
 
+from meshrt.sim.fault_window import mark_fault
 from meshrt.sim.kernel import Incarnation, sim
 from meshrt.sim.results import TEST
 
@@ -51,6 +52,7 @@ def reach_operation(event: str) -> float:
     if not delays:
         return 0.0
     sim.coverage.struck["delay"] += 1
+    mark_fault(object(), delays[0] / 1000)
     return delays.pop(0) / 1000
 
 

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 import signal
 import sys
+from math import inf
 from traceback import walk_stack
 from typing import Any, Final, NoReturn
 
-from meshrt.sim import outages, patches
+from meshrt.sim import fault_window, outages, patches
 from meshrt.sim.kernel import sim
 from meshrt.sim.results import TEST, Position, Truncation
 from meshrt.values.panic import CallPanic, Panic
@@ -15,8 +17,21 @@ from meshrt.values.panic import CallPanic, Panic
 ALLOWED: Final[list[str]] = []
 """The arguments of `Sim.allow_panic`."""
 
+ENTITY_CALL_STARTS: Final[dict[object, float]] = {}
+"""The time at which each process has begun its last call of an entity."""
+
 # The variants of `CallError` and `EntityError` that a fault causes in a correct program.
 _FAULT_ERRORS: Final = ("NoConnection", "NoProcess", "Timeout", "Unavailable", "Unknown")
+
+# The exit reasons with which the runtime terminates a process or a handler because of a fault.
+_FAULT_REASONS: Final = (
+    *("noconnection", "noproc", "shutdown", "conflict", "global_conflict", "lost"),
+    "interrupted, because the node is stopping",
+)
+
+_TIMEOUT: Final = re.compile(r"timed out after (\d+) ms")
+# The seconds by which the sweep of local calls may be late.
+_TIMEOUT_SLACK: Final = 1.0
 
 # The maximum number of processes that the report of a deadlock lists for each machine.
 _LISTED: Final = 20
@@ -45,19 +60,31 @@ def examine_panic(failure: BaseException) -> None:
     sim.record(sim.running.name, "panic", message)
     # A call with a crash site failed because of a panic that has already been examined.
     is_expected = isinstance(failure, CallPanic) and (
-        failure.crash_site
-        or failure.by_shutdown
-        or (failure.error.mesh_name in _FAULT_ERRORS and _has_had_fault())
+        failure.crash_site or failure.by_shutdown or _follows_from_fault(failure)
     )
     # A supervisor may be the program's way to deal with an unreachable database.
-    is_expected = is_expected or outages.explains(message)
+    is_expected = is_expected or (
+        outages.explains(message) and fault_window.was_open_since(sim.now)
+    )
     is_allowed = any(text in message for text in ALLOWED)
     if not (is_expected or is_allowed):
         fail_with(failure)
 
 
-def _has_had_fault() -> bool:
-    return any(event.kind == "fault" for event in sim.trace)
+def _follows_from_fault(failure: CallPanic) -> bool:
+    """Return whether a fault may have failed this call of the running process."""
+    from meshrt.process.api import scheduler
+
+    error = getattr(failure.error, "mesh_name", "")
+    if error not in _FAULT_ERRORS and getattr(failure, "text", "") not in _FAULT_REASONS:
+        return False
+    # A call may time out long after the fault that has lost its reply.
+    start = sim.now
+    if timeout := _TIMEOUT.search(failure.message):
+        start -= int(timeout[1]) / 1000 + _TIMEOUT_SLACK
+    elif failure.status is not None:
+        start = ENTITY_CALL_STARTS.get(scheduler.running, start)
+    return fault_window.was_open_since(start)
 
 
 def examine_exit(status: int, cause: BaseException | None) -> str:
@@ -80,12 +107,13 @@ def examine_exit(status: int, cause: BaseException | None) -> str:
     if isinstance(cause, ExitSignal):
         reason = cause.reason
         message += f", because `main` received the exit signal {reason.text}"
-        is_expected |= bool(reason.crash_site) or reason.text in ("noconnection", "noproc")
+        is_expected |= bool(reason.crash_site) or reason.text in _FAULT_REASONS
     elif isinstance(cause, Exception):
         message += f", because `main` panicked: {message_of(cause)}"
         is_expected = True
-    is_explained = is_expected and _has_had_fault()
-    if not (is_explained or any(text in message for text in ALLOWED)):
+    if is_expected and fault_window.was_open_since(sim.now):
+        fault_window.mark_fault(sim.running.machine, inf)
+    elif not any(text in message for text in ALLOWED):
         message += (
             f'\n  If that is intended, call `Sim.allow_panic("exited with status {status}")`.'
         )

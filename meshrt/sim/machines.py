@@ -18,6 +18,7 @@ from meshrt.sim.code.builds import BUILDS, TEST_BUILD, Build, build_at
 from meshrt.sim.code.isolates import IMPORTER, Isolate
 from meshrt.sim.code.linking import ENTRY_MODULE, Copy, copy_of
 from meshrt.sim.coverage import ACTION_SECONDS
+from meshrt.sim.fault_window import mark_fault
 from meshrt.sim.kernel import Incarnation, Machine, Waiter, mesh_position, sim
 from meshrt.sim.outside_keys import guard_key_pids
 from meshrt.sim.results import TEST
@@ -152,6 +153,10 @@ def uses_module(name: str) -> bool:
 
 def boot(machine: Machine) -> None:
     """Start a new incarnation of `machine`."""
+    if machine.starts:
+        # The machine is no longer down, and its last incarnation is no longer paused.
+        mark_fault(machine)
+        mark_fault(machine.incarnation)
     _boot_in(_take_isolate(_programs[machine].build), machine)
 
 
@@ -332,6 +337,7 @@ def terminate(incarnation: Incarnation) -> None:
     if incarnation.is_stopping:
         return
     incarnation.is_stopping = True
+    mark_fault(incarnation.machine, inf)
     # The program replaces `terminate` when it starts, so the attribute is read late.
     sim.at(sim.now + _CALL_DELAY, lambda: incarnation.post(lambda: incarnation.terminate()))
 

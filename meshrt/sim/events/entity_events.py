@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.sim import patches
+from meshrt.sim import failures, patches
 from meshrt.sim.events import step_events, workflow_events
 from meshrt.sim.events.message_events import record_message
 from meshrt.sim.events.recording import call_text, entity_text, machine_of, record, show
@@ -209,6 +209,7 @@ def _observe_entities(_module: object) -> None:
             start = -1 if call.is_long_poll or _is_run(request.type) else len(sim.trace)
             fields: dict[str, Any] = {"subject": entity, "start": start}
             record_message(text, me, entity, is_detail=True, **fields)
+            failures.ENTITY_CALL_STARTS[me] = sim.now
             yield from steps
             if call.status == OK:
                 reply = f"reply {reply_text(call, call)}"

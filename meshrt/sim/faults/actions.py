@@ -6,15 +6,22 @@ Each function has the name and the arguments of its function in `Sim`, which has
 from __future__ import annotations
 
 from collections.abc import Sequence
+from math import inf
+from typing import Final
 
 from meshrt.sim import boundaries, machines, outages
+from meshrt.sim.fault_window import mark_fault
 from meshrt.sim.kernel import sim
 from meshrt.sim.world import network
+
+# The one cause that stands for all partitions, cuts and outages in the fault window.
+_UNHEALED: Final = "unhealed"
 
 
 def _record(text: str) -> None:
     """Record a fault or a repair, and check the invariants before the next event."""
     sim.record("", "fault", text)
+    mark_fault()
     sim.notify_observers()
 
 
@@ -34,6 +41,7 @@ def crash(name: str) -> None:
     """Kill the machine's program, if it is running."""
     incarnation = sim.machines[name].incarnation
     _record_strike("crash", f"crash {name}", name, has_effect=incarnation.alive)
+    mark_fault(incarnation.machine, inf)
     incarnation.kill()
 
 
@@ -57,6 +65,7 @@ def pause(name: str) -> None:
     incarnation = sim.machines[name].incarnation
     has_effect = incarnation.alive and not incarnation.paused
     _record_strike("pause", f"pause {name}", name, has_effect=has_effect)
+    mark_fault(incarnation, inf)
     incarnation.paused = True
 
 
@@ -64,6 +73,7 @@ def resume(name: str) -> None:
     """Continue the machine's program."""
     _record(f"resume {name}")
     incarnation = sim.machines[name].incarnation
+    mark_fault(incarnation)
     incarnation.paused = False
     incarnation.wake(sim.now)
 
@@ -91,6 +101,7 @@ def cut(source: str, target: str) -> network.Cut:
 
 def _add_cut(added: network.Cut, names: Sequence[str]) -> network.Cut:
     network.CUTS.append(added)
+    mark_fault(_UNHEALED, inf)
     _record_at_event(str(added), names)
     return added
 
@@ -98,6 +109,7 @@ def _add_cut(added: network.Cut, names: Sequence[str]) -> network.Cut:
 def outage(names: Sequence[str]) -> outages.Outage:
     """Fail the requests of these machines to the store and to the shared databases."""
     outages.ACTIVE.append(added := outages.Outage([*names]))
+    mark_fault(_UNHEALED, inf)
     _record_at_event(str(added), names)
     return added
 
@@ -111,6 +123,7 @@ def heal(only: network.Cut | outages.Outage | None = None) -> None:
         outages.ACTIVE.remove(only)
     else:
         network.CUTS.remove(only)
+    mark_fault(_UNHEALED, inf if network.CUTS or outages.ACTIVE else 0)
     network.retransmit()
     _record(f"heal {only}" if network.CUTS or outages.ACTIVE else "heal")
     machines.restart_after_outages()

@@ -11,6 +11,7 @@ import ssl
 from typing import Any, Final
 
 from meshrt.sim import boundaries
+from meshrt.sim.fault_window import mark_fault
 from meshrt.sim.kernel import Incarnation, sim
 from meshrt.sim.world import network
 
@@ -77,6 +78,7 @@ def take_drop(sender: Incarnation) -> int | None:
     if not sender.machine.drops:
         return None
     sim.coverage.struck["drop"] += 1
+    mark_fault(object(), sender.machine.drops[0] / 1000)
     return sender.machine.drops.pop(0)
 
 
