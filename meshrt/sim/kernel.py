@@ -200,6 +200,7 @@ class Simulation:
         notes: For each key, the last note of each live machine.
         reads: For each key, the time at which the test last read its notes.
         observers: The callbacks that run in the event loop after each note and each fault.
+        idle_hooks: The functions that run in any isolate whenever all machines wait.
         chaos_calls: The longest duration of `Sim.chaos` at each position, in milliseconds.
         active_chaos: The number of calls of `Sim.chaos` that have not returned.
         running_actions: The number of functions of `Sim.at` that have begun and not finished.
@@ -223,6 +224,7 @@ class Simulation:
         self.notes: dict[str, dict[str, str]] = {}
         self.reads: dict[str, float] = {}
         self.observers: list[Callable[[], object]] = []
+        self.idle_hooks: list[Callable[[], object]] = []
         self.trace: list[Event] = []
         self.faults: list[Fault] = []
         self.chaos_calls: dict[Position | None, int] = {}
@@ -276,9 +278,13 @@ class Simulation:
                 if time > self.now:
                     self.wait_until(time)
                 action()
+        for hook in self.idle_hooks:
+            hook()
 
     def wait_until(self, time: float) -> None:
         """Move the clock forward to `time`, because no machine has work before then."""
+        for hook in self.idle_hooks:
+            hook()
         if self.interruption is not None:
             self.interruption()
         self.now = time

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.sim import failures, patches
-from meshrt.sim.events import step_events, workflow_events
+from meshrt.sim.events import call_cycles, step_events, workflow_events
 from meshrt.sim.events.message_events import record_message
 from meshrt.sim.events.recording import call_text, entity_text, machine_of, record, show
 from meshrt.sim.kernel import Incarnation, on_kill, sim
@@ -196,6 +196,13 @@ def _trace_uncommitted_turns(incarnation: Incarnation) -> None:
 def _observe_entities(_module: object) -> None:
     from meshrt.durable.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
     from meshrt.durable.entities.rules.protocol import OK, REDIRECTED, UNKNOWN, Item, Reply, Request
+    from meshrt.durable.entities.rules.turn import RUNNING
+    from meshrt.durable.schema.source_names import handler_name
+
+    def on_request(node: str | None, request: Request) -> None:
+        entity = entity_text(request.type, request.key)
+        handler = handler_name(request.type, request.handler)
+        call_cycles.on_entity_request(node, request, entity, handler, RUNNING)
 
     def reply_text(call: Call, outcome: Call | Reply) -> str:
         return _reply_text(call.fields.type, call.fields.handler, outcome)
@@ -220,12 +227,17 @@ def _observe_entities(_module: object) -> None:
                 text = f"the call {text}{id_} {verb}: {call.value}"
                 record("failure", text, is_detail=call.is_long_poll, **fields)
 
+        def local_request_sent(self, request: Request, call: Call) -> Request:
+            on_request(None, request)
+            return request
+
         def batch_received(self, node: str, items: list[Item]) -> None:
             from meshrt.durable.entities.runtime import running_driver
 
             driver = running_driver()
             for item in items:
                 if isinstance(item, Request):
+                    on_request(node, item)
                     text = _request_text(item.type, item.key, item.handler, _arguments(item.data))
                     record_message(text, None, entity_text(item.type, item.key), is_detail=True)
                 elif isinstance(item, Reply) and item.status == OK:
@@ -237,6 +249,7 @@ def _observe_entities(_module: object) -> None:
                     record_message(f"entity call {outcome}", is_detail=True)
 
         def turn_finished(self, turn: Turn) -> None:
+            call_cycles.on_turn_finished(turn)
             if turn.status == OK:
                 _trace_turn(turn)
 

@@ -13,6 +13,7 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.sim import patches
+from meshrt.sim.events import call_cycles
 from meshrt.sim.events.recording import call_text, message_text, name_of, record, show, title_of
 from meshrt.sim.kernel import Incarnation, Machine, mesh_position, sim
 from meshrt.values import Ok, Variant
@@ -63,12 +64,15 @@ def trace_call_on(
 
 def record_send(process: Process, message: object) -> None:
     """Record a message or a request for a local process."""
-    if isinstance(message, sys.modules[_SERVICE].Request) and (title := title_of(process)):
+    request: Any = message if isinstance(message, sys.modules[_SERVICE].Request) else None
+    if request:
+        call_cycles.on_request(process, request)
+    if request and (title := title_of(process)):
         # `key_events` records a request that has been an entry. It has no local caller.
-        if message.caller is not None:
-            KEY_REQUESTS[message] = title
-            text = call_text(title, message.handler.name, message.arguments)
-            record_message(text, message.caller, process)
+        if request.caller is not None:
+            KEY_REQUESTS[request] = title
+            text = call_text(title, request.handler.name, request.arguments)
+            record_message(text, request.caller, process)
         return
     running = sys.modules["meshrt.process.core.scheduler"].scheduler.running
     sender = running if running.__class__ is process.__class__ else None

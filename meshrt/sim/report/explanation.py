@@ -18,6 +18,7 @@ _MAX_KEYS: Final = 3
 _MAX_NOTES: Final = 5
 _MAX_NOTE_TEXT: Final = 60
 _MAX_CODE_LINES: Final = 7
+_MAX_CYCLE_TEXT: Final = 2000
 
 
 def explain(
@@ -29,11 +30,17 @@ def explain(
 ) -> list[list[str]]:
     """Return paragraphs as lists of lines, which may be empty. See `rendering.describe`."""
     rows = diagram.rows_of(trace, failure)
+    # The diagram would shorten a long cycle.
+    cycles = [event for event in trace if event.kind == "cycle"][-1:]
+    sentences = [
+        f"At {cycle.time:.3f}, there is {safe_line(cycle.text, _MAX_CYCLE_TEXT)}."
+        for cycle in cycles
+    ]
+    sentences += [fact for key in failure.keys[:_MAX_KEYS] for fact in _facts_about(key, trace)]
     facts = [
         line
-        for key in failure.keys[:_MAX_KEYS]
-        for fact in _facts_about(key, trace)
-        for line in textwrap.wrap(fact, max(width, 40), subsequent_indent="  ")
+        for sentence in sentences
+        for line in textwrap.wrap(sentence, max(width, 40), subsequent_indent="  ")
     ]
     return [diagram.draw(rows, width, ascii_only), facts, _code(rows, failure, source_line)]
 

@@ -108,7 +108,7 @@ def repeated_notes(notes: Sequence[Event]) -> list[int]:
 def is_problem(event: Event) -> bool:
     """Return whether an event says that something went wrong."""
     pattern = {"output": _WARNING, "commit": _SETBACK}.get(event.kind)
-    return event.kind in ("lost", "failure", "panic") or bool(
+    return event.kind in ("lost", "failure", "panic", "cycle") or bool(
         pattern and pattern.search(event.text)
     )
 
