@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import platform
 import socket
+import sys
 import uuid
 from collections.abc import Iterator, MutableMapping
 from typing import Any, Final
@@ -51,8 +52,15 @@ class _EncodedVariables(MutableMapping[bytes, bytes]):
         return dict(self)
 
 
+def _uses_store() -> bool:
+    """Return whether the new isolate's program has entities, workflows, leases or clustered work."""
+    work = sys.modules.get("meshrt.process.cluster_functions")
+    has_work = work is not None and bool(work.DECLARED.is_used or work.DECLARED.routes)
+    return has_work or "meshrt.durable.entities.runtime" in sys.modules
+
+
 def _initial_variables(incarnation: Incarnation) -> dict[str, str]:
-    """Return the variables of `Sim.start`, with defaults that form one cluster with one store."""
+    """Return the variables of `Sim.start`, with defaults that form one cluster."""
     if incarnation.name == TEST:
         return dict(_inherited)
     name, explicit = incarnation.name, incarnation.machine.environment
@@ -64,10 +72,12 @@ def _initial_variables(incarnation: Incarnation) -> dict[str, str]:
         settings.NODE_NAME.name: f"{name}@{host}:{port}",
         settings.DISCOVERY_SEED.name: _DEFAULT_SEED,
         settings.CONNECT.name: _DEFAULT_SEED,
-        settings.STORE.name: "sqlite:" + files.shared_path("store.db"),
         # The trace has its own events for peers that join and leave.
         settings.LOG.name: "mesh.node=warning",
     }
+    # In production, such a program needs this setting on several machines, and any other does not.
+    if _uses_store():
+        defaults[settings.STORE.name] = "sqlite:" + files.shared_path("store.db")
     if settings.PEERS.text(explicit):
         # Discovery would hide a mistake in the list.
         del defaults[settings.DISCOVERY_SEED.name]
@@ -75,7 +85,7 @@ def _initial_variables(incarnation: Incarnation) -> dict[str, str]:
         defaults[settings.CLUSTER_COOKIE.name] = "the cookie of a simulated cluster"
     variables = defaults | dict(sim.options.timeouts) | explicit
     # An empty value unsets any other default, but would be an error for this one.
-    if not variables[settings.STORE.name]:
+    if variables.get(settings.STORE.name) == "":
         del variables[settings.STORE.name]
     return variables
 

@@ -55,13 +55,13 @@ fn supervise(name, start) do
   Supervisor.start_child(spawn(Singletons), fn -> Singleton.start(name, start) end)
 end
 
-let with_store = %{
+let without_store = %{
   "MESH_NET_TICKTIME_MS" => "4000",
   "MESH_LEASE_MS" => "5000",
   "MESH_JOIN_TIMEOUT_MS" => "1000"
 }
 
-let without_store = with_store.put("MESH_STORE", "")
+fn with_store() = without_store.put("MESH_STORE", "sqlite:${Sim.shared("store.db")}")
 
 fn start(machine :: String, env :: Map<String, String>) do
   Sim.start(machine, env, fn ->
@@ -106,7 +106,7 @@ end
 
 fn in_both_modes(scenario :: Fun(Map<String, String>) -> ()) do
   Sim.run(fn -> scenario(without_store) end)
-  Sim.run(fn -> scenario(with_store) end)
+  Sim.run(fn -> scenario(with_store()) end)
 end
 
 test("it moves after a graceful stop and a crash, without a restart") do
@@ -205,7 +205,7 @@ end
 
 test("with a store, a partition or an outage never causes two instances") do
   Sim.run(fn ->
-    start_cluster(["b", "c"], with_store)
+    start_cluster(["b", "c"], with_store())
     Sim.partition(["a"])
     Sim.outage(["a"])
     Sim.eventually("the instance is killed", 5000, fn -> running("desk").is_empty() end)
@@ -225,7 +225,7 @@ end
 
 test("the loss of the lease kills the whole tree of an instance") do
   Sim.run(fn ->
-    Sim.start("a", with_store, fn ->
+    Sim.start("a", with_store(), fn ->
       Node.start_from_env().unwrap()
       supervise(Name.of("office"), fn -> spawn(Office) end)
       Sim.note("up", "")
@@ -251,8 +251,8 @@ end
 test("nodes with and without a store run one instance") do
   Sim.run(fn ->
     start_cluster([], without_store)
-    start("b", with_store)
-    start("c", with_store.put("MESH_STORE", "sqlite:own.db"))
+    start("b", with_store())
+    start("c", with_store().put("MESH_STORE", "sqlite:own.db"))
     Timer.sleep(3000)
     assert_eq((settled(), history()), ("a", ["init"]))
   end)
@@ -271,7 +271,7 @@ end
 
 test("with a store, an isolated node hands over to the majority") do
   Sim.run(fn ->
-    start_cluster(["b", "c"], with_store)
+    start_cluster(["b", "c"], with_store())
     Sim.partition(["a"])
     await_events(3, 20000)
     Sim.heal()
