@@ -22,6 +22,30 @@ from meshrt.sim.results import TEST
 # The `Instances` of each incarnation.
 _hosts: Final[dict[Incarnation, list[Any]]] = {}
 
+# The `Agreement` of each incarnation with sharded services, also after its death.
+_agreements: Final[dict[Incarnation, Any]] = {}
+
+
+def is_last_host(incarnation: Incarnation) -> bool:
+    """Return whether it hosts a sharded service whose other hosts are all down or have not joined."""
+    if (own := _agreements.get(incarnation)) is None:
+        return False
+
+    def can_take_keys(host: Incarnation) -> bool:
+        member = _agreements[host].member
+        has_joined = member.level or member.name in own.peers
+        return host.alive and not (host.paused or host.is_stopping) and bool(has_joined)
+
+    for service in own.member.services:
+        others = [
+            host
+            for host, agreement in _agreements.items()
+            if host.machine is not incarnation.machine and service in agreement.member.services
+        ]
+        if others and not any(map(can_take_keys, others)):
+            return True
+    return False
+
 
 @contextmanager
 def _assigned(table: dict[Incarnation, str], text: str) -> Iterator[None]:
@@ -107,6 +131,7 @@ def _install(_module: object) -> None:
         def __init__(self, *arguments: Any) -> None:
             super().__init__(*arguments)
             self.has_dormancy = sim.options.has_dormant_keys
+            _agreements[sim.running] = self.agreement
             _hosts.setdefault(sim.running, []).append(self)
 
         def _record(self, kind: str, key: Any, text: str, *, is_detail: bool = False) -> None:

@@ -15,6 +15,7 @@ from math import inf
 from typing import Any, Final, NamedTuple
 
 from meshrt.sim import boundaries, machines, outages
+from meshrt.sim.events.key_events import is_last_host
 from meshrt.sim.faults import actions, fault_plan, scripted_faults
 from meshrt.sim.faults.fault_plan import KINDS, NETWORK_KINDS, OPERATION_EVENTS, PlannedFault
 from meshrt.sim.kernel import Incarnation, mesh_position, sim
@@ -152,7 +153,8 @@ class _Injection:
             return name in names or sim.machines[name].is_external
         if kind not in _DOWNTIMES:
             return name in names
-        if kind == "stop" and sim.machines[name].incarnation.is_stopping:
+        incarnation = sim.machines[name].incarnation
+        if kind == "stop" and (incarnation.is_stopping or is_last_host(incarnation)):
             return False
         is_last = len(names) > 1 and not any(_stays_up(other) for other in names if other != name)
         # The program may have exited, or the test may have taken it down. A repair would undo that.
