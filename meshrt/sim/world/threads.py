@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Generator
 from functools import partial
-from types import SimpleNamespace
+from types import FunctionType, SimpleNamespace
 from typing import Any
 
 import trio
@@ -57,9 +57,11 @@ def _call_python_in_place(module: Any) -> None:
 
     def in_thread(me: Any, _site: object, function: Callable[[], Any]) -> Generator[Any, Any, Any]:
         yield from me.sleep(delay(sim.running) * 1000)
+        # The position of a failure should be the call, not the declaration.
+        if isinstance(function, FunctionType):
+            foreign(function)
         try:
-            # The position of a failure should be the call, not the declaration.
-            return foreign(function)()
+            return function()
         except ExitSignal:
             raise
         except BaseException as failure:
