@@ -21,6 +21,12 @@ from meshrt.system import settings
 
 _DEFAULT_SEED: Final = "cluster.sim"
 
+# A program loads one of these for entities, workflows, leases and `Entity.database`. The entity
+# runtime proves nothing, because every test loads it.
+_STORE_USERS: Final = tuple(
+    f"meshrt.durable.entities.{name}" for name in ("definition", "lease_driver", "database")
+)
+
 # This is above every real ID, so that C code cannot send a signal to an unrelated OS process.
 _PARENT_PID: Final = 5_000_000
 
@@ -53,10 +59,10 @@ class _EncodedVariables(MutableMapping[bytes, bytes]):
 
 
 def _uses_store() -> bool:
-    """Return whether the new isolate's program has entities, workflows, leases or clustered work."""
+    """Return whether the program that is about to start needs a store."""
     work = sys.modules.get("meshrt.process.cluster_functions")
     has_work = work is not None and bool(work.DECLARED.is_used or work.DECLARED.routes)
-    return has_work or "meshrt.durable.entities.runtime" in sys.modules
+    return has_work or any(name in sys.modules for name in _STORE_USERS)
 
 
 def _initial_variables(incarnation: Incarnation) -> dict[str, str]:
