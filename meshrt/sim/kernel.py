@@ -200,6 +200,7 @@ class Simulation:
         notes: For each key, the last note of each live machine.
         reads: For each key, the time at which the test last read its notes.
         observers: The callbacks that run in the event loop after each note and each fault.
+        pollers: The processes that work for a condition of `Sim.eventually` before its deadline.
         idle_hooks: The functions that run in any isolate whenever all machines wait.
         chaos_calls: The longest duration of `Sim.chaos` at each position, in milliseconds.
         active_chaos: The number of calls of `Sim.chaos` that have not returned.
@@ -224,6 +225,7 @@ class Simulation:
         self.notes: dict[str, dict[str, str]] = {}
         self.reads: dict[str, float] = {}
         self.observers: list[Callable[[], object]] = []
+        self.pollers: dict[Any, None] = {}
         self.idle_hooks: list[Callable[[], object]] = []
         self.trace: list[Event] = []
         self.faults: list[Fault] = []

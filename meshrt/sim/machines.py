@@ -355,6 +355,9 @@ def call_on(me: Process, machine: Machine, function: Any) -> Generator[Any, Any,
         from meshrt.process.core.suspending import call
 
         CALLERS[target, process.number] = caller
+        if me in sim.pollers:
+            sim.pollers[process] = None
+            process.at_exit(sim.pollers.pop)
         result = yield from call(process, copy.load())
         try:
             waiter.wake(copy_of(Ok(result), "the result of `Sim.on`"))

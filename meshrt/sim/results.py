@@ -120,6 +120,7 @@ class Event(NamedTuple):
             event has its own index. It is -1 for an event that stands alone.
         is_detail: Whether a report leaves the event out, because others say the same. It still
             shows the start of an operation that is slow or never finishes.
+        is_poll: Whether it is a request or a reply of a condition of `Sim.eventually`.
     """
 
     time: float
@@ -132,6 +133,7 @@ class Event(NamedTuple):
     position: Position | None = None
     start: int = -1
     is_detail: bool = False
+    is_poll: bool = False
 
 
 class Fault(NamedTuple):

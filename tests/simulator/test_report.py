@@ -299,3 +299,37 @@ def test_report_has_the_whole_reason_of_a_blocked_run() -> None:
     reason = " ".join(f"word{number}" for number in range(99))
     coverage = Coverage(blocked_runs={(9, "order(1)"): reason})
     assert reason in " ".join(described(failed([], "late")._replace(coverage=coverage)).split())
+
+
+def key_event(time: float, kind: str, key: str, text: str) -> Event:
+    route = ("a", "b") if kind == "key" else ("", "")
+    return Event(time, "b", kind, text, *route, subject=key)
+
+
+def test_report_shows_the_moves_and_publications_of_the_key_behind_the_checked_notes() -> None:
+    trace = []
+    for second in range(200):
+        for name in ("red", "blue", "green"):
+            key, group = f'Room("{name}")', f'in the group "{name}"'
+            trace.append(key_event(second, "publication", key, f"publishes Tick({second}) {group}"))
+            if second in (20, 70, 120, 170) and (name != "red" or second == 70):
+                trace.append(key_event(second, "key", key, f"{key} moves"))
+    trace.append(message(200, "b", "a <0.4>", 'Done in the group "red"'))
+    trace.append(Event(200, "a", "note", "seen = all", "seen"))
+    trace += traffic(201, 300)
+    text = drawn(trace, "assertion", "seen")
+    assert 'Room("red") moves' in text
+    assert 'Tick(70) in the group "red"' in text
+    assert 'Tick(71) in the group "red"' in text
+
+
+def test_report_omits_polls_and_their_effects_but_not_an_equal_request_of_the_program() -> None:
+    request = 'Room("red").points()'
+    trace = [
+        Event(1, "a", "send", request, "a", "b", start=0, is_detail=True, is_poll=True),
+        message(1, "a", 'b Room("red")', request),
+        message(1, "b", "a", "reply 2"),
+        Event(1, "a", "on", "Sim.on returns 2", is_poll=True),
+        message(1.1, "a", 'b Room("red")', request),
+    ]
+    assert [row.event for row in rows(failed(trace, "wrong"))] == trace[-1:]

@@ -14,7 +14,7 @@ from meshrt.sim import patches
 from meshrt.sim.boundaries import reach
 from meshrt.sim.events.message_events import ORIGINS, PUBLICATIONS, record_reply
 from meshrt.sim.events.node_events import KEY_CALLS
-from meshrt.sim.events.recording import call_text, machine_of, name_of, record, show
+from meshrt.sim.events.recording import call_text, is_polling, machine_of, name_of, record, show
 from meshrt.sim.kernel import Incarnation, on_kill, sim
 from meshrt.sim.outside_keys import reject_outside_machines
 from meshrt.sim.results import TEST
@@ -27,7 +27,7 @@ _agreements: Final[dict[Incarnation, Any]] = {}
 
 
 def is_last_host(incarnation: Incarnation) -> bool:
-    """Return whether it hosts a sharded service whose other hosts are all down or have not joined."""
+    """Return whether it hosts a sharded service whose other hosts are all down or joining."""
     if (own := _agreements.get(incarnation)) is None:
         return False
 
@@ -192,7 +192,10 @@ def _install(_module: object) -> None:
                         sender = "" if entry.sender else name_of(running() or "")
                         source, target = f"{origin} {sender}".rstrip(), f"{machine} {title}"
                         text = call_text(title, handler.name, arguments)
-                        sim.record(machine, "message", text, source, target, subject=title)
+                        is_poll = not entry.sender and is_polling()
+                        sim.record(
+                            machine, "message", text, source, target, subject=title, is_poll=is_poll
+                        )
                 case ops.OpenCall(_, handler_name):
                     text = f"{title} still owes the reply to `{handler_name}`"
                     sim.record(machine, "key", text, subject=title)

@@ -14,7 +14,15 @@ from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.sim import patches
 from meshrt.sim.events import call_cycles
-from meshrt.sim.events.recording import call_text, message_text, name_of, record, show, title_of
+from meshrt.sim.events.recording import (
+    call_text,
+    is_polling,
+    message_text,
+    name_of,
+    record,
+    show,
+    title_of,
+)
 from meshrt.sim.kernel import Incarnation, Machine, mesh_position, sim
 from meshrt.values import Ok, Variant
 
@@ -42,6 +50,7 @@ def record_message(text: str, sender: object = None, receiver: object = None, **
     source = f"{name} {name_of(sender)}" if sender else ORIGINS.get(sim.running, name)
     target = f"{name} {name_of(receiver)}" if receiver else name
     fields.setdefault("subject", title_of(receiver))
+    fields["is_poll"] = sender in sim.pollers or receiver in sim.pollers
     return sim.record(name, "message", text, source, target, **fields)
 
 
@@ -50,15 +59,16 @@ def trace_call_on(
 ) -> Generator[Any, Any, Variant]:
     """Perform `call`, which is a `Sim.on` for `machine`, and record its start and its result."""
     name, was_up = machine.name, machine.incarnation.alive
-    start = sim.record_start(name, "on", "Sim.on starts")
+    fields: dict[str, Any] = {"is_poll": is_polling()}
+    fields["start"] = sim.record_start(name, "on", "Sim.on starts", **fields)
     result: Any = yield from call
     if result.__class__ is Ok:
-        sim.record(name, "on", f"Sim.on returns {show((result._0,))}", start=start)
+        sim.record(name, "on", f"Sim.on returns {show((result._0,))}", **fields)
     else:
         # A client that finds a machine down has lost nothing.
         text = f"Sim.on fails: {result._0}"
         position = mesh_position(sys._getframe())
-        sim.record(name, "failure", text, position=position, start=start, is_detail=not was_up)
+        sim.record(name, "failure", text, position=position, is_detail=not was_up, **fields)
     return result  # type: ignore[no-any-return]
 
 

@@ -292,6 +292,7 @@ class _Recorder:
         reach(f"after send {_qualified(*handler[:2])}")
 
     def publication_sent(self, sessions: list[Session], key: Key, message: object) -> None:
+        record("publication", f"publishes {show((message,))} in {group_text(key)}")
         text = f"the publication of {show((message,))} in {group_text(key)}"
         connections = {machine_of(peer.name): peer.connection for peer in sessions}
         for connection in connections.values():

@@ -105,10 +105,16 @@ def current_subject() -> str:
     return title_of(scheduler.running)
 
 
+def is_polling() -> bool:
+    """Return whether the running process works for a condition of `Sim.eventually`."""
+    return sys.modules["meshrt.process.core.scheduler"].scheduler.running in sim.pollers
+
+
 def record(kind: str, text: str, source: str = "", target: str = "", **fields: Any) -> int:
     """Record an event of the running code, with its subject and its position in the program.
 
     The arguments are fields of `Event`. Returns the index of the event.
     """
     context = {"subject": current_subject(), "position": mesh_position(sys._getframe())}
+    fields.setdefault("is_poll", kind == "send" and is_polling())
     return sim.record(sim.running.name, kind, text, source, target, **context | fields)

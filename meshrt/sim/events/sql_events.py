@@ -8,7 +8,7 @@ from functools import cache
 from typing import Final
 
 from meshrt.sim.boundaries import reach_operation
-from meshrt.sim.events.recording import show
+from meshrt.sim.events.recording import is_polling, show
 from meshrt.sim.kernel import sim
 from meshrt.values import Err, Ok
 
@@ -46,7 +46,8 @@ def after_statement(sql: str, parameters: Sequence[str], result: object) -> floa
     if isinstance(result, Err):
         sim.record(sim.running.name, "failure", f"{statement} failed: {result._0}")
     else:
-        sim.record(sim.running.name, "sql", statement + _outcome_text(sql, result))
+        text = statement + _outcome_text(sql, result)
+        sim.record(sim.running.name, "sql", text, is_poll=is_polling())
     return reach_operation(f"after sql {_label(sql)}")
 
 

@@ -59,7 +59,7 @@ class _Server:
         )
         key = http_messages.key_line(head.encode(errors="replace"))
         text = http_messages.request_text(method, target, body, key)
-        http_messages.record_message(text, caller, name)
+        http_messages.record_message(text, caller, name, is_poll=me in sim.pollers)
         self._in_flight[me] = ""
         try:
             response = yield from steps
@@ -75,7 +75,7 @@ class _Server:
             http_messages.record_loss(text, answered, name, caller, is_dropped=True)
             yield from me.sleep(ms)
             raise ExitSignal(Reason("shutdown", "connection reset"))
-        http_messages.record_message(text, name, caller)
+        http_messages.record_message(text, name, caller, is_poll=me in sim.pollers)
         return response
 
 

@@ -80,9 +80,22 @@ def always(name: str, condition: Callable[[], bool]) -> None:
     sim.yield_to_due_events()
 
 
+def _poll(me: Process, condition: Any, *, is_last: bool) -> Generator[Any, Any, bool]:
+    """Call a condition. A report shows only the last call, whose replies explain the failure."""
+    from meshrt.process.core.suspending import call
+
+    if is_last or me in sim.pollers:
+        return bool((yield from call(me, condition)))
+    sim.pollers[me] = None
+    try:
+        return bool((yield from call(me, condition)))
+    finally:
+        del sim.pollers[me]
+
+
 def eventually(me: Process, name: str, ms: int, condition: Any) -> Generator[Any, Any, None]:
     """Wait until `condition` is true. Fail the run if it is still false after `ms` milliseconds."""
-    from meshrt.process.core.suspending import Suspending, call
+    from meshrt.process.core.suspending import Suspending
 
     owner, position, deadline = sim.running, mesh_position(sys._getframe()), sim.now + ms / 1000
 
@@ -107,7 +120,7 @@ def eventually(me: Process, name: str, ms: int, condition: Any) -> Generator[Any
         while True:
             # A false answer may be out of date if the condition was called before the deadline.
             is_last = sim.now >= deadline
-            if (yield from call(me, condition)):
+            if (yield from _poll(me, condition, is_last=is_last)):
                 return
             if is_last:
                 fail()

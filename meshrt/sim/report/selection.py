@@ -12,7 +12,7 @@ import re
 from bisect import bisect_left
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from itertools import islice, pairwise
+from itertools import chain, islice, pairwise
 from typing import Final, NamedTuple
 
 from meshrt.sim.results import TEST, Event, Failure
@@ -39,6 +39,10 @@ _SETBACK: Final = re.compile(r"[:;] (fail|refuse): ")
 _DATA: Final = re.compile(r'"[^"]*"|-?\b\w*\d\w*|(?<=[)"]) from [\w-]+(?=:)')
 _PID_OR_TIME: Final = re.compile(r"^\S+Z |<[\w.-]+>|\b\d+\.\d{3}\b|\b\d+ ms\b")
 _VALUE: Final = re.compile(r"\b[\w-]*\d[\w-]*")
+
+# The origin and the outcome that follow the call in the text of an entity's read.
+_READ: Final = re.compile(r"(?<=\))( from [\w.-]+)?: (state stays|no stored state).*")
+_GROUP: Final = re.compile(r' in the group (".*")$')
 
 _Proposals = Iterator[tuple[float, int]]
 
@@ -117,7 +121,7 @@ def _candidates(trace: Sequence[Event]) -> Iterator[Row]:
     """Yield the events that a report may show."""
     ends = {event.start: event for index, event in enumerate(trace) if 0 <= event.start < index}
     first_fault = next((event.time for event in trace if event.kind == "fault"), 0.0)
-    for index, event in enumerate(trace):
+    for index, event in _without_polls(trace):
         if event.time < first_fault and event.kind != "on" and _is_routine(event):
             continue
         end = ends.get(index)
@@ -129,6 +133,30 @@ def _candidates(trace: Sequence[Event]) -> Iterator[Row]:
                 yield Row(event, f"{verb} only at {end.time:.3f}")
         elif not (event.is_detail or (event.kind == "output" and _RUNTIME_LOG.search(event.text))):
             yield Row(event)
+
+
+def _without_polls(trace: Sequence[Event]) -> Iterator[tuple[int, Event]]:
+    """Yield the events with their indexes, except for those of the polls of `Sim.eventually`.
+
+    The machine that answers a poll does not know its sender, so its events are matched by text.
+    """
+    # The sender, the receiver and the text of each message that a poll still has to cause.
+    expected: Counter[tuple[str, str, str]] = Counter()
+    for index, event in enumerate(trace):
+        source, target = event.source.partition(" ")[0], event.target.partition(" ")[0]
+        is_reply = event.text.startswith("reply ")
+        message = source, target, "reply" if is_reply else event.text
+        if event.kind == "commit" and event.text.startswith("reads "):
+            message = "", "", _READ.sub("", event.text.removeprefix("reads "))
+        if event.kind in ("message", "commit") and expected[message]:
+            expected[message] -= 1
+        elif not event.is_poll:
+            yield index, event
+        elif event.kind == "send":
+            expected.update([message, (target, source, "reply")])
+        elif event.kind == "message" and event.is_detail and not is_reply:
+            # This is the call of an entity.
+            expected["", "", event.text] += 1
 
 
 def _is_routine(event: Event) -> bool:
@@ -304,6 +332,47 @@ def _checked_notes(events: _Events) -> _Proposals:
         yield from events.before(len(events.rows), indexes, 8 if repeated else 4, 2)
 
 
+def _moves_and_publications(events: _Events) -> _Proposals:
+    """Propose the last moves of the keys that concern the failure, and the publications near them.
+
+    These keys are in the failure's message, in the last events, in a problem or in a checked note,
+    or they publish in a group that the same events, or the messages before such notes, belong to.
+    """
+    end = len(events.rows)
+    clues = [*range(max(end - 4, 0), end)]
+    clues += [
+        series[0] for series in events.by_shape.values() if is_problem(events.events[series[0]])
+    ]
+    for index in chain.from_iterable(indexes[-3:] for indexes in events.notes.values()):
+        neighbours = events.by_machine[events.events[index].machine]
+        clues += [index, *neighbours[: bisect_left(neighbours, index)][-1:]]
+    keys = {events.events[index].subject for index in clues} - {""}
+    keys |= {e.subject for e in events.events if e.subject and e.subject in events.failure.message}
+    group_of = {
+        index: match[1]
+        for index, event in enumerate(events.events)
+        if (match := _GROUP.search(event.text))
+    }
+    groups = {
+        group for at, group in group_of.items() if at in clues or events.events[at].subject in keys
+    }
+    publications = [
+        index
+        for index, group in group_of.items()
+        if group in groups and events.events[index].kind == "publication"
+    ]
+    keys |= {events.events[index].subject for index in publications}
+    moves = [
+        index
+        for index, event in enumerate(events.events)
+        if event.kind == "key" and event.target and event.subject in keys
+    ]
+    for age, index in enumerate(reversed(moves[-8:])):
+        yield 1 + age / 2, index
+        yield from events.around(index, publications, 2 + age / 2, 4)
+    yield from events.before(end, publications, 3, 4)
+
+
 def _stopped_series(events: _Events) -> _Proposals:
     """Propose the last occurrence of each periodic event that has stopped, and what followed it."""
     if events.failure.kind not in ("eventually", "deadlock", "CPU limit"):
@@ -364,4 +433,12 @@ def _last_events(events: _Events) -> _Proposals:
     yield from events.related(end - 1, 2, (odd or [*counts])[:4])
 
 
-_RULES: Final = (_faults, _problems, _checked_notes, _stopped_series, _rare_events, _last_events)
+_RULES: Final = (
+    _faults,
+    _problems,
+    _checked_notes,
+    _moves_and_publications,
+    _stopped_series,
+    _rare_events,
+    _last_events,
+)

@@ -10,6 +10,8 @@ import re
 import ssl
 from typing import Any, Final
 
+import trio
+
 from meshrt.sim import boundaries
 from meshrt.sim.fault_window import mark_fault
 from meshrt.sim.kernel import Incarnation, sim
@@ -58,9 +60,9 @@ def route_of(head: Any) -> str:
     return head.route and f"{head.method} {head.route}"
 
 
-def record_message(text: str, source: str, target: str) -> None:
+def record_message(text: str, source: str, target: str, *, is_poll: bool) -> None:
     """Record that a message from the machine `source` has reached the machine `target`."""
-    sim.record(target, "message", text, source, target)
+    sim.record(target, "message", text, source, target, is_poll=is_poll)
 
 
 def record_loss(text: str, request: str, source: str, target: str, *, is_dropped: bool) -> None:
@@ -98,6 +100,8 @@ class HttpSocket(network.Socket):
     def __init__(self, owner: Incarnation, *, is_client: bool) -> None:
         super().__init__(owner, is_client=is_client)
         self.host = self.route = ""
+        # Whether the last request is from a condition of `Sim.eventually`.
+        self._is_poll = False
         # On the server, the request that has no response yet.
         self._unanswered = ""
         # The incoming message, the request that it answers, and its unread bytes.
@@ -109,6 +113,9 @@ class HttpSocket(network.Socket):
             method, target = line[1].decode(), line[2].decode()
             self.hold(boundaries.reach_operation(f"before request {method} {self.host}"))
             head, _, body = data.partition(b"\r\n\r\n")
+            task = trio.lowlevel.current_task()
+            is_poll = any(process.carrier.task is task for process in sim.pollers)
+            self._is_poll = self.peer._is_poll = is_poll
             self.peer._unanswered = request_text(method, target)
             self._begin(request_text(method, target, body, key_line(head)), len(data))
 
@@ -142,7 +149,8 @@ class HttpSocket(network.Socket):
         if self._incoming:
             self._missing -= len(data)
             if self._missing <= 0:
-                record_message(self._incoming, self.peer.owner.name, self.owner.name)
+                source, target = self.peer.owner.name, self.owner.name
+                record_message(self._incoming, source, target, is_poll=self._is_poll)
                 self._incoming = ""
         return data
 
