@@ -85,6 +85,13 @@ def on_turn_finished(turn: Any) -> None:
     _edges.pop(_numbered(turn.origin, turn.request.number, is_entity=True), None)
 
 
+def _innermost_job(process: Any) -> Any:
+    """Return the job that `process` awaits, directly or through other jobs, or else `process`."""
+    job = process.awaiting
+    is_waiting = hasattr(job, "owner") and job.owner is process and getattr(job, "process", None)
+    return _innermost_job(job.process) if is_waiting else process
+
+
 def _awaited_call(host: Incarnation, process: Any) -> object:
     """Return the identity of the call for which `process` waits, if it waits for one."""
     awaited = process.awaiting
@@ -98,11 +105,8 @@ def _follow(call: object) -> None:
     while call not in callers and (edge := _edges.get(call)) and edge.host.alive:
         if (process := edge.blocker()) is None:
             return
-        # A process that awaits its job waits for the call of that job.
-        while getattr(process.awaiting, "owner", None) is process and process.awaiting.process:
-            process = process.awaiting.process
-        callers[call] = process
-        call = _awaited_call(edge.host, process)
+        callers[call] = caller = _innermost_job(process)
+        call = _awaited_call(edge.host, caller)
     if callers and call == first:
         edges = [_edges.pop(each) for each in callers]
         failures.IN_CYCLE.update(dict.fromkeys(callers.values(), sim.now))
