@@ -14,7 +14,7 @@ from meshrt.sim.fault_window import mark_fault
 from meshrt.sim.kernel import sim
 from meshrt.sim.world import network
 
-# The one cause that stands for all partitions, cuts and outages in the fault window.
+# The one cause that represents all partitions, cuts and outages in the fault window.
 _UNHEALED: Final = "unhealed"
 
 

@@ -21,7 +21,7 @@ service Relay do
     state
   end
 
-  # The call back follows the reply, so it is no deadlock.
+  # The call back follows the reply, so it is not a deadlock.
   call Pong(back :: Pid<Relay>) :: Int do |state|
     Relay.later(self(), back)
     (state, 1)
