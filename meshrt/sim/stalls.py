@@ -11,6 +11,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from meshrt.sim import boundaries
+from meshrt.sim.fault_window import mark_fault
 from meshrt.sim.kernel import Incarnation, sim
 from meshrt.sim.results import TEST
 
@@ -56,6 +57,7 @@ def intercept(process: Process) -> bool:
     key = key_title(process)
     title = f"{key or f'{name} {process}'} on {machine.name}"
     sim.record("", "fault", f"stall {title} for {ms} ms", subject=key, position=(file, line))
+    mark_fault(object(), ms / 1000)
     end = sim.now + ms / 1000
     # An expired timeout would poll the process until it has checked its message.
     process.postpone_timer(end)

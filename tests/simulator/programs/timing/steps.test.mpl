@@ -103,6 +103,14 @@ service Echo do
   end
 end
 
+test("a stall excuses the timeout of a call") do
+  Sim.run(1, fn ->
+    Sim.start("a", fn -> Timer.sleep(86400000) end)
+    Sim.at("before process Echo", fn machine -> Sim.stall(machine, 6000) end)
+    assert(Sim.on("a", fn -> Echo.ping(Echo.start()) end).is_err())
+  end)
+end
+
 fn measure() do
   let echo = Echo.start()
   while true do
