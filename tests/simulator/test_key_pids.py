@@ -16,7 +16,7 @@ SEEDS = ["3", pytest.param("4", marks=pytest.mark.slow)]
 
 def events(seed: str, test: str) -> list[str]:
     """Return the events of a test without their times. KEY represents the key."""
-    trace = traces(FILE, "--sim-seed", seed)[test].replace('Rooms.Room("green")', "KEY")
+    trace = traces(FILE, "--sim-seed", seed)[test].replace('Rooms.Room("mint")', "KEY")
     lines = re.sub(r"<\w+\.\d+>", "<pid>", re.sub(r", sent at [\d.]+,", "", trace)).splitlines()
     return [" ".join(line.split()[1:]) for line in lines]
 

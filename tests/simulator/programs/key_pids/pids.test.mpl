@@ -1,7 +1,7 @@
 from Rooms import Event, Room, news
 
-# With two nodes, b owns this key.
-fn name() = "green"
+# With two nodes, b owns this key in the seeds 3 and 4.
+fn name() = "mint"
 
 fn host() = Node.start_from_env().unwrap()
 

@@ -32,6 +32,10 @@ end
     (last, self())
   end
 
+  call Host() :: String do |last|
+    (last, Node.self())
+  end
+
   call Read() :: Map<Int, Int> do |last|
     (last, last)
   end
@@ -215,8 +219,16 @@ test("a key that loses after a partition fires its monitors, and leaves its grou
       Timer.sleep(10)
     end).unwrap()
     Sim.heal()
-    await_notes("down", ["conflict"])
-    Timer.sleep(500)
+    Timer.sleep(3000)
+    # The two processes meet on the owner. A loser that has moved there has lost its mailbox.
+    let is_local = Sim.on("c", fn -> Player.host(1) == Node.self() end).unwrap()
+    await_notes("down", [
+      if is_local do
+        "conflict"
+      else
+        "noconnection"
+      end
+    ])
     assert_eq(Sim.on("c", fn -> Group.members(players()) end), winner.map(fn pid -> [pid] end))
   end)
 end
