@@ -20,13 +20,13 @@ from meshrt.sim.faults import actions, fault_plan, scripted_faults
 from meshrt.sim.faults.fault_plan import KINDS, NETWORK_KINDS, OPERATION_EVENTS, PlannedFault
 from meshrt.sim.kernel import Incarnation, mesh_position, sim
 from meshrt.sim.results import MACHINE, TEST, TIMEOUTS_FAULT, Fault, event_digest, with_machine
-from meshrt.sim.world import network
+from meshrt.sim.world import environment, network
 from meshrt.values import Panic
 
 # The kinds that take a machine down.
 _DOWNTIMES: Final = ("crash", "stop", "pause")
 
-_DATABASES: Final = ("meshrt.durable.entities.runtime", "meshrt.sql.sqlite.session")
+_DATABASES: Final = (*environment.STORE_USERS, "meshrt.sql.sqlite.session")
 _HTTP: Final = ("meshrt.web.client.exchange", "meshrt.web.http.server")
 
 # The kinds that affect only a program that uses one of these modules.
@@ -223,6 +223,8 @@ def _usable_kinds(kinds: Sequence[str], machine_count: int) -> list[str]:
 
 
 def _is_relevant(kind: str) -> bool:
+    if kind in ("outage", "delay") and environment.is_store_configured():
+        return True
     return kind not in _REQUIREMENTS or any(map(machines.uses_module, _REQUIREMENTS[kind]))
 
 

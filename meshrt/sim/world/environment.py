@@ -21,11 +21,13 @@ from meshrt.system import settings
 
 _DEFAULT_SEED: Final = "cluster.sim"
 
-# A program loads one of these for entities, workflows, leases and `Entity.database`. The entity
-# runtime proves nothing, because every test loads it.
-_STORE_USERS: Final = tuple(
+STORE_USERS: Final = tuple(
     f"meshrt.durable.entities.{name}" for name in ("definition", "lease_driver", "database")
 )
+"""The modules of entities, workflows, leases and `Entity.database`.
+
+The entity runtime proves nothing, because every test loads it.
+"""
 
 # This is above every real ID, so that C code cannot send a signal to an unrelated OS process.
 _PARENT_PID: Final = 5_000_000
@@ -59,10 +61,16 @@ class _EncodedVariables(MutableMapping[bytes, bytes]):
 
 
 def _uses_store() -> bool:
-    """Return whether the program that is about to start needs a store."""
+    """Return whether the running machine's program needs a store."""
     work = sys.modules.get("meshrt.process.cluster_functions")
     has_work = work is not None and bool(work.DECLARED.is_used or work.DECLARED.routes)
-    return has_work or any(name in sys.modules for name in _STORE_USERS)
+    return has_work or any(name in sys.modules for name in STORE_USERS)
+
+
+def is_store_configured() -> bool:
+    """Return whether the caller's program needs a store, or the test has given a machine one."""
+    explicit = (settings.STORE.text(machine.environment) for machine in sim.machines.values())
+    return _uses_store() or any(explicit)
 
 
 def _initial_variables(incarnation: Incarnation) -> dict[str, str]:

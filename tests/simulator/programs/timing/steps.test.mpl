@@ -111,6 +111,13 @@ test("a stall excuses the timeout of a call") do
   end)
 end
 
+test("chaos offers no outage to a program without a database") do
+  Sim.run(1, fn ->
+    Sim.start("a", fn -> Timer.sleep(86400000) end)
+    Sim.chaos(1000, [:outage, :skew])
+  end)
+end
+
 fn measure() do
   let echo = Echo.start()
   while true do
