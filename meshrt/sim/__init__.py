@@ -15,6 +15,6 @@ A program that is not simulated imports nothing of this package.
     code     builds, and the module copies of each machine
 
 `run` sets up a run. The packages build on `machines`, `scheduling`, `failures`, `addresses`,
-`boundaries`, `outages`, `outside_keys`, `patches` and `stalls`, and these on `kernel`, `results`
-and `coverage`.
+`boundaries`, `outages`, `outside_keys`, `patches` and `stalls`, and these on `fault_window`,
+`kernel`, `results` and `coverage`.
 """

@@ -11,6 +11,7 @@ Program = Callable[..., Any]
 
 CLIENTS = """
 import socket
+from types import SimpleNamespace
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling import preemption
 from meshrt.process.sockets import batch
@@ -20,6 +21,7 @@ from meshrt.values.frame import Binary, Close, Text
 from meshrt.web.tcp.connection import TcpConnection
 from meshrt.web.websocket.connection import Server
 from meshrt.web.websocket.connection_ids import enter
+from meshrt.web.websocket.options import DEFAULTS
 from meshrt.web.websocket.owned import OwnedConnection
 
 ROOM = group.of("room", "Frame")
@@ -33,7 +35,8 @@ class Client:
         if kind == "tcp":
             self.connection = TcpConnection(ours, lambda frame: frame, has_lines=True)
         else:
-            self.connection = OwnedConnection(Server(current_reactor(), None), ours, lambda f: f)
+            server = Server(current_reactor(), SimpleNamespace(options=DEFAULTS))
+            self.connection = OwnedConnection(server, ours, lambda frame: frame)
             self.connection.number = enter(self.connection)
             ws.join(self.connection.number, "hall")
         self.connection.transmit = self.transmit

@@ -126,6 +126,7 @@ def test_any_input_answers_a_ping(link: Link, pieces: list[bytes]) -> None:
 def test_ping_waits_behind_a_download(link: Link) -> None:
     connection = open_websocket(link)
     connection.send_message(bytes(150_000))
+    connection.write_batched()
     assert not connection.unsent
     for _ in range(4):
         link.read(20_000)
@@ -160,6 +161,7 @@ def test_output_waits_while_data_flows_and_then_the_peer_is_reset(
 def test_close_waits_while_the_kernel_sends(link: Link, capfd: pytest.CaptureFixture[str]) -> None:
     connection = open_websocket(link)
     connection.send_message(bytes(150_000))
+    connection.write_batched()
     connection.leave(1000, "")
     for hour in range(4):
         link.read(20_000)

@@ -102,6 +102,7 @@ def test_failing_query_is_answered_and_does_not_stop_the_node() -> None:
     replies: list[Any] = []
     tool: Any = SimpleNamespace(send=replies.append, close=lambda _reason: None)
     broken_host: Any = None
-    trio.run(_handle_query, broken_host, tool, Call(1, 0, "process", 2, "", "", ("name", 1)))
+    query = Call(1, 0, "process", 2, "", "", ("name", 1))
+    trio.run(_handle_query, broken_host, tool, "a@h:1", query)
     (reply,) = replies
     assert not reply.ok and reply.text.startswith("internal error: AttributeError")
