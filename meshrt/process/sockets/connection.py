@@ -360,7 +360,8 @@ class Connection:
             try:
                 sent = self.transmit(data)
             except BlockingIOError:
-                return
+                # The pieces stay joined, because TLS rejects a retry that is shorter.
+                sent = 0
             self.unsent -= sent
             if sent < len(data):
                 pieces[:count] = [memoryview(data)[sent:]]

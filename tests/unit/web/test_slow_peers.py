@@ -16,7 +16,7 @@ import trio
 from trio.testing import MockClock
 
 from meshrt.process.sockets.progress import Traffic, read_traffic, time_left
-from meshrt.process.sockets.reactor import BROKEN, NEVER, READ
+from meshrt.process.sockets.reactor import BROKEN, NEVER, READ, WRITE
 from meshrt.values import Panic
 from meshrt.web.http import connection as http
 from meshrt.web.http.request_parser import Request, RequestParser
@@ -333,3 +333,17 @@ def test_client_waits_while_its_upload_flows_and_then_resets(
     outbound.leave(1000, "")
     assert trio.run(wait, clock=MockClock(autojump_threshold=0)) == 70
     outbound._stream.setsockopt.assert_called()
+
+
+def test_write_that_has_blocked_is_never_retried_with_less_data(link: Link) -> None:
+    # OpenSSL fails the connection in that case.
+    connection = open_http(link)
+    connection.transmit = Mock(side_effect=BlockingIOError)
+    for size in 600, 400:
+        connection.send(bytes(size))
+    connection.ready(WRITE)
+    for _ in range(1000):
+        connection.send(bytes(400))
+    connection.ready(WRITE)
+    sizes = [len(call.args[0]) for call in connection.transmit.call_args_list]
+    assert sizes == sorted(sizes)
