@@ -15,6 +15,9 @@ from itertools import accumulate
 from time import monotonic
 from typing import TYPE_CHECKING, Any, ClassVar, Final
 
+import trio
+
+from meshrt.process.core.run_state import per_run
 from meshrt.process.sockets.batch import WRITES, Batch
 from meshrt.process.sockets.progress import NO_TRAFFIC, read_traffic, time_left
 from meshrt.process.sockets.reactor import BROKEN, NEVER, READ, WRITE, Reactor
@@ -51,6 +54,12 @@ BEFORE_SEND: Final[list[Callable[[Connection, bytes], None]]] = []
 _COPIED: Final = 512
 _JOINED: Final = 256 << 10
 _BATCHED: Final = 1 << 20
+
+# The seconds between two checks of the last output at the program's exit.
+_EXIT_POLL_INTERVAL: Final = 0.02
+
+# The connections that are closing gracefully.
+_finishing: Final[dict[Connection, None]] = per_run({})
 
 
 def format_address(host: str, port: int) -> str:
@@ -393,6 +402,8 @@ class Connection:
         """
         if self._events < 0:
             return
+        _finishing[self] = None
+        self._reactor.before_close.setdefault(wait_for_output)
         if self.unsent:
             self.buffer = b""
             self._discard = _LINGER_BYTES
@@ -454,9 +465,28 @@ class Connection:
             if self.unsent:
                 reset_on_close(self.socket)
             self._events = -1
+            _finishing.pop(self, None)
             self._reactor.remove(self._number)
             self.socket.close()
             self.buffer = b""
             self.unsent = 0
             self._pieces.clear()
             self.on_closed()
+
+
+async def wait_for_output() -> None:
+    """Wait until the peers of the closing connections have their output. Log a cancellation.
+
+    The kernel would continue to send after the program's exit, but any input then causes a reset.
+    """
+
+    def count_pending() -> int:
+        return sum(bool(each.unsent) or is_sending(each.socket) for each in _finishing)
+
+    try:
+        while count_pending():
+            await trio.sleep(_EXIT_POLL_INTERVAL)
+    finally:
+        if count := count_pending():
+            label = "1 connection" if count == 1 else f"{count} connections"
+            report_cut(label, "the program exits before all output has been read")

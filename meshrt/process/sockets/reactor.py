@@ -128,8 +128,9 @@ class Reactor:
     async def close(self) -> None:
         """Close all registered sockets at shutdown."""
         try:
-            for hook in list(self.before_close):
-                await hook()
+            async with trio.open_nursery() as nursery:
+                for hook in self.before_close:
+                    nursery.start_soon(hook)
         finally:
             for handler in list(self._watched.values()):
                 handler.close()

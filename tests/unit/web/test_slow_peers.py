@@ -347,3 +347,27 @@ def test_write_that_has_blocked_is_never_retried_with_less_data(link: Link) -> N
     connection.ready(WRITE)
     sizes = [len(call.args[0]) for call in connection.transmit.call_args_list]
     assert sizes == sorted(sizes)
+
+
+def test_exit_waits_until_the_peer_has_the_output_of_the_kernel(
+    link: Link, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr("meshrt.process.sockets.connection._finishing", {})
+    reactor = Mock(before_close={})
+    server = websocket.Server(reactor, Mock(options=DEFAULTS))
+    connection = websocket.WebSocketConnection(server, link.ours)
+    connection.send(bytes(150_000))
+    connection.end(b"")
+    assert not connection.unsent
+    (hook,) = reactor.before_close
+
+    async def times_out() -> bool:
+        with trio.move_on_after(5) as scope:
+            await hook()
+        return scope.cancelled_caught
+
+    assert trio.run(times_out, clock=MockClock(autojump_threshold=0))
+    assert "1 connection dropped: the program exits" in capfd.readouterr().err
+    read_to_end(link.peer)
+    trio.run(hook)
+    assert not capfd.readouterr().err
