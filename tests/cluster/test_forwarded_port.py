@@ -87,7 +87,7 @@ def test_relay_needs_the_cookie_and_a_certificate(
 
 
 def test_node_relays_only_to_its_peers(cluster: Cluster, port: int) -> None:
-    with pytest.raises(AdminRequestError, match=f"{cluster.a.name} is not connected to this node"):
+    with pytest.raises(AdminRequestError, match=f"{cluster.a.name} has no peer with the full name"):
         query_status(f"x@127.0.0.1:{port} via {cluster.address}", COOKIE, TIMEOUT)
 
 

@@ -205,7 +205,7 @@ async def _relay(host: Host, node: str, query: StatusRequest | Call) -> Message:
 
     # A tool must not make this node dial an arbitrary address.
     if host.cluster.sessions.find(node) is None:
-        raise ValueError(f"{host.cluster.name} is not connected to this node")
+        raise ValueError(f"{host.cluster.name} has no peer with the full name {node}")
     try:
         # The tool must get a timeout's error before its own connection closes.
         return await send_query(node, host.cookie, DEADLINE - 1, query)
