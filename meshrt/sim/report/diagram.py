@@ -137,7 +137,7 @@ def _label(event: Event, source: str, target: str) -> str:
         return f"{source}:"
     sender, receiver = (end.partition(" ")[2] for end in _ends(event))
     if event.subject:
-        return f"{source}: calls"
+        return f"{source}: calls" if event.subject in event.text else f"{source}: gets"
     if source == receiver:
         return f"{source}: to itself:"
     return f"{source}: {sender} -> {receiver}:" if sender else f"{source}: {receiver} gets"
