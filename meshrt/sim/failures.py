@@ -20,8 +20,8 @@ ALLOWED: Final[list[str]] = []
 ENTITY_CALL_STARTS: Final[dict[object, float]] = {}
 """The time at which each process has begun its last call of an entity."""
 
-IN_CYCLE: Final[dict[object, float]] = {}
-"""The time at which each process has last become part of a cycle of calls."""
+IN_CYCLE: Final[set[object]] = set()
+"""The processes that have been part of a cycle of calls. A fault may delay their timeouts."""
 
 # The variants of `CallError` and `EntityError` that a fault causes in a correct program.
 _FAULT_ERRORS: Final = ("NoConnection", "NoProcess", "Timeout", "Unavailable", "Unknown")
@@ -87,7 +87,7 @@ def _follows_from_fault(failure: CallPanic) -> bool:
         start -= int(timeout[1]) / 1000 + _TIMEOUT_SLACK
     elif failure.status is not None:
         start = ENTITY_CALL_STARTS.get(scheduler.running, start)
-    is_deadlocked = IN_CYCLE.get(scheduler.running, -inf) >= start
+    is_deadlocked = scheduler.running in IN_CYCLE
     return not is_deadlocked and fault_window.was_open_since(start)
 
 

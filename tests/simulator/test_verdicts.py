@@ -47,6 +47,12 @@ def test_cycle_of_keys_is_named_although_a_fault_is_near() -> None:
 
 
 @pytest.mark.slow
+def test_fault_that_delays_the_timeout_of_a_cycle_does_not_excuse_it() -> None:
+    (report,) = failures("delayed_cycle").values()
+    assert "there is a cycle of calls" in report
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", ["0", "1", "3", "6"])
 def test_cycles_of_all_kinds_of_calls_are_named(seed: str) -> None:
     reports = failures("cycles", "--sim-seed", seed)

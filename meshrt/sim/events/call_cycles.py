@@ -109,7 +109,7 @@ def _follow(call: object) -> None:
         call = _awaited_call(edge.host, caller)
     if callers and call == first:
         edges = [_edges.pop(each) for each in callers]
-        failures.IN_CYCLE.update(dict.fromkeys(callers.values(), sim.now))
+        failures.IN_CYCLE.update(callers.values())
         text = ", which waits for ".join(
             f"`{edge.handler}` of {edge.callee} on {edge.host.name}" for edge in edges
         )
