@@ -85,6 +85,7 @@ class Options(NamedTuple):
             `event_digest`, and the event's count since the call of `Sim.chaos`.
         script: The statements to run instead of `Sim.chaos`, or None.
         timeouts: The variables that shorten the timeouts of all machines.
+        needs_turns: Whether each handler must run in a turn of its own process.
     """
 
     seed: int
@@ -92,11 +93,12 @@ class Options(NamedTuple):
     anchors: tuple[tuple[int, str, int], ...] = ()
     script: Script | None = None
     timeouts: Variables = ()
+    needs_turns: bool = False
 
     @property
     def uses_fast_paths(self) -> bool:
         """Whether the run keeps the runtime's fast paths. Both kinds of scheduling get a share."""
-        return self.seed % 8 in (3, 6)
+        return self.seed % 8 in (3, 6) and not self.needs_turns
 
     @property
     def has_dormant_keys(self) -> bool:

@@ -62,9 +62,18 @@ def inject(function: str, *arguments: object) -> None:
         sim.machines[str(arguments[0])].incarnation.stays_down = True
     elif function in ("pause", "resume"):
         sim.machines[str(arguments[0])].incarnation.stays_paused = function == "pause"
+    elif function == "stall":
+        _require_turns()
     getattr(actions, function)(*arguments)
     # This also suspends a machine that has crashed or paused itself.
     sim.running.suspend(sim.now)
+
+
+def _require_turns() -> None:
+    """Start the run again without the fast paths, which run a handler on its caller's stack."""
+    if sim.options.uses_fast_paths:
+        sim.rerun = sim.options._replace(needs_turns=True)
+        sim.finish()
 
 
 def stop(me: Process, name: str) -> Generator[Any, Any, None]:
@@ -91,6 +100,8 @@ def at(event: str, count: int, seconds: float, action: Any) -> None:
 
     if sim.running.name != TEST:
         raise Panic(f'Sim.at was called on the machine "{sim.running.name}". Call it in `Sim.run`')
+    if event.startswith(boundaries.PROCESS_EVENT):
+        _require_turns()
     anchor = event, count, mesh_position(sys._getframe())
     sim.coverage.anchors.setdefault(anchor, 0)
     _record_modules()

@@ -118,6 +118,31 @@ test("chaos offers no outage to a program without a database") do
   end)
 end
 
+service Counter do
+  fn init() = 0
+
+  call Add() :: Int do |count|
+    (count + 1, count + 1)
+  end
+end
+
+fn add_later() do
+  let counter = Counter.start()
+  Timer.sleep(1000)
+  Counter.add(counter, timeout: 100)
+end
+
+test("every seed can stall a handler that could run inline") do
+  Sim.run(4, fn ->
+    Sim.start("a", fn -> Timer.sleep(86400000) end)
+    spawn(fn ->
+      Timer.sleep(500)
+      Sim.at("before process Counter", fn machine -> Sim.stall(machine, 3000) end)
+    end)
+    assert(Sim.on("a", add_later).is_err())
+  end)
+end
+
 fn measure() do
   let echo = Echo.start()
   while true do
