@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
 from typing import Any
 
 import pyarrow as pa
@@ -11,6 +12,18 @@ from meshrt.python.codecs.checks import check_stream
 
 def encode(table: Any) -> bytes:
     """Return the stream of a table, with its schema and its metadata."""
+    try:
+        return _encode_batches(table)
+    except ValueError:
+        # A shared dictionary counts for each batch. Merging would change dictionaries that differ.
+        columns = [column.chunks for column in table.columns if pa.types.is_dictionary(column.type)]
+        pairs = [pair for chunks in columns for pair in pairwise(chunks)]
+        if not (columns and all(a.dictionary.equals(b.dictionary) for a, b in pairs)):
+            raise
+    return _encode_batches(table.combine_chunks())
+
+
+def _encode_batches(table: Any) -> bytes:
     sink = pa.BufferOutputStream()
     with pa.ipc.new_stream(sink, table.schema) as writer:
         if table.num_rows:

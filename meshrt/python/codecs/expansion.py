@@ -184,14 +184,18 @@ class Expansion:
             return _Size(total, each + max([0, *map(sub, offsets[1:], offsets)]))
         if not is_nested:
             # No other value of a fixed size has more than 32 bytes.
-            return _Size(total, each + (total if type_ in _BYTES else field.parameter or 32))
+            width = min(len(buffers[1]) // length, 32) if buffers and length else 32
+            return _Size(total, each + (total if type_ in _BYTES else field.parameter or width))
         refers = type_ in (_RUNS, *_LIST_VIEWS) or (type_ == _UNION and field.parameter > 0)
+        # Categories in a list stay encoded too, unless they become Python objects.
+        is_column = is_column and type_ in _LISTS and not (refers or self._member_size)
         children = [
-            self._measure(child, batch, is_referenced=is_referenced or refers)
+            self._measure(child, batch, is_column=is_column, is_referenced=is_referenced or refers)
             for child in field.children
         ]
         total += sum(child.total for child in children)
-        row = sum(child.largest for child in children)
+        # The first child of runs holds their ends, which are not copied.
+        row = sum(child.largest for child in (children[1:] if type_ == _RUNS else children))
         if type_ in _LIST_VIEWS:
             total += row * sum(_integers(buffers[2], _LIST_VIEWS[type_], length))
         elif refers:

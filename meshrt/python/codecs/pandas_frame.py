@@ -47,7 +47,9 @@ def encode(frame: Any) -> bytes:
 
 
 def _encode_exactly(frame: Any) -> bytes:
-    table = pa.Table.from_pandas(frame, nthreads=1)
+    # `decode` accepts only one level without a column.
+    ranges = sum(isinstance(level, pd.RangeIndex) for level in _levels(frame))
+    table = pa.Table.from_pandas(frame, preserve_index=True if ranges > 1 else None, nthreads=1)
     markers = [
         (at, repr(next(iter(column[column.isna()]), None)))
         for at, (_label, column) in enumerate(frame.items())
@@ -100,9 +102,10 @@ def _is_plain(table: Any, markers: dict[int, str]) -> bool:
     columns = described.get("columns", [])
     if described and [column["field_name"] for column in columns] != table.column_names:
         return False
-    # A range takes no memory, unless it is one of several levels.
+    # A range has no bytes in the stream, but each level of a `MultiIndex` takes memory.
     levels = described.get("index_columns", [])
-    if len(levels) > max(len({level for level in levels if isinstance(level, str)}), 1):
+    names = [level for level in levels if isinstance(level, str)]
+    if len(levels) > len(names) + 1 or len({*names}) < len(names):
         return False
     # Any other dtype than that of the codes would copy a category into each row.
     for at, field in enumerate(table.schema):

@@ -154,6 +154,7 @@ ZEROS = "pa.array(np.zeros(20_000, 'i4'))"
 ONES = "pa.array(np.ones(20_000, 'i4'))"
 TEXT = "pa.array(['x' * 100_000])"
 CATEGORIES = f"pa.DictionaryArray.from_arrays({ZEROS}, {TEXT})"
+TAGS = f"pa.ListArray.from_arrays([0, 20_000], {CATEGORIES})"
 VIEW = "np.array([100_000, 0x78787878, 0, 0], 'i4').tobytes()"
 VIEW_BUFFERS = f"[None, pa.py_buffer({VIEW} * 20_000), pa.py_buffer(b'x' * 100_000)]"
 
@@ -168,6 +169,9 @@ VIEW_BUFFERS = f"[None, pa.py_buffer({VIEW} * 20_000), pa.py_buffer(b'x' * 100_0
         f"pa.LargeListViewArray.from_arrays([0] * 20_000, [20_000] * 20_000, {ZEROS})",
         f"pa.RunEndEncodedArray.from_arrays([20_000], {TEXT})",
         "pa.RunEndEncodedArray.from_arrays([2**30], [1])",
+        "pa.RunEndEncodedArray.from_arrays([3 * 10**6], pa.array([1], pa.decimal256(9)))",
+        f"pa.RunEndEncodedArray.from_arrays([2], {TAGS})",
+        f"pa.ListViewArray.from_arrays([0], [1], {TAGS})",
         f"pa.UnionArray.from_dense({ZEROS}.cast('int8'), {ZEROS}, [{TEXT}])",
         f"pa.StructArray.from_arrays([{CATEGORIES}], ['a'])",
         f"pa.DictionaryArray.from_arrays({ZEROS}, {TEXT}.cast(pa.binary(100_000)))",
@@ -181,6 +185,19 @@ def test_stream_that_expands_is_rejected(name: str, column: str) -> None:
     codec, table = codec_and_value(name, f"pa.table({{'a': {column}}})")
     with pytest.raises(ValueError, match="expands"):
         codec.decode(stream_of(table))
+
+
+def test_categories_that_become_python_objects_are_rejected() -> None:
+    codec, table = codec_and_value("pandas_frame", f"pa.table({{'a': {TAGS}}})")
+    with pytest.raises(ValueError, match="expands"):
+        codec.decode(stream_of(table))
+
+
+def test_batches_with_different_dictionaries_are_not_merged() -> None:
+    chunks = f"[{CATEGORIES}[:1]] * 5000 + [pa.array(['y']).dictionary_encode()]"
+    codec, table = codec_and_value("arrow_table", f"pa.table({{'a': pa.chunked_array({chunks})}})")
+    with pytest.raises(ValueError, match="expands"):
+        codec.encode(table)
 
 
 @pytest.mark.parametrize(
@@ -202,6 +219,12 @@ def test_stream_that_expands_is_rejected(name: str, column: str) -> None:
         ("pandas_frame", "pd.DataFrame([[1]], columns=pd.to_datetime(['2020'], utc=True))"),
         ("pandas_frame", "pd.DataFrame([[1]], columns=pd.MultiIndex.from_tuples([('a', 'b')]))"),
         ("pandas_frame", "pd.DataFrame()"),
+        ("pandas_frame", "pd.concat([pd.DataFrame({'a': [1, 2, 3]})], keys=['x'])"),
+        ("pandas_frame", "pd.DataFrame({'a': [1, 2]}, pd.MultiIndex.from_arrays([range(2)] * 2))"),
+        ("arrow_table", f"pa.table({{'a': pa.chunked_array([{CATEGORIES}[:1]] * 5000)}})"),
+        ("arrow_table", "pa.table({'a': pa.RunEndEncodedArray.from_arrays([3 * 10**6], [0.5])})"),
+        ("arrow_table", f"pa.table({{'a': {TAGS}}})"),
+        ("polars_frame", f"pl.from_arrow(pa.table({{'a': {TAGS}}}))"),
         ("polars_frame", "pl.DataFrame({'a': ['x' * 999] * 10**5}, {'a': pl.Categorical})"),
         ("polars_frame", "pl.DataFrame({'a': [['x', 'y']]}, {'a': pl.List(pl.Enum(['x', 'y']))})"),
         (
@@ -223,6 +246,8 @@ CODES = {"name": "a", "field_name": "a", "pandas_type": "categorical", "numpy_ty
     "change",
     [
         {"index_columns": [RANGE, RANGE]},
+        {"index_columns": ["a", RANGE, RANGE]},
+        {"index_columns": ["a", "a"]},
         {"columns": [CODES, CODES]},
         {"columns": [CODES | {"numpy_type": "large_string[pyarrow]"}]},
         {"column_indexes": [{"name": None, "pandas_type": "unicode", "numpy_type": "S1000000"}]},
