@@ -302,7 +302,7 @@ class Driver:
         elif message.service not in self.hosts:
             raise ProtocolError("keys of an unknown sharded service")
         elif isinstance(message, wire.ShardQuery):
-            keys = List.adopt([*self.hosts[message.service].region.keys()])
+            keys = List.adopt(self.hosts[message.service].region.listed_keys())
             Caller(self._node, connection, message.request, 0).reply(keys)
         elif isinstance(message, wire.ShardSample):
             host = self.hosts[message.service]

@@ -280,7 +280,7 @@ class Router:
         # A moving key can be missing in the answers of both nodes, so ask again after a move.
         for _ in range(2):
             settled_round = agreement.round if agreement.is_settled else None
-            keys.update(region.keys())
+            keys.update(region.listed_keys())
             for host in region.table.owners.hosts:
                 if host.name in agreement.peers:
                     reply = yield from self._query(me, host.name, service, ms)

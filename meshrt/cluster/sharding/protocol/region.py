@@ -117,6 +117,11 @@ class Region:
         yield from self.running
         yield from (key for key, slot in self.slots.items() if isinstance(slot.snapshot, Saved))
 
+    def listed_keys(self) -> list[Key]:
+        """Return `keys` and the expected keys, which no node has while they are on the network."""
+        expected = (key for keys in self.expected.values() for key in keys)
+        return [*self.keys(), *sorted(expected, key=str)]
+
     @property
     def in_transit(self) -> int:
         """The number of slots that are ready to leave this node, or that it expects."""

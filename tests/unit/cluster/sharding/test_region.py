@@ -151,6 +151,13 @@ def test_announced_key_waits_for_its_slot_and_gets_its_requests_in_order() -> No
     assert node.processes[OWN].id == 7
 
 
+def test_announced_key_is_listed_before_its_slot_arrives() -> None:
+    node = Node()
+    node.meet()
+    node.finish(OWN)
+    assert node.region.listed_keys() == [OWN]
+
+
 def test_slot_leaves_in_the_round_after_its_exit_and_small_states_leave_first() -> None:
     node = Node()
     large, small, busy, *_ = PEER_KEYS
