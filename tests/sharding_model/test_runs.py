@@ -19,7 +19,7 @@ def test_forced_races_violate_no_guarantee() -> None:
 
 @pytest.mark.slow
 def test_random_faults_violate_no_guarantee() -> None:
-    outcomes = dict(run({seed: random_script(seed) for seed in range(20)}, limit=30))
+    outcomes = dict(run({seed: random_script(seed) for seed in range(26)}, limit=30))
     assert {seed: each.problems for seed, each in outcomes.items() if each.problems} == {}
     reached = sum((each.coverage for each in outcomes.values()), Counter[str]())
     assert {*reached} == {

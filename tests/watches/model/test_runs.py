@@ -11,8 +11,9 @@ from tests.watches.model.running import ATTRIBUTES, run
 _REACHED = {
     *("subscriptions", "values", "writes", "deletions", "failed gets", "moves of a subscriber"),
     *("changes of the key's build", "builds with other watches"),
-    *(f"faults ({kind})" for kind in ("crash", "stop", "pause", "partition", "reset", "outage")),
+    *(f"faults ({kind})" for kind in ("crash", "stop", "pause", "partition", "reset")),
 }
+_REACHED_WITH_A_STORE = {"uncommitted writes", "faults (outage)"}
 
 
 def reached(attribute: str, seeds: range) -> set[str]:
@@ -30,7 +31,7 @@ def test_first_seeds_violate_no_guarantee(attribute: str) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("attribute", ATTRIBUTES)
 def test_random_faults_violate_no_guarantee(attribute: str) -> None:
-    expected = _REACHED | {"uncommitted writes"} if attribute == "entity" else _REACHED
+    expected = _REACHED | _REACHED_WITH_A_STORE if attribute == "entity" else _REACHED
     assert expected - reached(attribute, range(3, 43)) == set()
 
 

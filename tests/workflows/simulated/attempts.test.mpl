@@ -59,7 +59,7 @@ fn check_draft() do
 end
 
 test("the number grows under random faults") do
-  Sim.run(3, fn ->
+  Sim.run(6, fn ->
     for name in nodes do
       Sim.start(name, node)
     end
