@@ -19,7 +19,7 @@ def test_stalls_and_the_steps_of_a_deployment() -> None:
     failure = results.pop("chaos stalls a local call").failure
     assert re.search(r'Sim.at\("before process \w+", .*\n *Sim.stall\(machine, \d+\)', failure)
     assert re.search(r"─ stall \w+ <0.\d+> on a for \d+ ms", failure)
-    assert [result.failure for result in results.values()] == [""] * 7
+    assert [result.failure for result in results.values()] == [""] * 8
     assert "outage" not in results["chaos offers no outage to a program without a database"].summary
     assert results["a stall postpones a timeout"].summary.endswith("faults: 2 stall")
 

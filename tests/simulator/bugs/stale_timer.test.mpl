@@ -18,11 +18,11 @@ type Alarm do
 end
 
 fn renewed(generation :: Int) -> Login do
-  let timer = Timer.start(self(), 2000, Expired(generation))
+  let renewed_at = Timer.now_ms()
   Login {
-    generation: generation,
-    renewed_at: Timer.now_ms(),
-    timer: timer
+    generation,
+    renewed_at,
+    timer: Timer.start(self(), 2000, Expired(generation))
   }
 end
 

@@ -371,3 +371,14 @@ def test_exit_waits_until_the_peer_has_the_output_of_the_kernel(
     read_to_end(link.peer)
     trio.run(hook)
     assert not capfd.readouterr().err
+
+
+def test_short_messages_keep_their_order_behind_a_blocked_write(link: Link) -> None:
+    connection = open_http(link)
+    transmit, connection.transmit = connection.transmit, Mock(side_effect=BlockingIOError)
+    for data in b"a", b"b", bytes(600), b"c", b"d":
+        connection.send(data)
+    connection.transmit = transmit
+    connection.ready(WRITE)
+    connection.close()
+    assert read_to_end(link.peer) == b"ab" + bytes(600) + b"cd"

@@ -33,6 +33,26 @@ test("a deployment replaces one ready machine at a time, in a random order") do
   end)
 end
 
+fn tick() do
+  while true do
+    Timer.sleep(700)
+    Sim.note("tick", "${Timer.now_ms()}")
+  end
+end
+
+test("a stop comes after a random delay, and sometimes directly after an event") do
+  Sim.run(8, fn ->
+    let began = Timer.now_ms()
+    Sim.start("a", fn -> spawn(tick) end)
+    spawn(fn -> Sim.rolling_deploy(["a"], fn -> spawn(tick) end) end)
+    assert_eq(Sim.on("a", fn -> Timer.sleep(59000) end), Err("down"))
+    let stopped = Timer.now_ms()
+    let ticks = Sim.history("tick").map(fn ((_, ms)) -> ms.to_int().unwrap() end)
+    Sim.sometimes("the stop is late", stopped - began > 1500)
+    Sim.sometimes("the stop follows an event", ticks.any(fn ms -> stopped - ms < 5 end))
+  end)
+end
+
 test("a machine never becomes ready") do
   Sim.run(1, fn ->
     Sim.start("a", fn -> program("old") end)
@@ -129,7 +149,7 @@ end
 fn add_later() do
   let counter = Counter.start()
   Timer.sleep(1000)
-  Counter.add(counter, timeout: 100)
+  Counter.add(counter)
 end
 
 test("every seed can stall a handler that could run inline") do
@@ -137,7 +157,7 @@ test("every seed can stall a handler that could run inline") do
     Sim.start("a", fn -> Timer.sleep(86400000) end)
     spawn(fn ->
       Timer.sleep(500)
-      Sim.at("before process Counter", fn machine -> Sim.stall(machine, 3000) end)
+      Sim.at("before process Counter", fn machine -> Sim.stall(machine, 9000) end)
     end)
     assert(Sim.on("a", add_later).is_err())
   end)
