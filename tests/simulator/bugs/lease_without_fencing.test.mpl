@@ -2,6 +2,8 @@
 # Fault: A pause between the leader's read and its write that outlasts the lease.
 # Fix: Reject a write whose token is not the latest.
 # Symptom: "unique" is violated
+# CPU limit: 150
+# About one seed in 60 finds it, because the lost lease usually stops the leader before its write.
 
 import Harness
 
@@ -42,7 +44,7 @@ end
 fn invoices() = Harness.texts("invoice")
 
 test("invoice numbers are unique") do
-  Sim.run(fn ->
+  Sim.run(200, fn ->
     let url = "sqlite:${Sim.shared("billing.db")}"
     let db = Pool.open(url, 1, 1, 5000).unwrap()
     Pool.execute(db, "CREATE TABLE counter (last BIGINT, token BIGINT)", []).unwrap()
