@@ -29,6 +29,7 @@ class FakeReactor:
 
     def __init__(self) -> None:
         self.watched: dict[int, Handler] = {}
+        self.before_close: dict[object, None] = {}
 
     def add(self, descriptor: int, who: Handler, _events: int) -> None:
         self.watched[descriptor] = who
