@@ -436,6 +436,10 @@ class Connection:
         elif may_drop and not self.postpone(now, counts_input=False):
             self.drop_slow_peer()
 
+    def set_incomplete(self, is_incomplete: bool) -> None:
+        """Set whether the output lacks its end, so that any close must be a reset."""
+        reset_on_close(self.socket, is_incomplete)
+
     def reset_when_sent(self) -> None:
         """Reset the connection as soon as the kernel has sent its output."""
         reset_on_close(self.socket)

@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.suspending import Suspending, call
-from meshrt.process.sockets.connection import reset_on_close
 from meshrt.process.sockets.reactor import NEVER
 from meshrt.system.crash.report import report
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -79,7 +78,7 @@ class Streamed(Deferred):
         connection.streaming = True
         if not chunked:
             # A normal close would mark the body as complete.
-            reset_on_close(connection.socket)
+            connection.set_incomplete(True)
         try:
             yield from call(me, self._function, Suspending(write))
         except Exception as failure:
@@ -94,5 +93,5 @@ class Streamed(Deferred):
         if chunked:
             connection.send(chunk(b""))
         else:
-            reset_on_close(connection.socket, False)
+            connection.set_incomplete(False)
         return connection.closed

@@ -69,6 +69,9 @@ class _Recorder:
     def wait_flushed(self, _me: Process) -> Generator[Any, Any, None]:
         yield from ()
 
+    def set_incomplete(self, _is_incomplete: bool) -> None:
+        pass
+
     def close(self) -> None:
         self.closed = True
 
