@@ -63,8 +63,7 @@ def run(
     if len(steps) > 1 and random.random() < _EVICTION_SHARE:
         replaced = random.randrange(1, len(steps))
         steps.insert(replaced, random.choice(steps[:replaced]))
-    running = [each for each in targets if each.incarnation.alive]
-    statuses = yield from _await_readiness(me, running, position)
+    statuses = yield from _await_readiness(me, targets, None, position)
     for index, machine in enumerate(steps):
         is_eviction = machine in steps[:index]
         if is_eviction and _have_different_states(statuses):
@@ -76,8 +75,7 @@ def run(
             yield from deployment.restart_gracefully(me, machine, downtime)
         else:
             yield from deployment.deploy(me, machine, function, downtime)
-        running = [each for each in targets if each is machine or each.incarnation.alive]
-        statuses = yield from _await_readiness(me, running, position)
+        statuses = yield from _await_readiness(me, targets, machine, position)
 
 
 def _have_different_states(statuses: Sequence[_Status]) -> bool:
@@ -104,18 +102,22 @@ def _await_instant(me: Process, machine: Machine, random: Random) -> Generator[A
 
 
 def _await_readiness(
-    me: Process, targets: Sequence[Machine], position: Position | None
+    me: Process, targets: Sequence[Machine], started: Machine | None, position: Position | None
 ) -> Generator[Any, Any, list[_Status]]:
+    """Wait until the machine `started` is ready, and each other one is ready or down."""
     deadline, statuses = sim.now + _READY_SECONDS, []
     for machine in targets:
-        while (status := (yield from _probe(me, machine))) is None or status.health.obstacle:
+        while machine is started or machine.incarnation.alive:
+            status = yield from _probe(me, machine)
+            if status is not None and not status.health.obstacle:
+                statuses.append(status)
+                break
             if sim.now >= deadline or (status is not None and status.health.is_final):
                 silence = "it does not respond" if machine.incarnation.alive else "it is down"
                 reason = silence if status is None else status.health.obstacle
                 message = f'the deployment cannot continue, because "{machine.name}" is not ready'
                 sim.fail("deployment", f"{message}: {reason}", position=position)
             yield from me.sleep(_PROBE_INTERVAL_MS)
-        statuses.append(status)
     return statuses
 
 
