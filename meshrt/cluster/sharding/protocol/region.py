@@ -119,8 +119,7 @@ class Region:
 
     def listed_keys(self) -> list[Key]:
         """Return `keys` and the expected keys, which no node has while they are on the network."""
-        expected = (key for keys in self.expected.values() for key in keys)
-        return [*self.keys(), *sorted(expected, key=str)]
+        return [*self.keys(), *(key for keys in self.expected.values() for key in sorted(keys))]
 
     @property
     def in_transit(self) -> int:
