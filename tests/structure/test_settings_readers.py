@@ -19,6 +19,7 @@ USERS_OF_THE_ENVIRONMENT = {
     "meshc/tools/packages/pip.py": "passes it to pip",
     "meshrt/python/calls/django_support.py": "names the settings module of Django",
     "meshrt/python/workers/driver.py": "passes it to a new worker",
+    "meshrt/python/workers/resources.py": "sets the thread counts of numerical libraries",
     "meshrt/python/workers/serving.py": "adopts that of the node",
     "meshrt/sim/world/clocks.py": "sets the time zone",
     "meshrt/sim/world/environment.py": "replaces it for each machine",
