@@ -17,5 +17,5 @@ PAUSE_BUCKETS = (0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0,
 
 
 def set_collector() -> None:
-    """Run the cycle collector after every 100,000 allocations instead of every 700."""
+    """Run the cycle collector after every 100,000 allocations instead of every 2,000."""
     gc.set_threshold(YOUNG_OBJECTS, 20, 50)
