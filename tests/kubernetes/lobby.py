@@ -120,7 +120,8 @@ def stall_undo_and_upgrade() -> str:
             lobby.deploy(builds.UNREADABLE_LOBBY)
             (stalled,) = wait_until(lambda: _unready_pods("cannot read"), "a pod says why it fails")
             lobby.follow_log(stalled)
-            wait_until(lambda: "Roll back" in _log_of(stalled).read_text(), "it logs the remedy")
+            remedy = "Return to the build that wrote the state"
+            wait_until(lambda: remedy in _log_of(stalled).read_text(), "it logs the remedy")
             _wait_for_progress_deadline()
             assert _ready_pods() == old, "the ready pods have changed"
             game.await_points()

@@ -577,7 +577,7 @@ def test_page_shows_blocked_keys_with_the_reason_and_the_remedy(browser: Browser
         with running_dashboard(b.name) as (_, url):
             page = browser.open(f"{url}&view=keys")
             wait_for_text(page, "#banner", f"{ROOMS} blocked keys of Room")
-            wait_for_text(page, "#banner", "Roll back, or deploy a build with upgrade.")
+            wait_for_text(page, "#banner", "that wrote it, or deploy a build with upgrade.")
             wait_for_text(page, "#banner", "this build cannot read the state of Room(")
             wait_for_text(page, ".keys .badge.down", f"{ROOMS}")
             wait_for_text(page, "th", "Time to move all keys")

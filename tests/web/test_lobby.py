@@ -100,7 +100,7 @@ def test_build_that_cannot_read_the_rooms_does_not_disturb_the_players(tmp_path:
         address = f"127.0.0.1:{port_of(old)}"
         with game.playing(lambda: address):
             new = start_node(write_lobby(tmp_path / "new", REQUIRED_FIELD), ports)
-            new.error("Roll back")
+            new.error("Return to the build that wrote the state")
             game.await_points()
             stop_node(new)
     game.check_undisturbed()

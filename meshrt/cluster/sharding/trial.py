@@ -37,9 +37,10 @@ PATIENCE: Final = 10.0
 _QUIET: Final = 3.0
 
 _TAKING_KEYS: Final = "it is taking its share of the keys"
+# The advice avoids "roll back", because the stalled deployment may itself be a rollback.
 _REMEDY: Final = (
-    "Roll back, or add `fn upgrade(old :: OldState)` to the service or correct it, and deploy "
-    "again. `meshc compat OLD NEW` lists the changes"
+    "Return to the build that wrote the state, or add `fn upgrade(old :: OldState)` to the "
+    "service or correct it, and deploy again. `meshc compat OLD NEW` lists the changes"
 )
 _REMEDY_AFTER_UPGRADE: Final = (
     "Deploy a build that reads both the old and the upgraded states. A rollback would block the "

@@ -94,7 +94,7 @@ test("a node that cannot read a state returns all keys, and never becomes ready"
     for n in 2..12 do
       assert_eq(add_to_all(1), [Ok(n)])
     end
-    await_reason("b", "Roll back, or add `fn upgrade")
+    await_reason("b", "Return to the build that wrote the state, or add `fn upgrade")
     Timer.sleep(1000)
     assert_eq((is_ready("b"), metric("b", "mesh_sharded_keys{")), (false, 0.0))
     Sim.crash("b")
