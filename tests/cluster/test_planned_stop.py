@@ -59,11 +59,7 @@ def test_rolling_restart_is_quiet_and_a_kill_is_not(formation: str, tmp_path: Pa
             await_rounds(nodes[at], 2, 2)
         for client in clients:
             await_rounds(client, 0, 2)
-        logs = {program: program.errors[at:] for program, at in starts.items()}
-        # The first client has no other node, so it must report a restart that outlasts its timeout.
-        outage = f"timed out after 5000 ms: cannot reach the node at {addresses[0]} any more"
-        logs[clients[0]] = [line for line in logs[clients[0]] if outage not in line]
-        assert [line for lines in logs.values() for line in lines] == []
+        assert [line for program, at in starts.items() for line in program.errors[at:]] == []
 
         nodes[0].kill()
         nodes[1].error(f"lost {re.escape(names[0])}")
