@@ -9,12 +9,16 @@ from pathlib import Path
 
 import pytest
 
-from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
+from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, killing_programs
 from tests.support.free_ports import reserved_ports
 
 pytestmark = pytest.mark.slow
 
 PROGRAM = Path(__file__).parent / "programs" / "planned_stop.mpl"
+
+# A client with one address has no node during that node's restart, which can take more than the
+# default of 5 s on a busy machine. The client's modules are imported later, and copy this value.
+OUTLAST_A_RESTART = {"meshrt.process.behaviours.service.CALL_TIMEOUT": round(TIMEOUT * 1000)}
 
 
 def await_rounds(program: Program, peers: int, count: int) -> None:
@@ -41,8 +45,8 @@ def test_rolling_restart_is_quiet_and_a_kill_is_not(formation: str, tmp_path: Pa
             await_rounds(node, 2, 2)
         # The third node calls `exit`, which interrupts the requests of its clients.
         clients = [
-            Program(PROGRAM, MESH_CONNECT=target, **common)
-            for target in (addresses[0], ",".join(addresses[:2]))
+            Program(PROGRAM, constants=OUTLAST_A_RESTART, MESH_CONNECT=addresses[0], **common),
+            Program(PROGRAM, MESH_CONNECT=",".join(addresses[:2]), **common),
         ]
         for client in clients:
             await_rounds(client, 0, 2)
