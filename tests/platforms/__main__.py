@@ -18,7 +18,7 @@ import tomllib
 from pathlib import Path
 
 from tests.platforms.smoke import PYTEST, running_bank
-from tests.support.conda_forge import INSTALL_DIR, programs, python_package
+from tests.support.conda_forge import INSTALL_DIR, Missing, programs, python_package
 
 ROOT = Path(__file__).parents[2]
 CONSTRAINTS = ROOT / "scripts" / "constraints.txt"
@@ -31,7 +31,10 @@ def main() -> int:
     options, pytest_arguments = parser.parse_known_args()
     if missing := [name for name in ("wine", "wineserver", "ld") if not shutil.which(name)]:
         parser.error(f"{missing[0]} is missing: apt-get install wine wine64 binutils")
-    home = install_python(options.python)
+    try:
+        home = install_python(options.python)
+    except Missing as error:
+        parser.exit(1, f"{parser.prog}: error: {error}\nSelect another version with --python.\n")
     with tempfile.TemporaryDirectory(prefix="mesh-wine-") as scratch:
         cookie = secrets.token_hex()
         environment = os.environ | {
