@@ -14,7 +14,7 @@ from collections.abc import Callable, Generator
 from functools import partial
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any
 
 from meshrt.cluster.remote.failures import failure_reason, failure_reply
 from meshrt.cluster.remote.sending import unsendable_message
@@ -45,9 +45,6 @@ if TYPE_CHECKING:
     from meshrt.cluster.sharding.protocol.agreement import Agreement
     from meshrt.cluster.wire.connection import Connection
     from meshrt.process.core.timers import Timer
-
-# The shortest pause between two checks of a timeout during a stop at a breakpoint, in seconds.
-_BREAKPOINT_POLL: Final = 0.1
 
 
 class PendingCall:
@@ -173,8 +170,7 @@ class Router:
         try:
             self.begin(call, operation, me.number)
             if ms is not None:
-                time_out = partial(self._time_out, call, name, ms, scheduler.breakpoint_seconds)
-                call.timer = scheduler.timers.start(due, time_out, awaited=True)
+                call.timer = scheduler.start_timeout(due, partial(self._time_out, call, name, ms))
             reply: CallReply = yield
         finally:
             self._stop_waiting(me, call)
@@ -299,8 +295,8 @@ class Router:
         call.number = self._node.new_request_number()
         self._calls[call.number] = call
         name = service, "keys", ""
-        time_out = partial(self._time_out, call, name, ms, scheduler.breakpoint_seconds)
-        call.timer = scheduler.timers.start(monotonic() + ms / 1000, time_out, awaited=True)
+        time_out = partial(self._time_out, call, name, ms)
+        call.timer = scheduler.start_timeout(monotonic() + ms / 1000, time_out)
         try:
             self.connections[node].send(ShardQuery(call.number, service))
             reply: CallReply = yield
@@ -326,15 +322,8 @@ class Router:
         del self._calls[call.number]
         call.close()
 
-    def _time_out(
-        self, call: PendingCall, name: HandlerName, ms: int, seen: float, timer: Timer
-    ) -> None:
-        """Fail a call. `seen` is the time at breakpoints for which its timer has allowed."""
-        if (stopped := scheduler.time_at_breakpoints()) > seen:
-            time_out = partial(self._time_out, call, name, ms, stopped)
-            due = max(timer.due + stopped - seen, monotonic() + _BREAKPOINT_POLL)
-            call.timer = scheduler.timers.start(due, time_out, awaited=True)
-        elif call.number in self._calls:
+    def _time_out(self, call: PendingCall, name: HandlerName, ms: int) -> None:
+        if call.number in self._calls:
             text = record_timeout(name, ms)
             self.finish(call, CallReply(call.number, CallStatus.TIMEOUT, None, text))
 

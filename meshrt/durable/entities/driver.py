@@ -549,17 +549,12 @@ class Driver:
             process.pending_exit = None
         RUNNING[process] = turn
         deadline = time.monotonic() + self.host.settings.turn_timeout
-        time_out = partial(self._time_out, turn, scheduler.breakpoint_seconds)
-        self._turn_timers[turn] = scheduler.timers.start(deadline, time_out)
+        time_out = partial(self._time_out, turn)
+        self._turn_timers[turn] = scheduler.start_timeout(deadline, time_out, awaited=False)
         process.at_exit(partial(self._on_exit, turn))
 
-    def _time_out(self, turn: Turn, seen: float, timer: Timer) -> None:
-        """Kill a turn. `seen` is the time at breakpoints for which its timer has allowed."""
-        if (stopped := scheduler.time_at_breakpoints()) > seen:
-            due = max(timer.due + stopped - seen, time.monotonic() + _EXPIRY_INTERVAL)
-            time_out = partial(self._time_out, turn, stopped)
-            self._turn_timers[turn] = scheduler.timers.start(due, time_out)
-            return
+    def _time_out(self, turn: Turn) -> None:
+        """Kill a turn that has exceeded its time limit."""
         request = turn.request
         limit = round(self.host.settings.turn_timeout * 1000)
         text = f"the turn did not finish within {limit} ms (MESH_TURN_TIMEOUT_MS)"

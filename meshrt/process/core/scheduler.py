@@ -16,12 +16,13 @@ import threading
 from collections import OrderedDict, deque
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
+from functools import partial
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from meshrt.process.core.instrument import POLICY
 from meshrt.process.core.run_state import per_run
-from meshrt.process.core.timers import Timers
+from meshrt.process.core.timers import Timer, Timers
 
 if TYPE_CHECKING:
     import trio
@@ -38,6 +39,9 @@ BUDGET: Final = 128
 # The reasons why a greenlet switches back to the dispatcher in the middle of a step.
 PREEMPTED: Final = "preempted"
 BLOCKED: Final = "blocked"
+
+# The shortest pause between two checks of a timeout after a stop at a breakpoint, in seconds.
+_BREAKPOINT_POLL: Final = 0.1
 
 
 class Runnable(Protocol):
@@ -288,6 +292,32 @@ class Scheduler:
         """Return `breakpoint_seconds` with the current stop. A timeout does not count this time."""
         current = monotonic() - self._stopped_at if self.at_breakpoint else 0.0
         return self.breakpoint_seconds + current
+
+    def start_timeout(
+        self,
+        due: float,
+        action: Callable[[], None],
+        *,
+        awaited: bool = True,
+        seen: float | None = None,
+    ) -> Timer:
+        """Start a timer that does not count the time at breakpoints.
+
+        Args:
+            due: The deadline without any stop, in monotonic seconds.
+            action: The function to call when the timeout expires.
+            awaited: Whether a process is waiting for the timer.
+            seen: `breakpoint_seconds` at the start of the wait, if that was earlier than now.
+        """
+        seen = self.breakpoint_seconds if seen is None else seen
+        return self.timers.start(due, partial(self._check_timeout, action, seen), awaited=awaited)
+
+    def _check_timeout(self, action: Callable[[], None], seen: float, timer: Timer) -> None:
+        if (stopped := self.time_at_breakpoints()) > seen:
+            due = max(timer.due + stopped - seen, monotonic() + _BREAKPOINT_POLL)
+            self.timers.restart(timer, due, partial(self._check_timeout, action, stopped))
+        else:
+            action()
 
     def is_quiescent(self) -> bool:
         """Return whether every process is in a `receive` that only another process could satisfy.

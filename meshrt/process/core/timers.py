@@ -99,6 +99,17 @@ class Timers:
             self.numbered[number] = timer
         return timer
 
+    def restart(self, timer: Timer, due: float, action: Callable[[Timer], None]) -> None:
+        """Start a `timer` that has fired again, so that its holder can still cancel it.
+
+        It must have no receiver and no reference.
+        """
+        timer.due, timer.action = due, action
+        heappush(self._heap, (due, next(self._order), timer))
+        self._running += 1
+        if timer.awaited:
+            self._awaited += 1
+
     def cancel(self, timer: Timer) -> None:
         """Cancel `timer`. Does nothing if it has already fired or been cancelled."""
         if timer.action is None:

@@ -145,6 +145,53 @@ def main(me):
     assert (ran.log, ran.error) == ([1, 1], "")
 
 
+CALLS_WITH_A_TIMEOUT = """
+from meshrt.process.behaviours.ask import start_ask
+from meshrt.process.core.reason import KILLED
+
+receivers = []
+
+def call(me, ms):
+    receivers.append(Store.start(0))
+    return (yield from call_within(me, 5, slow, receivers[0], ms))
+
+def question(me, ms):
+    addresses = []
+
+    def answer(me):
+        yield from me.sleep(ms)
+        addresses[0].send(1)
+
+    receivers.append(spawn(answer))
+    return (yield from start_ask(me, receivers[0], addresses.append, 5))
+
+def stop_during(me, request, ms, seconds):
+    with scheduler.stopped_at_breakpoint():
+        scheduler._stopped_at -= seconds
+        spawn(attempt, request, ms)
+        yield from me.sleep(20)
+    while not log:
+        yield from me.sleep(1)
+    # This ends the sleep of a receiver that has not replied.
+    receivers[0].interrupt(KILLED)
+"""
+
+
+@pytest.mark.parametrize("function", ["call", "question"])
+def test_timeout_is_extended_by_the_stop_at_a_breakpoint(store: Program, function: str) -> None:
+    """The stop counts as a minute, and the reply arrives long after it is over."""
+    main = f"def main(me):\n    yield from stop_during(me, {function}, 400, 60)\n"
+    ran = store(CALLS_WITH_A_TIMEOUT + main)
+    assert (ran.log, ran.error) == ([1], "")
+
+
+@pytest.mark.parametrize("function", ["call", "question"])
+def test_timeout_expires_after_the_stop_at_a_breakpoint(store: Program, function: str) -> None:
+    main = f"def main(me):\n    yield from stop_during(me, {function}, 10_000, 0)\n"
+    ran = store(CALLS_WITH_A_TIMEOUT + main)
+    assert ran.log[0].endswith("timed out after 5 ms")
+
+
 def test_call_handed_directly_to_an_idle_service_times_out(store: Program) -> None:
     ran = store("""
 def main(me):

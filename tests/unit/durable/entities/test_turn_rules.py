@@ -118,7 +118,7 @@ def test_cast_whose_call_crashes_nodes_is_set_aside(counter: EntityType) -> None
 def expire_turn(me: Process) -> None:
     """Make the time limit of the turn that `me` runs pass, after `me` has suspended."""
     driver, turn = runtime.current_driver(), RUNNING[me]
-    scheduler.timers.start(0, lambda timer: driver._time_out(turn, 0.0, timer))
+    scheduler.timers.start(0, lambda _timer: driver._time_out(turn))
 
 
 def test_turn_fails_at_its_time_limit(
