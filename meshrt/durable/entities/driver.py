@@ -554,7 +554,7 @@ class Driver:
         process.at_exit(partial(self._on_exit, turn))
 
     def _time_out(self, turn: Turn) -> None:
-        """Kill a turn that has exceeded its time limit."""
+        """Kill a turn that has timed out."""
         request = turn.request
         limit = round(self.host.settings.turn_timeout * 1000)
         text = f"the turn did not finish within {limit} ms (MESH_TURN_TIMEOUT_MS)"
