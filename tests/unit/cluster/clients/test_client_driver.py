@@ -206,6 +206,27 @@ async def test_attempts_back_off_and_a_timeout_names_their_failure(cluster: Clus
 
 
 @with_cluster
+async def test_client_resumes_within_a_second_of_each_restart(cluster: Cluster) -> None:
+    # The long outages come first, because their backoff must not delay a later reconnection.
+    for outage, max_delay in [(60, 1), (3.5, 1), (0.1, 0.2)]:
+        cluster.node.receive(Goodbye("stopping", True))
+        cluster.failure = ConnectFailed(UNAVAILABLE, "nothing listens")
+        future = await cluster.submit(Delivery.AT_MOST_ONCE)
+        cluster.attempts[:] = [trio.current_time()]
+        await trio.sleep(outage)
+        assert cluster.node.closed and not future.done()
+        cluster.failure = None
+        await trio.sleep(max_delay)
+        assert not cluster.node.closed
+        assert all(later - earlier <= max_delay for earlier, later in pairwise(cluster.attempts))
+        (request,) = cluster.sent()
+        cluster.node.receive(ClientReply(request.request, OK, None))
+        assert future.result(0).status == OK
+        await trio.sleep(2)
+    assert {level for level, _ in cluster.log} == {"info"}
+
+
+@with_cluster
 async def test_revoked_cookie_is_logged_once_for_each_outage(cluster: Cluster) -> None:
     for _ in range(2):
         cluster.failure = ConnectFailed(UNAUTHENTICATED, "wrong cookie")
