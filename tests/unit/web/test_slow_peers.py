@@ -22,6 +22,7 @@ from meshrt.web.http import connection as http
 from meshrt.web.http.request_parser import Request, RequestParser
 from meshrt.web.http.routes import Router, Routes
 from meshrt.web.http.streams import Streamed
+from meshrt.web.tcp import connection as tcp
 from meshrt.web.websocket import client
 from meshrt.web.websocket import connection as websocket
 from meshrt.web.websocket.frames import LOST, MESSAGE
@@ -382,3 +383,32 @@ def test_short_messages_keep_their_order_behind_a_blocked_write(link: Link) -> N
     connection.ready(WRITE)
     connection.close()
     assert read_to_end(link.peer) == b"ab" + bytes(600) + b"cd"
+
+
+def test_exit_waits_for_the_lingering_close_of_a_tcp_socket(
+    link: Link, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    reactor = Mock(before_close={})
+    monkeypatch.setattr("meshrt.process.sockets.connection._finishing", {})
+    monkeypatch.setattr(tcp, "_open", {})
+    monkeypatch.setattr(tcp, "current_reactor", lambda: reactor)
+    monkeypatch.setattr(tcp, "scheduler", Mock())
+    monkeypatch.setattr(tcp, "Session", Mock())
+
+    async def exit_program() -> None:
+        connection = tcp.TcpConnection(link.ours, Mock(), has_lines=False)
+        connection.send(b"last words")
+        connection.finish()
+        assert read_to_end(link.peer) == b"last words"
+        # This input also acknowledges all output, so only the open connection delays the exit.
+        link.upload(connection, b"late input")
+        async with trio.open_nursery() as nursery:
+            for hook in reactor.before_close:
+                nursery.start_soon(hook)
+            await trio.sleep(5)
+            assert nursery.child_tasks and not connection.closed
+            expire_until_closed(connection)
+            await trio.sleep(5)
+            assert not nursery.child_tasks
+
+    trio.run(exit_program, clock=MockClock(autojump_threshold=0))
