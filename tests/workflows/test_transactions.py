@@ -58,12 +58,20 @@ def test_host_needs_its_store_in_the_same_database(tmp_path: Path, postgres: str
     check(environment | {"MESH_STORE": f"sqlite:{tmp_path}/store.db"}, "on_sqlite")
 
 
-@pytest.mark.parametrize("engine", ["cockroach", "postgres"])
-def test_starts_and_steps_on_distributed_sql(request: pytest.FixtureRequest, engine: str) -> None:
-    url = postgres_url(request.getfixturevalue(engine)) or ""
+def check_distributed(store: str, name: str) -> None:
+    url = postgres_url(store) or ""
     with pytest.importorskip("psycopg").connect(url) as database:
         database.execute(TABLES)
-    check(os.environ | {"DATABASE_URL": url, "MESH_STORE": distributed(url)}, "distributed")
+    check(os.environ | {"DATABASE_URL": url, "MESH_STORE": distributed(url)}, name)
+
+
+@pytest.mark.parametrize("engine", ["dedicated_cockroach", "postgres"])
+def test_starts_and_steps_on_distributed_sql(request: pytest.FixtureRequest, engine: str) -> None:
+    check_distributed(request.getfixturevalue(engine), "distributed")
+
+
+def test_start_can_be_repeated_after_a_serialization_failure(dedicated_cockroach: str) -> None:
+    check_distributed(dedicated_cockroach, "serialization_failures")
 
 
 @pytest.mark.parametrize("database", ["sqlite", "postgres"])

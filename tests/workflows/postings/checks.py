@@ -170,6 +170,31 @@ def distributed():
     assert ids == ["committed", "during committed", "during rolled back", "first"], ids
 
 
+def serialization_failures():
+    """On CockroachDB, a conflict aborts the start, and the repeated transaction starts one run."""
+    conflicts = {
+        "schema change": "CREATE TABLE defaultdb.unrelated (id bigint)",
+        "eviction": "UPDATE _mesh_store SET claims_version = claims_version + 1",
+    }
+    fulfil.start("first", "psycopg").result(60_000)
+    for id, conflict in conflicts.items():
+        with psycopg.connect(URL) as db:
+            db.execute("SET TRANSACTION PRIORITY LOW")
+            aborted = fulfil.start(id, "psycopg", transaction=db)
+            admin.execute(conflict)
+            # Like a node's poll, this read moves the transaction's timestamp past the conflict.
+            admin.execute("SELECT id FROM _mesh_store_messages")
+            with raises(psycopg.errors.SerializationFailure):
+                db.commit()
+            with raises(RunNotFound):
+                aborted.status()
+            db.execute("SET TRANSACTION PRIORITY LOW")
+            run = fulfil.start(id, "psycopg", transaction=db)
+        assert run.result(60_000) == id
+    ids = [id for (id,) in admin.execute("SELECT id FROM postings ORDER BY id")]
+    assert ids == ["eviction", "first", "schema change"], ids
+
+
 def on_sqlite():
     refused("is SQLite")
 
