@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import ast
 import re
-import tomllib
 from importlib import import_module
 from pathlib import Path
 
 import pytest
+from importlinter.api import read_configuration
 
 ROOT = Path(__file__).parents[2]
 PAGES = sorted((ROOT / "docs/internals").glob("*.md"))
@@ -67,8 +67,7 @@ def _sources(pattern: str, *globs: str) -> set[str]:
 
 @pytest.mark.parametrize("package", ["meshc", "meshrt"])
 def test_overview_lists_the_layers_from_the_bottom_up(package: str) -> None:
-    settings = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
-    contracts = settings["tool"]["importlinter"]["contracts"]
+    contracts = read_configuration(str(ROOT / ".importlinter"))["contracts_options"]
     (layers,) = [each["layers"] for each in contracts if each.get("containers") == [package]]
     depths = {name: depth for depth, layer in enumerate(layers) for name in layer.split(" | ")}
     listed = _first_column("internals/overview.md", f"Module of `{package}`")

@@ -1,4 +1,4 @@
-"""Import rules: the import-linter contracts in pyproject.toml hold, and they catch violations."""
+"""Import rules: the import-linter contracts in .importlinter hold, and they catch violations."""
 
 from __future__ import annotations
 
@@ -7,10 +7,10 @@ import re
 import shutil
 import subprocess
 import sys
-import tomllib
 from pathlib import Path
 
 import pytest
+from importlinter.api import read_configuration
 
 ROOT = Path(__file__).parents[2]
 
@@ -52,10 +52,10 @@ def test_all_contracts_hold() -> None:
 @pytest.mark.slow
 def test_no_module_imports_a_higher_layer_by_name() -> None:
     """The contracts cannot see a module name that reaches `import_module` as a string."""
-    settings = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["importlinter"]
+    contracts = read_configuration(str(ROOT / ".importlinter"))["contracts_options"]
     depths = {
         f"{contract['containers'][0]}.{name.strip()}": depth
-        for contract in settings["contracts"]
+        for contract in contracts
         if contract.get("exhaustive")
         for depth, layer in enumerate(contract["layers"])
         for name in layer.split("|")
@@ -84,7 +84,7 @@ def test_no_module_imports_a_higher_layer_by_name() -> None:
 
 @pytest.mark.slow
 def test_every_contract_rejects_a_planted_import(tmp_path: Path) -> None:
-    shutil.copy(ROOT / "pyproject.toml", tmp_path)
+    shutil.copy(ROOT / ".importlinter", tmp_path)
     for package in ("meshc", "meshrt"):
         shutil.copytree(ROOT / package, tmp_path / package, ignore=shutil.ignore_patterns("*.pyc"))
     for name, module in VIOLATIONS.items():
