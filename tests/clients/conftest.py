@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import closing
+import os
+import signal
+import subprocess
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import closing, suppress
 from typing import Any
 
 import pytest
@@ -11,6 +15,7 @@ import pytest
 import meshc.importer
 from meshrt.python import connect, disconnect
 from tests.clients.bank_nodes import BANK, COOKIE, BankNode
+from tests.support import forking
 from tests.support.proxy import Proxy
 from tests.support.python_host import python_host
 
@@ -44,3 +49,31 @@ def bank(package: Any, proxy: Proxy) -> Iterator[Any]:
     yield package
     proxy.heal()
     disconnect()
+
+
+@pytest.fixture
+def run_host(package: Any, node: BankNode) -> Callable[..., None]:
+    """A function that runs a scenario of `forking_hosts` as a client of `node`, and checks it.
+
+    The host inherits the working directory of `package`, and its cache with the compiled project.
+    """
+    script = (
+        f"import sys; sys.path[0] = {str(forking.ROOT)!r}\n"
+        "from tests.clients.forking_hosts import main; main(*sys.argv[1:])"
+    )
+
+    def run(scenario: str, *arguments: str) -> None:
+        command = [sys.executable, "-c", script, BANK, node.address, COOKIE, scenario, *arguments]
+        with forking.Popen(
+            command, stderr=subprocess.PIPE, text=True, start_new_session=True
+        ) as host:
+            try:
+                _, errors = host.communicate(timeout=120)
+            except BaseException:
+                # A child that hangs would outlive the host.
+                with suppress(ProcessLookupError):
+                    os.killpg(host.pid, signal.SIGKILL)
+                raise
+        assert host.returncode == 0, errors
+
+    return run

@@ -5,13 +5,10 @@ from __future__ import annotations
 import asyncio
 import errno
 import logging
-import multiprocessing
 import os
-import signal
 import subprocess
 import sys
 import threading
-import traceback
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from datetime import timedelta
@@ -31,7 +28,6 @@ from meshrt.cluster.terms.stored import encode_term
 from meshrt.cluster.wire.cookies import local_cookie_path
 from meshrt.cluster.wire.dialling import DialFailed
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.core.suspending import Suspending
 from meshrt.python import (
     AuthenticationFailed,
     CallRejected,
@@ -39,7 +35,6 @@ from meshrt.python import (
     ClientError,
     ClusterUnreachable,
     IdReused,
-    Inbox,
     MeshCallError,
     MeshError,
     MeshPanic,
@@ -52,12 +47,11 @@ from meshrt.python import (
     stop,
     subscribe,
 )
-from meshrt.python.calls.asyncio import by_asyncio
-from meshrt.python.calls.thread import aside
-from meshrt.python.hosting.inbound_calls import in_process, submit
 from tests.clients.bank_nodes import BANK, COOKIE, BankNode
 from tests.support.free_ports import reserved_ports
 from tests.support.proxy import Proxy
+
+RunHost = Callable[..., None]
 
 
 @pytest.mark.slow
@@ -170,89 +164,21 @@ def test_threads_asyncio_and_trio_share_the_client(bank: Any) -> None:
     assert sorted(results) == list(range(1, 252))
 
 
-def test_calls_of_forked_children_are_not_taken_for_repetitions(bank: Any) -> None:
-    def deposit() -> None:
-        bank.Account.deposit("fay", 1)
-        os._exit(0)
-
-    bank.Account.deposit("fay", 1)
-    children = [multiprocessing.get_context("fork").Process(target=deposit) for _ in range(2)]
-    for child in children:
-        child.start()
-    for child in children:
-        child.join()
-    assert bank.Account.deposit("fay", 1) == 4
+def test_calls_of_forked_children_are_not_taken_for_repetitions(run_host: RunHost) -> None:
+    run_host("deposit_in_two_children")
 
 
-def in_child(check: Callable[[], object]) -> None:
-    """Run `check` in a forked child, and fail if it raises an exception or hangs."""
-    if not (child := os.fork()):
-        try:
-            signal.signal(signal.SIGALRM, signal.SIG_DFL)
-            signal.alarm(30)
-            check()
-            os._exit(0)
-        finally:
-            traceback.print_exc()
-            os._exit(1)
-    assert os.waitpid(child, 0)[1] == 0
+def test_function_with_a_process_works_before_and_after_a_fork(run_host: RunHost) -> None:
+    run_host("use_threads_around_forks")
 
 
-def test_function_with_a_process_works_before_and_after_a_fork(bank: Any) -> None:
-    def use_threads() -> None:
-        in_process(bool, aside(os.getpid, tuple, bool))
-        in_process(bool, Suspending(by_asyncio), lambda: asyncio.sleep(0))
-        bank.transfer("jo", "kim", 1)
-
-    def fork_again() -> None:
-        use_threads()
-        in_child(use_threads)
-        stop()
-
-    bank.Account.deposit("jo", 9)
-    try:
-        use_threads()
-        in_child(fork_again)
-        assert bank.transfer("jo", "kim", 1) == 4
-    finally:
-        stop()
-
-
-def test_caller_can_fork_before_the_process_of_its_call_has_exited(bank: Any) -> None:
-    begun, forked, answered = threading.Event(), threading.Event(), threading.Event()
-
-    def hold_process(_future: object) -> None:
-        answered.set()
-        forked.wait()
-
-    try:
-        submit(bool, begun.wait).add_done_callback(hold_process)
-        begun.set()
-        answered.wait()
-        in_child(lambda: bank.transfer("lee", "max", 0))
-    finally:
-        forked.set()
-        stop()
+def test_caller_can_fork_before_the_process_of_its_call_has_exited(run_host: RunHost) -> None:
+    run_host("fork_before_the_process_exits")
 
 
 @pytest.mark.parametrize("resource", ["process", "database"])
-def test_child_of_a_busy_parent_can_only_call_the_cluster(bank: Any, resource: str) -> None:
-    def check() -> None:
-        # A new thread of the child often reuses the stack, and so the identifier, of an old one.
-        assert scheduler.thread != identifier
-        assert bank.Account.balance("ned") == 0
-        with pytest.raises(RuntimeError, match=r"Call `meshrt\.python\.stop\(\)` before the fork"):
-            bank.transfer("ned", "oz", 0)
-
-    try:
-        if resource == "process":
-            _inbox = Inbox()
-        else:
-            in_process(bool, scheduler.at_shutdown, trio.lowlevel.checkpoint)
-        identifier = scheduler.thread
-        in_child(check)
-    finally:
-        stop()
+def test_child_of_a_busy_parent_can_only_call_the_cluster(run_host: RunHost, resource: str) -> None:
+    run_host("fork_while_busy", resource)
 
 
 @pytest.mark.slow

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-import multiprocessing
-import os
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Final
 
@@ -119,22 +117,8 @@ def test_subscription_is_not_connected_during_an_outage(vault: Any, proxy: Proxy
 
 
 @pytest.mark.slow
-def test_forked_child_subscribes_again(vault: Any) -> None:
-    group = vault.notes("fork")
-
-    def read() -> None:
-        with pytest.raises(MessagesMissed, match="forked"):
-            subscription.get(PATIENCE)
-        group.publish("from the child")
-        assert subscription.get(PATIENCE) == "from the child"
-        subscription.close()
-        os._exit(0)
-
-    with subscribe(group) as subscription:
-        child = multiprocessing.get_context("fork").Process(target=read)
-        child.start()
-        child.join()
-        assert (child.exitcode, subscription.get(PATIENCE)) == (0, "from the child")
+def test_forked_child_subscribes_again(run_host: Callable[..., None]) -> None:
+    run_host("read_subscription_in_child")
 
 
 @pytest.mark.slow
