@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+from collections.abc import Iterator
 from pathlib import Path
 from random import Random
 from typing import Any
@@ -15,6 +16,7 @@ from tests.checked_build import lowering
 from tests.fuzz.__main__ import main as fuzz
 from tests.fuzz.soundness import campaign, oracles
 from tests.fuzz.soundness.cases import CORPUS_MUTANT, Case, case_for
+from tests.fuzz.soundness.execution import fork_server
 from tests.fuzz.soundness.layout import BOUNDARY, Project, split
 from tests.fuzz.soundness.mutations import mutate
 from tests.fuzz.soundness.oracles import examine
@@ -24,6 +26,12 @@ from tests.support.tiers import sampled_seeds
 BATCH = 15
 HELLO = 'fn main() = println("hello")\n'
 MODULES = f'fn g1() = "hello"\n{BOUNDARY}fn main() = println(g1())\n'
+
+
+@pytest.fixture(scope="module", autouse=True)
+def single_threaded_forks() -> Iterator[None]:
+    with fork_server():
+        yield
 
 
 @pytest.mark.slow

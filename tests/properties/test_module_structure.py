@@ -13,7 +13,7 @@ from meshc.build.pipeline import CompilationFailed, analyse_program, compile_pro
 from meshc.diagnostics import render
 from meshc.discovery import ProjectError
 from tests.fuzz.soundness.cases import CORPUS_MUTANT, case_for
-from tests.fuzz.soundness.execution import execute
+from tests.fuzz.soundness.execution import execute, fork_server
 from tests.properties import module_layouts as layouts
 from tests.support import tiers
 from tests.support.builds import inputs_of
@@ -30,6 +30,12 @@ WRITTEN = sorted(
     for path in (PROGRAMS / folder).glob("*.mpl")
     if not UNSUITABLE.search(path.read_text())
 )
+
+
+@pytest.fixture(scope="module", autouse=True)
+def single_threaded_forks() -> Iterator[None]:
+    with fork_server():
+        yield
 
 
 def behaviour(sources: dict[str, str]) -> tuple[object, str]:

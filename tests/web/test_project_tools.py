@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 
 import pytest
 
 from meshc.cli import main
+from tests.support import forking
 
 pytestmark = pytest.mark.slow
 
@@ -16,4 +18,6 @@ PROGRAMS = Path(__file__).parent / "programs"
 def test_lookout_has_no_diagnostics_and_its_tests_pass(capfd: pytest.CaptureFixture[str]) -> None:
     assert main(["check", str(PROGRAMS / "lookout")]) == 0
     assert capfd.readouterr() == ("", "")
-    assert main(["test", "--quiet", str(PROGRAMS / "lookout")]) == 0
+    # `meshc test` forks, so it must not run in a test worker, which has threads.
+    done = forking.meshc(["test", "--quiet", str(PROGRAMS / "lookout")], Path.cwd(), os.environ)
+    assert done.returncode == 0, done.stdout + done.stderr

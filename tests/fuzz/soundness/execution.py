@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import gc
+import marshal
 import os
 import resource
 import select
 import signal
+import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from functools import cache, partial
 from importlib import import_module
 from pathlib import Path
@@ -22,6 +25,7 @@ from trio.testing import MockClock
 from meshc.build.program import ENTRY_MODULE, Program
 from meshrt.program.startup import finish, start
 from meshrt.system.loading import loader
+from tests.support import forking
 from tests.support.cpu_time import scaled
 
 _MAX_OUTPUT_BYTES = 1 << 20
@@ -43,6 +47,8 @@ _PRELOADED = (
     *("meshrt.process.behaviours.supervisor", "meshrt.values.generic_operators"),
 )
 
+_server: forking.Popen | None = None
+
 
 class Run(NamedTuple):
     """The result of a run. `status` is negative if a signal stopped it, as at a limit."""
@@ -56,8 +62,49 @@ def execute(programs: Sequence[Program], cpu_seconds: Sequence[float]) -> list[R
     """Run builds of one program in order, each with a CPU time limit for the reference machine.
 
     They share one OS process, because a fork costs more than a typical run. If a run stops that
-    process, it is the last one in the result.
+    process, it is the last one in the result. A caller with threads must use `fork_server`.
     """
+    if _server is None:
+        return _execute_in_fork(programs, cpu_seconds)
+    assert _server.stdin is not None and _server.stdout is not None
+    builds = [(program.codes, program.uses_processes) for program in programs]
+    marshal.dump((builds, [*cpu_seconds]), _server.stdin)
+    _server.stdin.flush()
+    return [Run(*fields) for fields in marshal.load(_server.stdout)]
+
+
+@contextmanager
+def fork_server() -> Iterator[None]:
+    """Make `execute` fork a single-threaded server instead of this process, during the block.
+
+    A test worker has threads, so its fork could inherit a lock that is never released.
+    """
+    global _server
+    command = [sys.executable, "-c", f"from {__name__} import _serve; _serve()"]
+    with forking.Popen(
+        command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, cwd=forking.ROOT, finalize=False
+    ) as _server:
+        try:
+            yield
+        finally:
+            _server = None
+
+
+def _serve() -> None:
+    """Answer the requests of `execute` until standard input is closed."""
+    with open(os.dup(0), "rb") as requests, open(os.devnull, "rb") as nothing:
+        # A program that reads its input must not consume requests.
+        os.dup2(nothing.fileno(), 0)
+        while requests.peek(1):
+            builds, cpu_seconds = marshal.load(requests)
+            programs = [Program(*build, warnings=("", "")) for build in builds]
+            runs = _execute_in_fork(programs, cpu_seconds)
+            marshal.dump([*map(tuple, runs)], sys.stdout.buffer)
+            sys.stdout.flush()
+    sys.exit(0)
+
+
+def _execute_in_fork(programs: Sequence[Program], cpu_seconds: Sequence[float]) -> list[Run]:
     clock_users, limits = _clock_users(), [*map(scaled, cpu_seconds)]
     sys.stdout.flush()
     sys.stderr.flush()
@@ -111,7 +158,7 @@ def _isolate() -> None:
     resource.setrlimit(resource.RLIMIT_FSIZE, (_MAX_OUTPUT_BYTES, _MAX_OUTPUT_BYTES))
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     if sys.platform == "linux":
-        # The address space of a test's OS process depends on the libraries of earlier tests.
+        # The inherited address space depends on the libraries that the parent has loaded.
         inherited = int(Path("/proc/self/statm").read_text().split()[0]) * resource.getpagesize()
         resource.setrlimit(resource.RLIMIT_AS, (inherited + _MAX_MEMORY_BYTES,) * 2)
     # A collection would copy the parent's heap, which can take longer than the run may.
