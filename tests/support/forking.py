@@ -26,6 +26,7 @@ import socket
 import struct
 import subprocess
 import sys
+import weakref
 from collections import deque
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
@@ -132,6 +133,8 @@ class Popen(subprocess.Popen[Any]):
         child_ends = pipes[0], pipes[3], pipes[5]
         streams = [number if end == -1 else end for number, end in enumerate(child_ends)]
         ours, theirs = socket.socketpair()
+        # With `__del__`, the collector could finalize the socket first, which would then warn.
+        weakref.finalize(self, ours.close).atexit = False
         with theirs:
             socket.send_fds(_server(), [b"\0"], [theirs.fileno(), *streams])
         ours.sendall(json.dumps(self._request).encode() + b"\n")
@@ -163,11 +166,6 @@ class Popen(subprocess.Popen[Any]):
                 # Peek, because several threads may wait for one process.
                 (self.returncode,) = _INT.unpack(channel.recv(_INT.size, socket.MSG_PEEK))
         return self.returncode
-
-    def __del__(self) -> None:
-        if self._status_socket is not None:
-            self._status_socket.close()
-        super().__del__()
 
 
 def run(
