@@ -56,8 +56,7 @@ def add_options(parser: Parser) -> None:
         "url",
         metavar="URL",
         nargs="?",
-        help="sqlite:PATH, or a postgres://, cockroachdb:// or yugabytedb:// URL "
-        "(default: $MESH_STORE)",
+        help="sqlite:PATH, or a postgres:// or cockroachdb:// URL (default: $MESH_STORE)",
     )
 
 
@@ -87,7 +86,7 @@ def _checked_url(argument: str | None) -> str:
     except InvalidSetting:
         # The argument may contain a password.
         raise UsageError(
-            "URL must be sqlite:PATH with the path of a file, or start with postgres://, "
-            "cockroachdb:// or yugabytedb://"
+            "URL must be sqlite:PATH with the path of a file, or start with postgres:// or "
+            "cockroachdb://"
         ) from None
     return argument

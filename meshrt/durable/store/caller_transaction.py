@@ -96,11 +96,6 @@ def locate(query: Query) -> Generator[Any, Any, Location]:
     (row,) = yield from query(_CATALOGUE)
     began_at, database, role, is_read_only, namespace, engine, priority, has_fences, *granted = row
     place = f"the database `{database}`"
-    if "-YB-" in engine:
-        raise StoreFailure(
-            "on YugabyteDB, the nodes would wait for the open transaction. Start the run after "
-            "the commit instead"
-        )
     is_cockroach = engine.startswith("CockroachDB")
     if is_cockroach:
         # It hides the tables on which the role has no privilege.

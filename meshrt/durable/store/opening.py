@@ -27,7 +27,7 @@ from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import (
     CONNECT,
     DISCOVERY_SEED,
-    DISTRIBUTED_SCHEMES,
+    DISTRIBUTED_SCHEME,
     PEERS,
     STORE,
     Setting,
@@ -64,7 +64,7 @@ def postgres_url(setting: str | None) -> str | None:
 
 def is_distributed(setting: str | None) -> bool:
     """Return whether a value of `MESH_STORE` selects the store for distributed SQL."""
-    return setting is not None and setting.startswith(DISTRIBUTED_SCHEMES)
+    return setting is not None and setting.startswith(DISTRIBUTED_SCHEME)
 
 
 def server_store(setting: str | None, *, read_only: bool = False) -> SqlStore | None:

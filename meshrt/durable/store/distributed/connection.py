@@ -19,9 +19,6 @@ from meshrt.sql.postgres.failover import SPREAD, avoid
 
 # These SQLSTATEs prove that the transaction was rolled back. 40003, an ambiguous result, does not.
 _CONFLICTS: Final = ("40001", "40P01")
-# YugabyteDB has 40001 also for an expired transaction, which its own tests treat as ambiguous. Some
-# of its conflicts have the same text, so they are resolved too.
-_EXPIRED: Final = b"expired"
 _DIVISION_BY_ZERO: Final = "22012"
 _UNIQUE_VIOLATION: Final = "23505"
 
@@ -35,8 +32,8 @@ _MAX_DELAY: Final = 0.25
 # CockroachDB's default limit for a message. Version 19.2 drops the connection without a reason.
 _MAX_MESSAGE: Final = 16 << 20
 
-# In YugabyteDB, a serializable read takes locks unless its transaction is read-only.
 _BEGIN: Final = "BEGIN ISOLATION LEVEL SERIALIZABLE"
+# A pipeline must not write, because it would hold its locks while this node is paused.
 _BEGIN_READING: Final = f"{_BEGIN} READ ONLY".encode()
 
 
@@ -120,8 +117,6 @@ class DistributedConnection(Connection):
                 connection.send_query(b"ROLLBACK")
                 await self._result(connection)
             if result.status != pq.ExecStatus.FATAL_ERROR or sqlstate(result) not in _CONFLICTS:
-                return result
-            if parameters is None and _EXPIRED in result.error_message:
                 return result
             await trio.sleep(random.SystemRandom().uniform(0, max_delay))
             max_delay = min(2 * max_delay, _MAX_DELAY)

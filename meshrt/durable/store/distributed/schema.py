@@ -37,11 +37,10 @@ Each poll reads past the deleted messages, and all versions of a row must fit in
 
 PLAIN_DDL: Final = """
 SELECT set_config(name, 'off', true) FROM pg_settings WHERE name IN ('autocommit_before_ddl',
-    'create_table_with_schema_locked', 'yb_use_hash_splitting_by_default')"""
-"""The statement that precedes DDL in its transaction. An engine skips the settings that it lacks.
+    'create_table_with_schema_locked')"""
+"""The statement that precedes DDL in its transaction. A server skips the settings that it lacks.
 
 CockroachDB would commit each table before its indexes (25.1), and lock it against them (26.1).
-YugabyteDB would hash the first column of each key, so that no index could be read in its order.
 """
 
 _FLAGS: Final = {
@@ -160,7 +159,7 @@ def view_key(is_cockroach: bool) -> str:
 
 
 def _with_generated_columns(sql: str, is_cockroach: bool) -> str:
-    # CockroachDB 19.2 has only the short form, and the other engines have only the standard one.
+    # CockroachDB 19.2 has only the short form, and PostgreSQL has only the standard one.
     generated = "NOT NULL AS (" if is_cockroach else "NOT NULL GENERATED ALWAYS AS ("
     return sql.replace("AS (", generated)
 
@@ -179,7 +178,7 @@ def adapted(sql: str, is_cockroach: bool) -> str:
     if is_cockroach:
         sql = re.sub(r"/\*(@\w+)\*/", r"\1", sql)
     else:
-        # YugabyteDB would scan the table for a list of rows (its issues 29032 and 30403).
+        # PostgreSQL takes seconds for a list of thousands of rows, unless it can join with them.
         sql = re.sub(r"\) IN \((?=\([$\d])", ") IN (VALUES ", sql)
     for condition, flag in _FLAGS.items():
         sql = sql.replace(condition, flag)

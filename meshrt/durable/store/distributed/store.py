@@ -1,7 +1,9 @@
-"""The store on distributed SQL: CockroachDB, or another engine with serializable transactions.
+"""The store on distributed SQL: CockroachDB.
 
 The database decides every race by aborting one of the transactions, which is then repeated. It also
 does all replication, so every read is durable.
+
+The store also runs on PostgreSQL, where the tests inject failures with triggers.
 """
 
 from __future__ import annotations
@@ -294,7 +296,7 @@ class DistributedStore(SqlStore):
     async def create_empty_tables(self) -> None:
         """Create the missing tables and indexes, without the header. Raises `StoreError`.
 
-        Not every engine has transactional DDL, so any program can finish the work of another.
+        CockroachDB has no fully transactional DDL, so any program can finish the work of another.
         """
         statements = [(sql, ()) for sql in (schema.PLAIN_DDL, *schema.creation(self.is_cockroach))]
         try:

@@ -39,7 +39,7 @@ _SNAPSHOT_TIME: Final = """
 SELECT cluster_logical_timestamp()::text, count(*) FROM _mesh_store LEFT JOIN _mesh_store_members
 ON true"""
 
-# On the other engines, `DEFERRABLE` waits for a snapshot that no conflict can abort.
+# On PostgreSQL, `DEFERRABLE` waits for a snapshot that no conflict can abort.
 _SNAPSHOT: Final = """
 BEGIN ISOLATION LEVEL SERIALIZABLE READ ONLY DEFERRABLE; SET LOCAL timezone = UTC;
 SET LOCAL idle_in_transaction_session_timeout = 0; SET LOCAL row_security = off"""
@@ -57,7 +57,7 @@ class DistributedTransaction(ServerTransaction):
     def __init__(self, store: DistributedStore) -> None:
         super().__init__(store)
         self._identifier = secrets.token_hex(16)
-        # CockroachDB's statement that begins the snapshot, or "" on another engine.
+        # CockroachDB's statement that begins the snapshot, or "" on PostgreSQL.
         self._begin_snapshot = ""
 
     def _open(self) -> bool:

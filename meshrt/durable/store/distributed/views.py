@@ -66,7 +66,7 @@ def _check(condition: str) -> str:
 
 
 class DistributedDialect(PostgresDialect):
-    """The dialect of the engines that have the system catalogue of PostgreSQL."""
+    """The dialect on PostgreSQL, and the base of CockroachDB's."""
 
     HAS_TABLE = (
         "{table} IN (SELECT tablename::text FROM pg_tables WHERE schemaname = current_schema())"

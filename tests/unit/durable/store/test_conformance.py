@@ -161,7 +161,7 @@ def test_checks_call_every_public_function_of_the_queries(monkeypatch: pytest.Mo
 def test_searches_by_key_on_distributed_sql_name_their_buckets(
     request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Only CockroachDB derives them from the constraint. Other engines would scan the table."""
+    """Only CockroachDB derives them from the constraint. PostgreSQL would scan the table."""
     from meshrt.durable.store.distributed import connection
 
     statements = set()

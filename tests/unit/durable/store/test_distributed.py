@@ -48,13 +48,14 @@ from meshrt.durable.store.interface import (
     Version,
     ViewDefinition,
 )
-from meshrt.durable.store.opening import postgres_url, server_store
+from meshrt.durable.store.opening import configured_store, postgres_url, server_store
 from meshrt.durable.store.postgres.store import PostgresStore
 from meshrt.durable.store.queries import queue_pages, run_index
 from meshrt.durable.store.queries.message_table import Pending
 from meshrt.durable.store.shards import shard_of
 from meshrt.durable.store.statements import Statement
 from meshrt.durable.store.view_tables import own_layout
+from meshrt.system.settings import InvalidSetting
 from tests.support.proxy import Proxy
 
 ENGINES = ["postgres", "cockroach"]
@@ -83,12 +84,19 @@ def url(request: pytest.FixtureRequest) -> str:
 # The schema and the statements.
 
 
-@pytest.mark.parametrize("scheme", ["cockroachdb", "yugabytedb"])
-def test_scheme_selects_the_store(scheme: str) -> None:
-    store = server_store(f"{scheme}://ann:secret@a:1,b:2/shop?sslmode=require")
+def test_scheme_selects_the_store() -> None:
+    store = server_store("cockroachdb://ann:secret@a:1,b:2/shop?sslmode=require")
     assert isinstance(store, DistributedStore)
     assert store.url == "postgres://ann:secret@a:1,b:2/shop?sslmode=require"
     assert store.name == "the distributed store at a:1,b:2/shop"
+
+
+@pytest.mark.parametrize("scheme", ["mysql", "yugabytedb"])
+def test_unknown_scheme_is_rejected(scheme: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MESH_STORE", f"{scheme}://ann:secret@a:1/shop")
+    with pytest.raises(InvalidSetting, match=r"MESH_STORE is invalid.*cockroachdb://") as raised:
+        configured_store()
+    assert "secret" not in str(raised.value)
 
 
 def in_sqlite(statements: Iterable[str]) -> sqlite3.Connection:
@@ -253,14 +261,14 @@ def test_store_that_has_lost_its_header_is_not_created_again(postgres: str) -> N
 def test_ddl_runs_without_the_defaults_of_the_engine(
     postgres: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    # A setting of PostgreSQL represents that of YugabyteDB.
-    plain = schema.PLAIN_DDL.replace("yb_use_hash_splitting_by_default", "array_nulls")
+    # A setting of PostgreSQL represents that of a newer CockroachDB.
+    plain = schema.PLAIN_DDL.replace("autocommit_before_ddl", "array_nulls")
     monkeypatch.setattr(schema, "PLAIN_DDL", plain)
     monkeypatch.setattr("meshrt.durable.store.distributed.schema_changes.PLAIN_DDL", plain)
     with connect(postgres) as database:
         database.execute("""
             CREATE FUNCTION refuse() RETURNS event_trigger LANGUAGE plpgsql AS $$BEGIN
-                IF current_setting('array_nulls') = 'on' THEN RAISE 'hashed'; END IF;
+                IF current_setting('array_nulls') = 'on' THEN RAISE 'default'; END IF;
             END$$;
             CREATE EVENT TRIGGER refuse ON ddl_command_start WHEN TAG IN
                 ('CREATE TABLE', 'CREATE INDEX') EXECUTE FUNCTION refuse()""")
@@ -419,16 +427,16 @@ def test_id_survives_a_json_reader_with_doubles() -> None:
 _FAIL_FIRST = """
 CREATE SEQUENCE attempts;
 CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
-    IF nextval('attempts') <= {count} THEN RAISE '{text}' USING ERRCODE = '{code}'; END IF;
+    IF nextval('attempts') <= {count} THEN RAISE 'injected' USING ERRCODE = '{code}'; END IF;
     RETURN NULL;
 END$$;
 CREATE CONSTRAINT TRIGGER fail AFTER INSERT ON _mesh_store_states {when}
 FOR EACH ROW EXECUTE FUNCTION fail()"""
 
 
-def fail_commits(url: str, code: str, count: int, when: str = "", text: str = "injected") -> None:
+def fail_commits(url: str, code: str, count: int, when: str = "") -> None:
     with connect(url) as database:
-        database.execute(_FAIL_FIRST.format(code=code, count=count, when=when, text=text))
+        database.execute(_FAIL_FIRST.format(code=code, count=count, when=when))
 
 
 @pytest.mark.parametrize(("code", "when"), [("40001", "INITIALLY DEFERRED"), ("40P01", "")])
@@ -482,15 +490,12 @@ def test_endless_conflicts_miss_the_deadline(postgres: str) -> None:
     on(postgres, test)
 
 
-@pytest.mark.parametrize(
-    ("code", "text"),
-    [("40003", "injected"), ("XX000", "injected"), ("58C01", "injected"), ("40001", "expired")],
-)
-def test_ambiguous_result_is_resolved_and_not_repeated(postgres: str, code: str, text: str) -> None:
+@pytest.mark.parametrize("code", ["40003", "XX000", "58C01"])
+def test_ambiguous_result_is_resolved_and_not_repeated(postgres: str, code: str) -> None:
     async def test(nodes: Nodes) -> None:
         node = await nodes.join(1)
-        fail_commits(postgres, code, 1, "INITIALLY DEFERRED", text)
-        with pytest.raises(StoreUnavailable, match=text):
+        fail_commits(postgres, code, 1, "INITIALLY DEFERRED")
+        with pytest.raises(StoreUnavailable, match="injected"):
             await node.commit(states=[state(b"k")])
         assert await node.store.resolve(1, 1) == 2 and await node.states(b"k") == []
 
