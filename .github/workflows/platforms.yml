@@ -25,5 +25,5 @@ jobs:
         with:
           python-version-file: .python-version
       - run: python -m pip install -c scripts/constraints.txt . pytest
-      # Windows has no node for the clients to call. `./scripts/check windows` tests them.
+      # The test of clients is skipped on Windows, which has no node for them to call.
       - run: python -m pytest --noconftest -oaddopts= -v -rs tests/platforms/smoke.py

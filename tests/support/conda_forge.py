@@ -20,10 +20,8 @@ class Missing(Exception):
     """The packages cannot be installed. The message states the reason."""
 
 
-def programs(packages: list[str], prefix: Path, platform: str | None = None) -> Path:
+def programs(packages: list[str], prefix: Path) -> Path:
     """Install `packages` in `prefix` if necessary, and return its `bin` directory.
-
-    `platform` is that of the packages, such as `win-64`, if they are not for this machine.
 
     Raises:
         Missing: The packages cannot be installed.
@@ -35,7 +33,7 @@ def programs(packages: list[str], prefix: Path, platform: str | None = None) -> 
         if not complete.exists():
             # Remove the remains of an interrupted installation.
             shutil.rmtree(prefix, ignore_errors=True)
-            _install(packages, prefix, platform)
+            _install(packages, prefix)
             complete.touch()
     return prefix / "bin"
 
@@ -46,32 +44,23 @@ def python_package(version: str) -> str:
     return f"python {version}.* *_cp{version.replace('.', '')}"
 
 
-def _install(packages: list[str], prefix: Path, platform: str | None) -> None:
+def _install(packages: list[str], prefix: Path) -> None:
     try:
         import rattler  # noqa: F401
     except ImportError:
         raise Missing(f"install {packages[0]}, or the Python package py-rattler") from None
     print(f"installing {', '.join(packages)} for tests in {prefix} ...", file=sys.stderr)
     try:
-        asyncio.run(_install_into(prefix, packages, platform))
+        asyncio.run(_install_into(prefix, packages))
     except Exception as error:
         reason = str(error).partition("\n")[0]
         raise Missing(f"install {packages[0]}; conda-forge failed: {reason}") from error
 
 
-async def _install_into(prefix: Path, packages: list[str], platform: str | None) -> None:
+async def _install_into(prefix: Path, packages: list[str]) -> None:
     import rattler
 
     records = await rattler.solve(
-        [CHANNEL],
-        packages,
-        platforms=platform and [platform, "noarch"],
-        virtual_packages=rattler.VirtualPackage.detect(),
+        [CHANNEL], packages, virtual_packages=rattler.VirtualPackage.detect()
     )
-    await rattler.install(
-        records,
-        prefix,
-        cache_dir=INSTALL_DIR / "packages",
-        platform=platform and rattler.Platform(platform),
-        show_progress=False,
-    )
+    await rattler.install(records, prefix, cache_dir=INSTALL_DIR / "packages", show_progress=False)
