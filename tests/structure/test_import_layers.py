@@ -33,6 +33,10 @@ VIOLATIONS = {
     "meshrt/durable/workflows/engine/attempt.py": "meshrt.durable.entities.driver",
     "meshrt/durable/workflows/rules/slots.py": "meshrt.durable.entities.interface.runtime",
     "meshrt/durable/entities/rules/owner.py": "meshrt.durable.store.sqlite.store",
+    # Each of these adds a module to one of the two permitted cycles.
+    "meshc/syntax/tree/definitions.py": "meshc.syntax.tree.extra",
+    "meshc/syntax/tree/extra.py": "meshc.syntax.tree.expressions",
+    "meshrt/process/core/carrier.py": "meshrt.process.core.sendable",
 }
 """Forbidden imports by file. Together they break every contract."""
 
