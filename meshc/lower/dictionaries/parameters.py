@@ -21,7 +21,7 @@ from meshc.lower.foreign.descriptors import descriptor
 from meshc.lower.foreign.messages import message_descriptor
 from meshc.lower.foreign.names import parse_expression
 from meshc.lower.json.decoders import decoder
-from meshc.lower.json.encoders import encoder
+from meshc.lower.json.encoders import dictionary_encoder
 from meshc.types.constraints.impl_lookup import trait_name
 from meshc.types.constraints.traits import SUMMED, ZEROS
 from meshc.types.environment.builtin_traits import EVIDENCE, OPTIONAL_TRAITS
@@ -111,7 +111,7 @@ def evidence_value(f: Lowerer, passed: Dictionary) -> ast.expr:
     if passed.trait == "FromJson":
         return decoder(f.module, passed.type, f.dictionary_scope.decoders)
     if passed.trait == "ToJson":
-        return encoder(f.module, passed.type, f.dictionary_scope.encoders)
+        return dictionary_encoder(f.module, passed.type, f.dictionary_scope.encoders)
     if passed.trait == CONCRETE:
         return _printed_type(f, passed.type)
     if passed.trait == DESCRIPTOR:

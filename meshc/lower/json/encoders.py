@@ -130,6 +130,20 @@ def encoder(
     return py.lambda_(py.arguments([value]), text(module, type_, py.name(value), params, depth))
 
 
+def dictionary_encoder(
+    module: ModuleContext, type_: Type | None, params: Parameters, depth: int = 1
+) -> ast.expr:
+    """Return the dictionary of `ToJson`: an encoder that carries those of the type's arguments.
+
+    `HTTP.watch` needs them to encode the changed parts of a value.
+    """
+    function = encoder(module, type_, params, depth)
+    if not isinstance(type_, TCon) or not type_.args:
+        return function
+    arguments = [dictionary_encoder(module, arg, params, depth + 1) for arg in type_.args]
+    return module.python.call(_runtime(module, "with_arguments"), [function, *arguments])
+
+
 def _arguments(
     module: ModuleContext, type_: TCon, params: Parameters, depth: int
 ) -> list[ast.expr]:

@@ -5,6 +5,7 @@ and numbers as `numerals.canonical_numeral` writes them. Inside this package, a 
 consists of dict, list, str, int, Numeral, bool and None.
 
     encode            Mesh values to JSON
+    part_encoders     the encoders of the items, entries and fields of a value
     parse             JSON to documents
     numerals          numbers that are kept as text
     strict_parser     the fallback parser, which reports exact errors

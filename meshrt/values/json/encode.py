@@ -30,6 +30,18 @@ else:
 
 __mesh_preemptible__ = True
 
+type Encoder = Callable[[Any], str]
+"""A function that returns the JSON text of the values of one type."""
+
+
+def with_arguments(encode: Encoder, *arguments: Encoder) -> Encoder:
+    """Attach the encoders of its type's arguments to the new function `encode`, and return it.
+
+    `meshrt.values.json.part_encoders` reads them.
+    """
+    encode.__dict__["mesh_arguments"] = arguments
+    return encode
+
 
 def json_float(number: float) -> str:
     """Return the shortest digits that parse back to `number`.
@@ -72,7 +84,7 @@ def _map(entries: Map) -> str:
     return json_object([(key, json_value(value)) for key, value in entries.pairs()])
 
 
-_ENCODERS: dict[type, Callable[[Any], str]] = {
+_ENCODERS: dict[type, Encoder] = {
     str: json_string,
     int: int.__repr__,
     float: json_float,

@@ -19,8 +19,8 @@ if TYPE_CHECKING:
     from meshrt.cluster.watches.definition import Watch
     from meshrt.process.core.process import Process
     from meshrt.process.core.timers import Timer
+    from meshrt.values.json.encode import Encoder
     from meshrt.web.http.request_parser import Request
-    from meshrt.web.watches.json_patch import Encoder
 
 KEEP_ALIVE_INTERVAL: Final = 30.0
 """The seconds between two comments, which keep a proxy from closing an idle connection."""

@@ -9,10 +9,11 @@ from typing import TYPE_CHECKING, Any
 from meshrt.cluster.watches.client import open_watcher
 from meshrt.cluster.watches.feeds import WatchFailed
 from meshrt.system.crash.report import report
+from meshrt.values.json.encode import Encoder
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import WrongResponse
-from meshrt.web.watches.json_patch import Encoder, json_patch, root_patch
+from meshrt.web.watches.json_patch import json_patch, root_patch
 
 if TYPE_CHECKING:
     from meshrt.cluster.watches.definition import Watch

@@ -11,9 +11,9 @@ from meshrt.web.websocket.route import rejection_response
 
 if TYPE_CHECKING:
     from meshrt.cluster.watches.definition import Watch
+    from meshrt.values.json.encode import Encoder
     from meshrt.web.http.request_parser import Request
     from meshrt.web.http.response import Response
-    from meshrt.web.watches.json_patch import Encoder
     from meshrt.web.websocket.options import Options
 
 

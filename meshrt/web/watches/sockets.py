@@ -28,9 +28,9 @@ from meshrt.web.websocket.route import take_over
 if TYPE_CHECKING:
     from meshrt.cluster.watches.definition import Watch
     from meshrt.process.core.process import Process
+    from meshrt.values.json.encode import Encoder
     from meshrt.web.http.connection import HttpConnection
     from meshrt.web.http.request_parser import Request
-    from meshrt.web.watches.json_patch import Encoder
     from meshrt.web.websocket.options import Options
 
 _FAILED: Final = failure(INTERNAL_ERROR, "internal error")

@@ -6,13 +6,14 @@ import json
 from itertools import pairwise
 from math import inf
 from typing import Any
+from unittest.mock import Mock
 
 import jsonpatch
 import pytest
 
 from meshrt.values import NONE, List, Map, Panic, Some, Struct
 from meshrt.values.changes import diff
-from meshrt.values.json.encode import json_value
+from meshrt.values.json.encode import json_value, with_arguments
 from meshrt.web.watches.json_patch import json_patch
 
 
@@ -22,6 +23,7 @@ class Note(Struct):
     __slots__ = ("parts", "raw", "text")
     mesh_type = mesh_name = "JsonPatchTest.Note"
     mesh_derives = frozenset({"Json"})
+    mesh_types = (0, "Json", "String")
 
     def __init__(self, parts: Any, raw: str, text: str) -> None:
         self.parts = parts
@@ -44,6 +46,15 @@ def operations(old: Any, new: Any) -> list[tuple[Any, ...]]:
 def test_parts_are_encoded_by_their_static_type() -> None:
     old, new = (Some(List.of(Note(List.of(1, 2), text, text))) for text in ("[1,2]", "[3,4]"))
     assert operations(old, new) == [("replace", "/0/raw", [3, 4]), ("replace", "/0/text", "[3,4]")]
+
+
+def test_parts_are_encoded_by_the_encoders_of_the_type_arguments() -> None:
+    encode_note, encode_list = Mock(), Mock()
+    encode = with_arguments(encode_note, with_arguments(encode_list, str))
+    old, new = (Note(List.of(*items), "0", "") for items in (["1"], ["1", "[2]"]))
+    patch = json_patch(new, diff(old, new), encode)
+    assert patch == '[{"op":"add","path":"/parts/1","value":[2]}]'
+    assert not (encode_note.called or encode_list.called)
 
 
 @pytest.mark.parametrize("part", [List.of(inf), Map({"a": inf}), Some(inf), Note(inf, "0", "")])
