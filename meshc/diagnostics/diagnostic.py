@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from enum import Enum, auto
 from typing import Literal
 
 from meshc.source import Source, Span
@@ -25,6 +26,24 @@ class Fix:
     edits: list[tuple[Span, str]]
 
 
+class SyntaxCause(Enum):
+    """A kind of syntax error that recovery or the REPL treats specially."""
+
+    UNTERMINATED_TOKEN = auto()  # a string, a regex or a block comment
+    UNCLOSED_BRACKET = auto()
+    RESERVED_WORD = auto()  # in place of a name
+
+
+@dataclass(frozen=True, slots=True)
+class MissingArguments:
+    """The cause of an error about a call that has `count` arguments too few."""
+
+    count: int
+
+
+type Cause = SyntaxCause | MissingArguments
+
+
 @dataclass(slots=True)
 class Diagnostic:
     """An error, warning or hint.
@@ -38,6 +57,8 @@ class Diagnostic:
         notes: Lines of additional information.
         helps: Lines that suggest a correction.
         fixes: Edits that a tool can apply automatically.
+        cause: The case, if code must distinguish it from others with the same `code`. The texts are
+            only for display.
     """
 
     code: str
@@ -50,6 +71,7 @@ class Diagnostic:
     helps: list[str] = field(default_factory=list)
     severity: Literal["error", "warning", "hint"] = "error"
     fixes: list[Fix] = field(default_factory=list)
+    cause: Cause | None = None
 
 
 def too_deep(source: Source, span: Span) -> Diagnostic:

@@ -49,6 +49,25 @@ def change(help_text: str, template: str) -> str:
     return replacement
 
 
+class Derivation(str):
+    """A help line that advises deriving `trait` for the type `type_name`.
+
+    `clause` lists all traits of the new `deriving` clause. It is empty if adding `trait` to the
+    present clause is enough.
+    """
+
+    type_name: str
+    trait: str
+    clause: tuple[str, ...]
+
+
+def derive(help_text: str, type_name: str, trait: str, clause: Iterable[str] = ()) -> str:
+    """Return the help line `help_text` as a `Derivation`."""
+    derivation = Derivation(help_text)
+    derivation.type_name, derivation.trait, derivation.clause = type_name, trait, tuple(clause)
+    return derivation
+
+
 def suggestion_for(closest: str) -> str:
     """Return a "did you mean" help line that replaces the primary span with `closest`."""
     return change(f"did you mean `{closest}`?", closest)

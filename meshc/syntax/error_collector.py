@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from meshc.diagnostics.diagnostic import Diagnostic, Label
+from meshc.diagnostics.diagnostic import Diagnostic, Label, SyntaxCause
 from meshc.source import Source
 from meshc.syntax.tree import Module, Span
 
@@ -32,6 +32,7 @@ class SyntaxErrors:
         opener: tuple[int, int, str] | None = None,
         help: str | None = None,
         note: str | None = None,
+        cause: SyntaxCause | None = None,
     ) -> None:
         """Add an error at the character range `start:end`.
 
@@ -49,6 +50,7 @@ class SyntaxErrors:
                 labels,
                 [note] if note else [],
                 [help] if help else [],
+                cause=cause,
             )
         )
 

@@ -15,6 +15,7 @@ import re
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
+from meshc.diagnostics.diagnostic import SyntaxCause
 from meshc.syntax.character_hints import character_hint
 from meshc.syntax.doc_comments import block_comment_end
 from meshc.syntax.error_collector import SyntaxErrors
@@ -267,6 +268,7 @@ class _Scanner:
             start,
             end,
             label=RESERVED_LABEL,
+            cause=SyntaxCause.RESERVED_WORD,
         )
         return _ID
 
@@ -355,6 +357,7 @@ class _Scanner:
             start + len(quote),
             label="this string is never closed",
             help="the interpolation in it needs a `}`" if hole else f"close it with {quote}",
+            cause=SyntaxCause.UNTERMINATED_TOKEN,
         )
         del self.kinds[string_index:], self.starts[string_index:], self.ends[string_index:]
         self.modes.clear()
@@ -380,6 +383,7 @@ class _Scanner:
             label="this comment is never closed",
             help="`#=` opens a block comment that ends with `=#`; "
             "begin a ruler with `# ==` instead",
+            cause=SyntaxCause.UNTERMINATED_TOKEN,
         )
         return self.line_end(start)
 
@@ -426,7 +430,11 @@ class _Scanner:
             return pos + 1
         if text.startswith("~r/", pos):
             self.problems.report(
-                "unterminated regex", pos, pos + 3, label="this regex is never closed"
+                "unterminated regex",
+                pos,
+                pos + 3,
+                label="this regex is never closed",
+                cause=SyntaxCause.UNTERMINATED_TOKEN,
             )
             end = self.line_end(pos)
             self.add(_REGEX, pos, end)

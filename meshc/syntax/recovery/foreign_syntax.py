@@ -49,6 +49,7 @@ class _Correction:
         self.problems = problems
         self.result = Scan([], [], [])
         self.braces: list[bool] = []
+        self.has_reported_braces = False
         self.skip_to = self.copied = 0
 
     def run(self) -> Scan:
@@ -113,7 +114,8 @@ class _Correction:
         self.braces.append(opens_block)
         if not opens_block:
             return kind
-        if not any(_BRACES in problem.message for problem in self.problems.reported):
+        if not self.has_reported_braces:
+            self.has_reported_braces = True
             self.report(_BRACES, i, label="write `do`, and `end` for the `}`")
         return None if before == _ELSE else _DO
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 
+from meshc.diagnostics.diagnostic import SyntaxCause
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.grammar import BINARY_OPERATORS
 from meshc.syntax.lexer import RESERVED_LABEL, Scan
@@ -58,13 +59,13 @@ def correct_reserved_names(text: str, scan: Scan, problems: SyntaxErrors) -> Sca
     # The lexer reports each reserved word after a dot, too.
     first: dict[str, int] = {}
     for problem in problems.reported:
-        if problem.label == RESERVED_LABEL:
+        if problem.cause is SyntaxCause.RESERVED_WORD:
             word = text[slice(*problem.span)]
             first[word] = min(first.get(word, len(text)), problem.span.start)
     problems.reported = [
         problem
         for problem in problems.reported
-        if problem.label != RESERVED_LABEL or problem.span.start in first.values()
+        if problem.cause is not SyntaxCause.RESERVED_WORD or problem.span.start in first.values()
     ]
     return scan if names.kinds == scan.kinds else Scan(names.kinds, scan.starts, scan.ends)
 
@@ -113,6 +114,7 @@ class _Names:
             self.starts[i],
             self.ends[i],
             label=RESERVED_LABEL,
+            cause=SyntaxCause.RESERVED_WORD,
             help=f"choose another name, for example `{word}_`",
         )
 

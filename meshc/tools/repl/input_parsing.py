@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from meshc.diagnostics.diagnostic import Diagnostic
+from meshc.diagnostics.diagnostic import Diagnostic, SyntaxCause
 from meshc.modules.nested_definitions import reject_nested_definitions
 from meshc.source import Source
 from meshc.syntax import parse, tree
@@ -22,8 +22,8 @@ NAMED = (
 )
 DEFINITIONS = (*NAMED, tree.ImplDef)
 
-# Fragments of the error messages for constructs that a later line can close.
-_OPEN = ("is never closed", "unterminated")
+# The errors that a later line can fix, wherever they are.
+_OPEN = (SyntaxCause.UNCLOSED_BRACKET, SyntaxCause.UNTERMINATED_TOKEN)
 
 
 def is_complete(text: str) -> bool:
@@ -35,7 +35,7 @@ def is_complete(text: str) -> bool:
         return True
     first = errors[0]
     at_end = first.span.start >= len(text.rstrip()) or not text[first.span.start :].strip()
-    return not (at_end or any(phrase in first.message for phrase in _OPEN))
+    return not (at_end or first.cause in _OPEN)
 
 
 def is_continuation(text: str, line: str) -> bool:

@@ -7,6 +7,7 @@ decoded. Type arguments must be serializable too.
 
 from __future__ import annotations
 
+from meshc.diagnostics.suggest import derive
 from meshc.types.constraints.errors import WATCH_HELP
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import StructInfo, SumInfo
@@ -55,7 +56,8 @@ def json_help(cx: Context, type_: Type) -> list[str]:
     if built_in_name(type_) == "Map" or "Json" in (derives or ()):
         return ["the keys of a JSON object must be Strings"]
     if isinstance(type_, TCon) and derives is not None:
-        return [f"add `Json` to `deriving(…)` after the `end` of `{type_.name}`"]
+        text = f"add `Json` to `deriving(…)` after the `end` of `{type_.name}`"
+        return [derive(text, type_.name, "Json")]
     return [
         "the JSON-serializable types are Int, Float, Decimal, Bool, String, DateTime, Json, "
         "Option<T>, List<T>, Map<String, T> and types with `deriving(Json)`"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from meshc.diagnostics.suggest import derive
 from meshc.syntax import tree
 from meshc.types.environment.declarations import StructInfo, SumInfo
 
@@ -22,14 +23,12 @@ def default_traits(definition: tree.StructDef | tree.SumDef) -> frozenset[str]:
 
 
 def deriving_advice(info: StructInfo | SumInfo, trait: str) -> str:
-    """Return advice on giving a type the derivable `trait`, so that it loses no other trait.
-
-    The editor's quick fix copies a complete `deriving` clause from this text.
-    """
+    """Return advice on giving a type the derivable `trait`, so that it loses no other trait."""
     defaults = default_traits(info.definition) if info.definition is not None else frozenset()
     if trait == "Ord" and defaults and "Eq" not in info.derives:
         return f"write `impl Ord for {info.name}`, because Ord can be derived only with Eq"
     if defaults and trait not in _FORMATS:
-        clause = ", ".join(sorted({*info.derives, trait}))
-        return f"declare `{info.name}` with `deriving({clause})`"
-    return f"add `{trait}` to the `deriving(…)` clause of `{info.name}`"
+        clause = sorted({*info.derives, trait})
+        text = f"declare `{info.name}` with `deriving({', '.join(clause)})`"
+        return derive(text, info.name, trait, clause)
+    return derive(f"add `{trait}` to the `deriving(…)` clause of `{info.name}`", info.name, trait)

@@ -53,10 +53,7 @@ def _offers(view: View, span: Span, kinds: list[str] | None) -> Iterator[CodeAct
             yield from quick_fixes(view, diagnostic)
     yield from rewriting(view, span)
     if kinds is not None and any(kind.startswith("source") for kind in kinds):
-        unused = [
-            d.span for d in diagnostics if d.code == UNUSED and d.message.startswith("import")
-        ]
-        edits = import_removals(view, unused)
+        edits = import_removals(view, [d.span for d in diagnostics if d.code == UNUSED])
         if edits:
             yield CodeAction("Remove unused imports", ORGANIZE_IMPORTS, edits)
 

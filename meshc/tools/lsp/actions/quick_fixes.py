@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from typing import Any, cast
 
 from meshc.diagnostics.diagnostic import Diagnostic
-from meshc.diagnostics.suggest import Replacement
+from meshc.diagnostics.suggest import Derivation, Replacement
 from meshc.discovery import pascal_case
 from meshc.source import Span
 from meshc.syntax import tree
@@ -248,19 +248,16 @@ def _add_step(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
 
 def _derive(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Offer to derive a missing trait for a type defined in this file."""
-    full_text = " ".join([diagnostic.message, diagnostic.label, *diagnostic.helps])
-    match = re.search(r"\b(Json|Eq|Ord|Display|Debug|Hash|Row|Schema)\b", full_text)
-    if match is None or "`deriving(" not in full_text:
+    advice = next((line for line in diagnostic.helps if isinstance(line, Derivation)), None)
+    if advice is None:
         return
-    trait = match[1]
-    # The help has the whole clause if the type's default traits must be listed too.
-    advised = re.search(r"`deriving\(([\w, ]+)\)`", full_text)
+    trait = advice.trait
     for item in view.analysis.module.tree.items:
         if not isinstance(item, tree.StructDef | tree.SumDef):
             continue
-        if item.name not in full_text or trait in (item.deriving or ()):
+        if item.name != advice.type_name or trait in (item.deriving or ()):
             continue
-        traits = advised[1].split(", ") if advised else [*(item.deriving or ()), trait]
+        traits = list(advice.clause or (*(item.deriving or ()), trait))
         if trait == "Ord" and "Eq" not in traits:
             traits.insert(0, "Eq")
         start = view.text.rfind("deriving", item.span.start, item.span.end)
@@ -329,7 +326,10 @@ def _remove_import(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
 
 
 def import_removals(view: View, unused: list[Span]) -> list[tuple[Span, str]]:
-    """Return the edits that remove the `unused` names or modules from the imports."""
+    """Return the edits that remove the `unused` names or modules from the imports.
+
+    Spans outside the imports are ignored.
+    """
     edits: list[tuple[Span, str]] = []
     for item in view.analysis.module.tree.items:
         if not isinstance(item, tree.Import):
