@@ -27,7 +27,7 @@ from meshc.reporting.reporter import Reporter
 from meshc.sim_options import SimOptions
 from meshc.source import Source
 from meshc.syntax import parse
-from meshc.tools.testing.results import FileResult, TestResult
+from meshc.tools.testing.results import FileError, FileResult, TestResult
 from meshc.tools.testing.runner import Options, Runner
 from meshc.tools.testing.sometimes_calls import unreached_error
 from meshc.tools.testing.targets import project_modules, select, select_all
@@ -78,13 +78,13 @@ class TestFile(pytest.File):
             ]
             chosen.sort()
             result = self._result(frozenset(chosen))
-            result.error = self._error = result.error or self._unreached_calls()
+            self._error = str(result.error or self._unreached_calls())
             self._outcomes = {}
             if result.passed and not result.tests:
                 result.tests.append(TestResult("main", 0.0, []))
-            if result.error and {test.number for test in result.tests} >= {*chosen}:
+            if self._error and {test.number for test in result.tests} >= {*chosen}:
                 # No unfinished test is left to report the error.
-                result.tests[-1].failures.append(result.error)
+                result.tests[-1].failures.append(self._error)
             for test in result.tests:
                 merged = self._outcomes.setdefault(test.number, test)
                 if merged is not test:
@@ -125,7 +125,7 @@ class TestFile(pytest.File):
             selection = select(str(self.path))
             project = project_modules(selection.root)
         except ProjectError as error:
-            return FileResult(str(self.path), error=str(error))
+            return FileResult(str(self.path), error=FileError("", str(error)))
         subset = chosen if len(chosen) < self._count else None
         options = Options(no_color=True, silent=True, chosen=subset, sim=self._sim)
         runner = Runner(options, Reporter(no_color=True), project)
@@ -152,7 +152,8 @@ def _result_path(config: pytest.Config, test_file: Path) -> Path:
 def _decode(text: str) -> FileResult:
     fields: dict[str, Any] = json.loads(text)
     tests = [TestResult(**test) for test in fields.pop("tests")]
-    return FileResult(**fields, tests=tests)
+    error = fields.pop("error")
+    return FileResult(**fields, tests=tests, error=error and FileError(**error))
 
 
 class TestItem(pytest.Item):

@@ -177,7 +177,7 @@ def _annotate(result: FileResult, reporter: Reporter) -> None:
         for file, line, message in test.placed_failures(result.file):
             reporter.annotate(file, line, f"{test.name}: {message}")
     if result.error and not result.details:
-        reporter.annotate(result.file, 1, result.error)
+        reporter.annotate(result.file, 1, str(result.error))
 
 
 def _summarize(run: Runner, results: list[FileResult], seconds: float) -> None:

@@ -58,7 +58,7 @@ class Events:
         self._emit(
             "pass" if result.passed else "fail",
             seconds=round(result.seconds, 3),
-            error=result.error,
+            error=str(result.error or ""),
             diagnostics=[json.loads(render_json(diagnostic)) for diagnostic in self.diagnostics],
             output=self._output(os.fstat(self.output).st_size),
         )

@@ -38,7 +38,7 @@ def write_junit(path: str, results: Sequence[FileResult], seconds: float) -> Non
                 SubElement(case, "system-out").text = _text(output)
         if result.error:
             case = _case(suite, result.file, result.file, 0.0)
-            error = SubElement(case, "error", message=_text(result.error))
+            error = SubElement(case, "error", message=_text(str(result.error)))
             error.text = _text(result.details) or None
     _count(root, tests, failures, errors, seconds)
     indent(root)

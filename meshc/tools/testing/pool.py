@@ -15,7 +15,7 @@ from tempfile import TemporaryFile
 from typing import IO
 
 from meshc.reporting.reporter import Reporter, internal_error_text
-from meshc.tools.testing.results import FileResult
+from meshc.tools.testing.results import FileError, FileResult
 from meshrt.system.crash_mode import shows_tracebacks
 
 
@@ -103,7 +103,8 @@ def _share_destination() -> bool:
 def _result(work: _Work, status: int) -> FileResult:
     if status:
         code = os.waitstatus_to_exitcode(status)
-        return FileResult(work.file, error=f"ENDED EARLY: the runner exited with status {code}")
+        error = FileError("ENDED EARLY", f"the runner exited with status {code}")
+        return FileResult(work.file, error=error)
     work.outcome.seek(0)
     result: FileResult = pickle.load(work.outcome)
     return result

@@ -9,11 +9,11 @@ from itertools import groupby
 from meshc.diagnostics import Diagnostic, render
 from meshc.discovery import ProjectError, add_library_entry, discover
 from meshc.tools.testing.events import Events
-from meshc.tools.testing.results import FileResult
+from meshc.tools.testing.results import FileError, FileResult
 from meshc.tools.testing.runner import Runner
 from meshc.tools.testing.targets import program_of
 
-_ERROR = "PYTHON MISMATCH: declarations contradict Python's annotations"
+_ERROR = FileError("PYTHON MISMATCH", "declarations contradict Python's annotations")
 
 
 def check_declarations(run: Runner, files: list[str]) -> list[FileResult]:

@@ -44,6 +44,17 @@ class TestResult:
                 yield place[1], int(place[2]), failure[place.end() :]
 
 
+@dataclass(frozen=True, slots=True)
+class FileError:
+    """A failure of a file outside of its tests. `kind` is a heading, such as `COMPILE ERROR`."""
+
+    kind: str
+    reason: str
+
+    def __str__(self) -> str:
+        return f"{self.kind}: {self.reason}" if self.kind else self.reason
+
+
 @dataclass(slots=True)
 class FileResult:
     """The result of one test file.
@@ -52,7 +63,7 @@ class FileResult:
         tests: The results of the tests that ran.
         selected: The number of tests that were started or listed.
         is_complete: The value of `Options.is_complete`.
-        error: The reason why the file has failed outside of its tests, or an empty string.
+        error: The reason why the file has failed outside of its tests, if it has.
         details: The rendered diagnostics for `error`.
     """
 
@@ -60,7 +71,7 @@ class FileResult:
     passed: bool = False
     seconds: float = 0.0
     tests: list[TestResult] = field(default_factory=list)
-    error: str = ""
+    error: FileError | None = None
     details: str = ""
     selected: int = 0
     is_complete: bool = False

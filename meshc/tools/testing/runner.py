@@ -32,7 +32,7 @@ from meshc.syntax import parse
 from meshc.tools.testing.console import write_stdout
 from meshc.tools.testing.events import Events
 from meshc.tools.testing.last_failed import ENTIRE_FILE, Failed
-from meshc.tools.testing.results import FileResult, TestResult
+from meshc.tools.testing.results import FileError, FileResult, TestResult
 from meshc.tools.testing.sometimes_calls import unreached_error
 from meshc.tools.testing.targets import program_of, snapshots_of
 from meshrt.system.terminal import apply_style, escape_controls, safe_line
@@ -172,13 +172,12 @@ class Runner:
 
     def report(self, result: FileResult, events: Events | None) -> None:
         """Print the outcome of a file, after those of its tests."""
-        error_kind, _, reason = result.error.partition(": ")
         if events is not None:
             events.emit_file_result(result)
-        elif reason:
+        elif error := result.error:
             write_stdout(
-                f"{self.style_text('1;31', error_kind)}: {escape_controls(result.file)}\n"
-                f"  {safe_line(reason)}\n"
+                f"{self.style_text('1;31', error.kind)}: {escape_controls(result.file)}\n"
+                f"  {safe_line(error.reason)}\n"
             )
         if self.options.quiet:
             write_stdout(
@@ -196,9 +195,9 @@ class Runner:
         except CompilationFailed as failed:
             diagnostics = failed.diagnostics
             result.details = "\n".join(dict.fromkeys(map(render, diagnostics)))
-            result.error = f"COMPILE ERROR: {failed}"
+            result.error = FileError("COMPILE ERROR", str(failed))
         except ProjectError as error:
-            result.error = f"COMPILE ERROR: {error}"
+            result.error = FileError("COMPILE ERROR", str(error))
         if events is None:
             self.reporter.diagnostics(diagnostics)
         else:
@@ -232,11 +231,12 @@ class Runner:
         _, status = os.waitpid(child, 0)
         code = os.waitstatus_to_exitcode(status)
         if failures is None:
-            result.error = f"ENDED EARLY: status {code} before all tests had been run"
+            result.error = FileError("ENDED EARLY", f"status {code} before all tests had been run")
         else:
             result.passed = status == 0 and failures == 0
             if status and not failures:
-                result.error = f"FAILED AT EXIT: status {code} after all tests had been run"
+                reason = f"status {code} after all tests had been run"
+                result.error = FileError("FAILED AT EXIT", reason)
 
     def inside(self, program: Program, file: str, writing: int, events: Events | None) -> int:
         """Run the tests in the child process, and return its exit status."""

@@ -13,7 +13,7 @@ from meshc.discovery import InputFile
 from meshc.source import Source
 from meshc.syntax import parse, tree
 from meshc.syntax.walk import descendants
-from meshc.tools.testing.results import FileResult
+from meshc.tools.testing.results import FileError, FileResult
 
 
 class SometimesCall(NamedTuple):
@@ -50,13 +50,14 @@ def sometimes_calls(file: str, text: str) -> Iterator[SometimesCall]:
             yield SometimesCall(file, source.position(node.span.start)[0], _pattern(node), lines)
 
 
-def unreached_error(file: InputFile, results: Iterable[FileResult]) -> str:
-    """Return the `FileResult.error` for the calls in `file` that no test has reached, or ""."""
+def unreached_error(file: InputFile, results: Iterable[FileResult]) -> FileError | None:
+    """Return the error for the calls in `file` that no test has reached, if there are any."""
     names = {name for result in results for test in result.tests for name in test.sometimes_names}
     calls = sometimes_calls(file.display_path, file.data.decode(errors="replace"))
     lines = sorted(call.line for call in calls if not call.is_reached(names))
     places = ", ".join(f"line {line}" for line in lines)
-    return places and f"NEVER REACHED: no seed of any test reached the Sim.sometimes on {places}"
+    reason = f"no seed of any test reached the Sim.sometimes on {places}"
+    return FileError("NEVER REACHED", reason) if lines else None
 
 
 def _calls(node: tree.Node, function: str) -> TypeGuard[tree.Call]:

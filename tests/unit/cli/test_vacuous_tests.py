@@ -143,7 +143,7 @@ def test_failed_test_that_no_longer_exists_is_forgotten(tmp_path: Path) -> None:
 def test_sometimes_with_a_computed_name_is_matched(name: str, is_reached: bool) -> None:
     result = results.FileResult("", tests=[results.TestResult("", 0, [], sometimes_names=[name])])
     error = unreached_error(InputFile("a.mpl", "a.mpl", SOMETIMES.encode()), [result])
-    assert error == "" if is_reached else error.endswith("the Sim.sometimes on line 2")
+    assert error is None if is_reached else str(error).endswith("the Sim.sometimes on line 2")
 
 
 @pytest.mark.slow
