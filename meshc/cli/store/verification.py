@@ -54,7 +54,8 @@ def verify_store(options: argparse.Namespace) -> int:
     summary = _summary(verifier)
     if options.json:
         start = "\n], " if count else '{"findings": [], '
-        try_write(start + json.dumps(summary).removeprefix("{") + "\n")
+        members = (f"{json.dumps(name)}: {json.dumps(value)}" for name, value in summary.items())
+        try_write(start + ", ".join(members) + "}\n")
     else:
         try_write(_summary_text(summary, count))
     return 1 if count else 0

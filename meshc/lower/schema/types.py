@@ -14,7 +14,7 @@ from meshc.modules.naming import default_stored_name
 from meshc.source import Source, Span
 from meshc.syntax import tree
 from meshc.types.environment.declarations import DefaultValue, StructInfo, SumInfo
-from meshc.types.terms.print import show_parts
+from meshc.types.terms.print import show_part
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, children, instance_of, prune
 from meshc.types.typed import TypedModule
 from meshrt.durable.schema import model
@@ -128,7 +128,7 @@ class TypeTable:
             self._key_parameters |= additional
 
     def _member(self, info: _Declaration, type_: Type) -> model.Type:
-        return self.convert([type_], show_parts(info.variables, {"": type_}).removeprefix(": "))
+        return self.convert([type_], show_part(info.variables, type_))
 
     def _top_level(self, info: _Declaration) -> dict[str, Any]:
         assert info.module is not None and info.source is not None and info.definition is not None

@@ -163,9 +163,17 @@ def show_parts(variables: tuple[TVar, ...], parts: Mapping[str, Type]) -> str:
     order.
     """
     names = sorted(parts)
-    letters = _letters(TTuple((*variables, *(parts[name] for name in names))), ())
-    printer = _Printer(_stored_name, letters, is_signature=True)
+    printer = _part_printer(variables, [parts[name] for name in names])
     return ", ".join(f"{name}: {printer.text(parts[name])}" for name in names)
+
+
+def show_part(variables: tuple[TVar, ...], type_: Type) -> str:
+    """Format the type of a single field canonically, like `show_parts`."""
+    return _part_printer(variables, [type_]).text(type_)
+
+
+def _part_printer(variables: tuple[TVar, ...], types: list[Type]) -> _Printer:
+    return _Printer(_stored_name, _letters(TTuple((*variables, *types)), ()), is_signature=True)
 
 
 def _letters(type_: Type, more: tuple[TVar, ...]) -> dict[TVar, str]:

@@ -44,6 +44,7 @@ from meshrt.durable.store.interface import (
     StoreUnavailable,
     decode_key,
     encode_key,
+    key_prefix,
 )
 from meshrt.durable.store.shards import shard_of
 from meshrt.process.core.process import Process
@@ -315,7 +316,7 @@ class EntityType(Behaviour):
         if limit < 0:
             raise Panic(f"the limit of `keys` must not be negative, but is {limit}")
         # Keys of the other type, which an earlier build may have stored, sort before or after.
-        prefix = encode_key("" if self.key_type == "String" else 0)[:1]
+        prefix = key_prefix(str if self.key_type == "String" else int)
         start = encode_key(after._0) if isinstance(after, Some) else bytes([prefix[0] - 1])
         arguments = (self.name, start, limit)
         seconds = timeout / 1000

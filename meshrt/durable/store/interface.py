@@ -619,6 +619,7 @@ class Store(Protocol):
 
 
 _SIGN = 1 << 63
+_STRING_TAG, _INT_TAG = b"s", b"i"
 
 
 def encode_key(key: Key) -> bytes:
@@ -626,16 +627,21 @@ def encode_key(key: Key) -> bytes:
     if key is None:
         return b""
     if isinstance(key, str):
-        return b"s" + key.encode("utf-8", "surrogatepass")
-    return b"i" + (key + _SIGN).to_bytes(8, "big")
+        return _STRING_TAG + key.encode("utf-8", "surrogatepass")
+    return _INT_TAG + (key + _SIGN).to_bytes(8, "big")
+
+
+def key_prefix(key_type: type[str | int]) -> bytes:
+    """Return the byte with which the encoded keys of a type start."""
+    return _STRING_TAG if key_type is str else _INT_TAG
 
 
 def decode_key(data: bytes) -> Key:
     """Invert `encode_key`. Raises ValueError if `data` is not an encoded key."""
     if not data:
         return None
-    if data[:1] == b"s":
+    if data[:1] == _STRING_TAG:
         return data[1:].decode("utf-8", "surrogatepass")
-    if data[:1] == b"i" and len(data) == 9:
+    if data[:1] == _INT_TAG and len(data) == 9:
         return int.from_bytes(data[1:], "big") - _SIGN
     raise ValueError("invalid entity key")
