@@ -3,7 +3,7 @@
 registry     the schemas that the modules of the running program define
 source_names the names of entity types, handlers and workflows in messages
 model        a schema as plain data
-json_form    the conversion of that data to and from JSON
+json_form    the conversion of that data to and from JSON, which the admin tools also use
 evidence     descriptions of the stored data that a change endangers
 difference   one difference between two schemas
 defaults     the comparison and the display of default values
