@@ -13,8 +13,9 @@ import trio
 
 from meshc.cli.commands import cluster
 from meshc.cli.commands.observe import overview_lines
-from meshc.tools.dashboard.monitor import summarize
-from meshc.tools.dashboard.observe_client import query_processes, query_snapshot
+from meshc.tools.dashboard.metrics import summarize
+from meshc.tools.dashboard.observe_client import decode, query_processes, query_snapshot
+from meshc.tools.dashboard.replies import Clients
 from meshrt.cluster.admin.observe_queries import handle_query
 from meshrt.cluster.clients.gateway.server import ClientStatus
 from tests.clients.bank_nodes import COOKIE, BankNode
@@ -29,14 +30,14 @@ def status_of(node: BankNode, *, as_json: bool) -> str:
 def test_tools_show_a_connected_client(bank: Any, node: BankNode) -> None:
     bank.Account.balance("ann")
     snapshot = query_snapshot(node.name, COOKIE, 60)
-    values = summarize(snapshot["metrics"])["values"]
-    [client] = snapshot["clients"]["entries"]
-    assert f".{os.getpid()}@" in client["name"]
-    assert values["mesh_clients"] == snapshot["clients"]["total"] == 1
-    assert values["mesh_client_requests_total"] == client["requests"] > 0
+    values = summarize(snapshot.metrics).values
+    [client] = snapshot.clients.entries
+    assert f".{os.getpid()}@" in client.name
+    assert values["mesh_clients"] == snapshot.clients.total == 1
+    assert values["mesh_client_requests_total"] == client.requests > 0
     overview = query_processes("mailbox", 1, node.name, COOKIE, 60)
     assert overview_lines(overview, node.name)[0].endswith(", 1 client")
-    assert f"\n  {client['name']}  {client['address']}  " in status_of(node, as_json=False)
+    assert f"\n  {client.name}  {client.address}  " in status_of(node, as_json=False)
     assert json.loads(status_of(node, as_json=True))["clients"]["total"] == 1
 
 
@@ -45,8 +46,9 @@ def test_only_the_busiest_of_many_clients_are_listed() -> None:
     statuses[7] = statuses[7]._replace(queued_bytes=1)
     statuses[8] = statuses[8]._replace(open_requests=1)
     clients: Any = SimpleNamespace(statuses=lambda: statuses, connected_count=len(statuses))
-    listing = json.loads(trio.run(handle_query, None, clients, "clients", ("", 3), False))
-    assert [client["name"] for client in listing["entries"]] == ["7", "8", "9999"]
+    reply = trio.run(handle_query, None, clients, "clients", ("", 3), False)
+    listing = decode(Clients, json.loads(reply), "a")
+    assert [client.name for client in listing.entries] == ["7", "8", "9999"]
     lines = cluster._client_lines(listing)
     assert (lines[0], lines[-1], len(lines)) == ("clients: 10000", "  … 9997 more", 6)
 

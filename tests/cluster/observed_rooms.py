@@ -38,11 +38,12 @@ class RoomNode(Program):
     def metrics(self) -> dict[str, float]:
         """Return each value under its short name and its label values, such as `keys Main.Room`."""
         return {
-            " ".join([metric["name"].removeprefix("mesh_sharded_"), *each["labels"].values()]): (
-                each["value"]
+            " ".join([metric.name.removeprefix("mesh_sharded_"), *each.labels.values()]): (
+                each.value
             )
-            for metric in query_snapshot(self.name, COOKIE, TIMEOUT)["metrics"]
-            for each in metric["series"]
+            for metric in query_snapshot(self.name, COOKIE, TIMEOUT).metrics
+            for each in metric.series
+            if each.value is not None
         }
 
     def wait_for_keys_from(self, peer: RoomNode) -> None:
@@ -67,7 +68,7 @@ def block_rooms(older: Program, name: str, cookie: str = COOKIE) -> None:
     """Stop the `older_node` once the node `name` has rejected its rooms, which blocks them."""
 
     def has_rejected() -> bool:
-        return "cannot read" in query_snapshot(name, cookie, TIMEOUT)["not_ready"]
+        return "cannot read" in (query_snapshot(name, cookie, TIMEOUT).not_ready or "")
 
     wait_until(has_rejected, "the new node has failed to read a state")
     older.end(signal.SIGTERM)

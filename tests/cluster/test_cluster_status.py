@@ -10,14 +10,19 @@ import socket
 import subprocess
 import sys
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from meshc.cli.commands.cluster import as_text
+from meshc.tools.dashboard.replies import Client, Clients
+from meshrt.cluster.terms.primitives import PidTriple
+from meshrt.cluster.wire.messages import NameStatus
 from tests.cluster.mesh_programs import COOKIE, Member
 from tests.support import forking
+from tests.support.admin_replies import node_status, session_status
 
 COOKIES = ("MESH_CLUSTER_COOKIE", "MESH_CLUSTER_COOKIE_FILE")
 
@@ -227,35 +232,20 @@ def test_watch_prints_updates_until_interrupted(pair: tuple[Member, Member]) -> 
 
 
 def test_control_characters_in_names_are_escaped() -> None:
-    fields = ("connected_seconds", "requests", "open_requests", "subscriptions", "queued_bytes")
-    counts = dict.fromkeys(fields, 1)
     """Global names are arbitrary strings, and a node can report anything about its peers."""
     hostile = "\x1b[2J\x1b]0;owned\x07\nunauthenticated connections: 0\u202e"
-    status = {
-        "name": hostile,
-        "creation": 1,
-        "uptime_ms": 5,
-        "sessions": [
-            {
-                "name": hostile,
-                "state": hostile,
-                "age_ms": 1,
-                "received_bytes": 1,
-                "sent_bytes": 1,
-                "queued_bytes": 1,
-                "round_trip_us": None,
-                "silent_ms": 1,
-            }
-        ],
-        "connecting": [hostile],
-        "names": [{"name": hostile, "pid": f"<{hostile}.1.1>"}, {"name": "x" * 4000, "pid": ""}],
-        "names_total": 2,
-        "clients": {"total": 1, "entries": [{"name": hostile, "address": hostile, **counts}]},
-        "processes": 1,
-        "runnable": 1,
-        "strangers": 3,
-    }
-    lines = as_text("a@h", status).splitlines()
+    pid = PidTriple(hostile, 1, 1)
+    status = replace(
+        node_status(hostile),
+        sessions=(replace(session_status(hostile), state=hostile, round_trip_us=None),),
+        connecting=(hostile,),
+        names=(NameStatus(hostile, pid), NameStatus("x" * 4000, pid)),
+        names_total=2,
+        strangers=3,
+    )
+    fields = ("connected_seconds", "requests", "open_requests", "subscriptions", "queued_bytes")
+    client = Client(name=hostile, address=hostile, **dict.fromkeys(fields, 1))
+    lines = as_text("a@h", status, Clients(total=1, entries=(client,))).splitlines()
     assert all(line.isprintable() and len(line) < 1000 for line in lines)
     assert [line for line in lines if line.startswith("unauthenticated")] == [
         "unauthenticated connections: 3"

@@ -118,8 +118,8 @@ def test_hung_node_does_not_stop_requests_between_the_others(workers: list[Worke
     def flood() -> int:
         """Send large requests, and return the bytes that are queued for the hung node."""
         a.write("burst|large|500000")
-        sessions = query_status(a.name, COOKIE, TIMEOUT)["sessions"]
-        return next(int(each["queued_bytes"]) for each in sessions if each["name"] == hung.name)
+        sessions = query_status(a.name, COOKIE, TIMEOUT).sessions
+        return next(each.queued_bytes for each in sessions if each.name == hung.name)
 
     while flood() <= HIGH_WATER:
         pass

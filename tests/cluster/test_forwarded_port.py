@@ -63,10 +63,10 @@ def cluster(running: Cluster, monkeypatch: pytest.MonkeyPatch) -> Cluster:
 
 
 def test_address_selects_its_node_and_via_selects_any_node(cluster: Cluster) -> None:
-    assert query_status(cluster.address, COOKIE, TIMEOUT)["name"] == cluster.a.name
+    assert query_status(cluster.address, COOKIE, TIMEOUT).name == cluster.a.name
     for node in (cluster.a, cluster.b, cluster.c):
         status = query_status(f"{node.name} via {cluster.address}", COOKIE, TIMEOUT)
-        assert status["name"] == node.name
+        assert status.name == node.name
 
 
 def test_name_must_be_that_of_the_node(cluster: Cluster) -> None:
@@ -99,7 +99,7 @@ def test_relay_cannot_be_nested(cluster: Cluster) -> None:
 def test_global_name_leads_to_a_process_on_another_node(cluster: Cluster) -> None:
     cluster.c.agent("far")
     assert cluster.c.call("register", "distant", "far") == "0"
-    assert query_process("distant", cluster.address, COOKIE, TIMEOUT)["node"] == cluster.c.name
+    assert query_process("distant", cluster.address, COOKIE, TIMEOUT).node == cluster.c.name
 
 
 def test_dashboard_shows_all_nodes(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -109,9 +109,9 @@ def test_dashboard_shows_all_nodes(cluster: Cluster, monkeypatch: pytest.MonkeyP
     expected = dict.fromkeys([cluster.a.name, cluster.b.name, cluster.c.name], "up")
     deadline = time.monotonic() + TIMEOUT
     try:
-        while {node["name"]: node["state"] for node in monitor.view(0)["nodes"]} != expected:
+        while {node.name: node.state for node in monitor.view(0).nodes} != expected:
             assert time.monotonic() < deadline, monitor.view(0)
-            assert not any("blocked" in node["error"] for node in monitor.view(0)["nodes"])
+            assert not any("blocked" in node.error for node in monitor.view(0).nodes)
             time.sleep(0.02)
     finally:
         monkeypatch.setattr("meshc.tools.dashboard.monitor.IDLE_TIMEOUT", 0)

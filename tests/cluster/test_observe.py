@@ -11,6 +11,8 @@ from typing import Any
 import pytest
 
 from meshc.cli.commands.observe import crop_to_screen, overview_lines
+from meshc.tools.dashboard.observe_client import decode
+from meshc.tools.dashboard.replies import Overview
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, killing_programs
 from tests.cluster.observe_command import command, observe, observed
 from tests.support.free_ports import reserved_ports
@@ -223,6 +225,6 @@ def test_small_screen_truncates_the_process_list_first() -> None:
         "left_out": 7,
     }
     found = {"total": 30, "runnable": 0, "processes": [process] * 30, "supervisors": [tree]}
-    lines = crop_to_screen(overview_lines(found, "n@h"), 20, 15)
+    lines = crop_to_screen(overview_lines(decode(Overview, found, "n@h"), "n@h"), 20, 15)
     assert len(lines) == 14 and max(map(len, lines)) == 20
     assert lines[-3:] == ["S <0.2> (one_for_one", "├─ b not running (pe", "└─ … 7 more"]

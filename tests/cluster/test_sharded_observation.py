@@ -14,11 +14,11 @@ import pytest
 
 from meshc.tools.dashboard.observe_client import (
     NoSuchProcess,
+    query_definitions,
     query_process,
     query_processes,
     query_snapshot,
 )
-from meshrt.cluster.admin.admin_client import query_subject
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program
 from tests.cluster.observed_rooms import ROOMS, RoomNode, block_rooms, node_names, older_node
 from tests.cluster.store_cluster import wait_until
@@ -103,27 +103,27 @@ def test_observe_finds_a_key_that_has_arrived_without_a_process() -> None:
         a = RoomNode(names[0])
         a.perform("join")
         pids = {
-            row["names"][0]: row["pid"]
-            for row in query_processes("mailbox", 200, a.name, COOKIE, TIMEOUT)["processes"]
-            if row["definition"] == "Main.Room"
+            row.names[0]: row.pid
+            for row in query_processes("mailbox", 200, a.name, COOKIE, TIMEOUT).processes
+            if row.definition == "Main.Room"
         }
         b = RoomNode(names[1], a)
         wait_until(lambda: b.metrics().get("mesh_ready") == 1, "the new node has its share")
         assert b.metrics()["keys Main.Room"] > b.metrics().get("mesh_processes Main.Room", 0)
         assert a.metrics()["move_estimate_seconds"] > 0
         listing = query_processes("mailbox", 200, b.name, COOKIE, TIMEOUT)
-        rows = [row for row in listing["processes"] if row["definition"] == "Main.Room"]
+        rows = [row for row in listing.processes if row.definition == "Main.Room"]
         assert len(rows) == b.metrics()["keys Main.Room"]
-        statistics = query_subject("processes", "definitions", 1, b.name, COOKIE, TIMEOUT)
-        assert statistics["Main.Room"]["live"] == len(rows)
-        assert listing["total"] == len(listing["processes"])
-        assert len(query_processes("mailbox", 3, b.name, COOKIE, TIMEOUT)["processes"]) == 3
-        for row, text in (rows[0], rows[0]["pid"]), (rows[1], rows[1]["names"][0]):
-            (label,) = row["names"]
+        statistics = query_definitions(b.name, COOKIE, TIMEOUT)
+        assert statistics["Main.Room"].live == len(rows)
+        assert listing.total == len(listing.processes)
+        assert len(query_processes("mailbox", 3, b.name, COOKIE, TIMEOUT).processes) == 3
+        for row, text in (rows[0], rows[0].pid), (rows[1], rows[1].names[0]):
+            (label,) = row.names
             found = query_process(text, a.name, COOKIE, TIMEOUT)
-            assert (found["node"], found["process"]["label"]) == (b.name, label)
-            assert found["process"]["pid"] == row["pid"] == pids[label]
-        earlier_pid = rows[0]["pid"].replace(">", "0>")
+            assert (found.node, found.process["label"]) == (b.name, label)
+            assert found.process["pid"] == row.pid == pids[label]
+        earlier_pid = rows[0].pid.replace(">", "0>")
         for text in earlier_pid, 'Room("absent")', "Room(1)", 'Hall("room 1")':
             with pytest.raises(NoSuchProcess):
                 query_process(text, b.name, COOKIE, TIMEOUT)
@@ -135,16 +135,16 @@ def test_metrics_observe_and_the_repl_show_blocked_keys(tmp_path: Path) -> None:
         b = RoomNode(names[1], names[0], MESH_REPL="allow")
         block_rooms(older, b.name)
         wait_until(lambda: b.metrics()["blocked_keys Main.Room"] == ROOMS, "the rooms are blocked")
-        assert "cannot read" in query_snapshot(b.name, COOKIE, TIMEOUT)["not_ready"]
-        listing = query_processes("mailbox", 200, b.name, COOKIE, TIMEOUT)["processes"]
-        assert [row["status"] for row in listing].count("blocked") == ROOMS
+        assert "cannot read" in (query_snapshot(b.name, COOKIE, TIMEOUT).not_ready or "")
+        listing = query_processes("mailbox", 200, b.name, COOKIE, TIMEOUT).processes
+        assert [row.status for row in listing].count("blocked") == ROOMS
         found = query_process('Room("room 1")', b.name, COOKIE, TIMEOUT)
-        assert (found["process"]["status"], found["messages"]) == ("blocked", None)
+        assert (found.process["status"], found.messages) == ("blocked", None)
 
         output = repl(b.name, ':ps\n:links Room("room 1")\n:kill Room("room 1")\n', tmp_path)
         assert output.count(" blocked ") == ROOMS
         assert 'Room("room 1") is blocked, so it has no process' in output
-        assert f"Killed {found['process']['pid']}" in output
+        assert f"Killed {found.process['pid']}" in output
         assert b.metrics()["blocked_keys Main.Room"] == ROOMS - 1
 
 
@@ -164,8 +164,8 @@ def test_metrics_follow_a_move(tmp_path: Path) -> None:
         a.perform("gauge")
         a.perform("hold", tmp_path / "released")
         a.perform("score")
-        listing = query_processes("mailbox", 200, a.name, COOKIE, TIMEOUT)["processes"]
-        assert ['Room("room 7")'] in [process["names"] for process in listing]
+        listing = query_processes("mailbox", 200, a.name, COOKIE, TIMEOUT).processes
+        assert ('Room("room 7")',) in [process.names for process in listing]
         before = a.metrics()
         assert before["keys Main.Room"] == before["mesh_processes Main.Room"] == ROOMS
         assert before["node_state Main.Room host"] == before["node_state Main.Match caller"] == 1

@@ -18,11 +18,13 @@ import meshc
 from meshc.tools.dashboard import monitor, observe_client
 from meshc.tools.dashboard.leases import LeaseTable
 from meshc.tools.dashboard.server import Server
+from meshrt.cluster.wire.messages import StatusReply
 from meshrt.process.observe import runtime_metrics as metrics
 from meshrt.process.observe.metrics import Metric
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
 from tests.cluster.observed_rooms import ROOMS, RoomNode, block_rooms, node_names, older_node
 from tests.cluster.store_cluster import wait_until
+from tests.support.admin_replies import node_status
 from tests.support.free_ports import reserved_ports
 from tests.web.browser import Browser, Page, running_browser
 from tests.web.dashboard import running_dashboard
@@ -217,11 +219,9 @@ def scripted(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[Readings, str]]:
     A string in place of a metric names another field of the snapshot.
     """
     readings = {name: healthy_readings() for name in "abc"}
-    session = dict.fromkeys(("sent_bytes", "received_bytes", "queued_bytes", "round_trip_us"), 0)
 
-    def status(target: str, *_: object) -> dict[str, Any]:
-        peers = [{**session, "name": name, "state": "up"} for name in readings if name != target]
-        return {"name": target, "creation": 1, "uptime_ms": 0, "sessions": peers}
+    def status(target: str, *_: object) -> StatusReply:
+        return node_status(target, *(name for name in readings if name != target))
 
     def snapshot(_subject: str, _key: str, _limit: int, target: str, *_: object) -> dict[str, Any]:
         reading = dict(readings[target])

@@ -21,6 +21,8 @@ from meshc.cli import main
 from meshc.cli.commands.observe import overview_lines
 from meshc.cli.output import terminal
 from meshc.cli.output.text import failure
+from meshc.tools.dashboard.observe_client import decode
+from meshc.tools.dashboard.replies import Overview
 from meshc.tools.values.json_values import UnknownType, value_of
 from meshc.tools.values.term_text import term_text
 from meshrt.cluster.terms.stored import encode_term
@@ -409,7 +411,8 @@ def test_entity_commands_set_the_types_of_workflows_apart(operator: Operator) ->
         for name in ("@workflow Main.added", "@step", "@schedule")
     ]
     overview = {"total": 0, "runnable": 0, "processes": [], "supervisors": [], "entities": types}
-    names = [line.partition("  ")[0] for line in overview_lines(overview, "a")[-3:]]
+    lines = overview_lines(decode(Overview, overview, "a"), "a")
+    names = [line.partition("  ")[0] for line in lines[-3:]]
     assert names == ["(runs of added)", "(step limits)", "(schedules)"]
 
 

@@ -6,16 +6,27 @@ import argparse
 import shutil
 import sys
 import time
-from collections.abc import Iterator
-from typing import Any
+from collections.abc import Iterable, Iterator
+from dataclasses import asdict, dataclass, replace
 
 from meshc.cli.node_client import show_replies
 from meshc.cli.output.text import json_text, size_text, table
+from meshc.tools.dashboard.metrics import EntityFigures, Metric, entity_figures
 from meshc.tools.dashboard.observe_client import (
-    entity_figures,
+    ProcessDetails,
     query_process,
     query_processes,
     query_snapshot,
+)
+from meshc.tools.dashboard.replies import (
+    ChildSupervisor,
+    EntityMemory,
+    Memory,
+    Overview,
+    ProcessRow,
+    RootSupervisor,
+    Supervision,
+    Worker,
 )
 from meshrt.cluster.wire.peer_log import printable
 
@@ -31,6 +42,11 @@ _INTERNAL_TYPES = {
 _MIN_PROCESSES = 5
 
 
+@dataclass(frozen=True, kw_only=True)
+class EntityReport(EntityMemory, EntityFigures):
+    """The memory of an entity type, and the figures in the node's metrics."""
+
+
 def observe(options: argparse.Namespace) -> int:
     """Run the command and return the exit status. On a terminal, refresh until interrupted."""
     # Measuring the memory of all processes is too expensive to repeat every second.
@@ -39,10 +55,11 @@ def observe(options: argparse.Namespace) -> int:
     def query_output(cookie: str, timeout: float) -> str:
         response = _query(options, cookie, timeout, wait_for_sample=not live)
         if options.json:
-            return json_text({"target": options.target, **response}, indent=2)
-        lines = (
-            process_lines(response) if options.process else overview_lines(response, options.target)
-        )
+            return json_text({"target": options.target, **asdict(response)}, indent=2)
+        if isinstance(response, ProcessDetails):
+            lines = process_lines(response)
+        else:
+            lines = overview_lines(response, options.target)
         # Messages and names are untrusted. Escapes make a line wider, so they come first.
         lines = [printable(line) for line in lines]
         if live:
@@ -54,107 +71,116 @@ def observe(options: argparse.Namespace) -> int:
 
 def _query(
     options: argparse.Namespace, cookie: str, timeout: float, *, wait_for_sample: bool
-) -> dict[str, Any]:
+) -> ProcessDetails | Overview:
     if options.process:
         return query_process(options.process, options.target, cookie, timeout)
 
-    def query_sorted(order: str) -> dict[str, Any]:
+    def query_sorted(order: str) -> Overview:
         return query_processes(order, options.limit, options.target, cookie, timeout)
 
     response = query_sorted("mailbox" if options.by == "memory" else options.by)
-    if wait_for_sample and any(process["time"] is None for process in response["processes"]):
+    if wait_for_sample and any(process.time is None for process in response.processes):
         # The first request only starts the CPU sampler.
         time.sleep(_REFRESH_SECONDS)
         response = query_sorted(options.by)
     elif options.by == "memory":
         response = query_sorted("memory")
     if options.by == "memory":
-        metrics = query_snapshot(options.target, cookie, timeout)["metrics"]
-        response["entities"] = with_backlogs(response["entities"] or [], metrics)
+        metrics = query_snapshot(options.target, cookie, timeout).metrics
+        response = replace(response, entities=with_backlogs(response.entities or (), metrics))
     return response
 
 
 def with_backlogs(
-    measured: list[dict[str, Any]], metrics: list[dict[str, Any]]
-) -> list[dict[str, Any]]:
+    measured: Iterable[EntityMemory], metrics: Iterable[Metric]
+) -> tuple[EntityMemory, ...]:
     """Add the figures in a snapshot's `metrics` to the entity types whose memory was `measured`.
 
     A type without active entities is added as well, because it can have a backlog.
     """
-    types = {entity_type["type"]: entity_type for entity_type in measured}
+    types = {entity_type.type: entity_type for entity_type in measured}
     for figures in entity_figures(metrics):
-        inactive = {"active": 0, "state": 0, "largest": []}
-        types[figures["type"]] = figures | types.get(figures["type"], inactive)
-    return list(types.values())
+        inactive = EntityMemory(type=figures.type, active=0, state=0, largest=())
+        memory = types.get(figures.type, inactive)
+        types[figures.type] = EntityReport(**vars(figures) | vars(memory))
+    return tuple(types.values())
 
 
-def overview_lines(overview: dict[str, Any], target: str) -> list[str]:
+def overview_lines(overview: Overview, target: str) -> list[str]:
     """Format the tables of processes, workers and entities, and the supervision trees."""
-    lines = [f"{target}: {overview['total']} processes, {overview['runnable']} runnable"]
-    if clients := overview.get("clients"):
+    lines = [f"{target}: {overview.total} processes, {overview.runnable} runnable"]
+    if clients := overview.clients:
         lines[0] += f", {clients} client{'' if clients == 1 else 's'}"
-    if overview.get("unmeasured"):
-        lines[0] += f" (no time to measure the newest {overview['unmeasured']})"
-    rows = [_COLUMNS, *map(_row, overview["processes"])]
-    sizes = [process.get("memory") for process in overview["processes"]]
+    if overview.unmeasured:
+        lines[0] += f" (no time to measure the newest {overview.unmeasured})"
+    rows = [_COLUMNS, *map(_row, overview.processes)]
+    sizes = [process.memory for process in overview.processes]
     if any(sizes):
         cells = [("state size", "mailbox size"), *map(_sizes, sizes)]
         rows = [(*row[:-1], *more, row[-1]) for row, more in zip(rows, cells, strict=True)]
     lines += table(rows)
-    if workers := overview.get("workers"):
+    if workers := overview.workers:
         header = "OS process", "worker", "calls", "cpu", "memory"
         lines += ["", *table([header, *map(_worker_row, workers)])]
-    if overview.get("entities"):
-        lines += ["", *_entity_lines(overview["entities"])]
-    trees = [line for root in overview["supervisors"] for line in _tree(root)]
+    if overview.entities:
+        lines += ["", *_entity_lines(overview.entities)]
+    trees = [line for root in overview.supervisors for line in _tree(root)]
     return [*lines, "", *trees] if trees else lines
 
 
-def _row(process: dict[str, Any]) -> tuple[str, ...]:
-    parts = process["definition"].removeprefix("Main."), process["label"]
+def _row(process: ProcessRow) -> tuple[str, ...]:
+    parts = process.definition.removeprefix("Main."), process.label
     definition = ", ".join(filter(None, parts)) or "(runtime)"
-    names = ", ".join(process["names"])
-    used = process["time"]
+    names = ", ".join(process.names)
+    used = process.time
     return (
-        process["pid"],
+        process.pid,
         f"{definition} ({names})" if names else definition,
-        process["status"],
-        str(process["mailbox"]),
+        process.status,
+        str(process.mailbox),
         "-" if used is None else f"{used:.0%}",
-        str(process["restarts"]),
-        f"{process['file']}:{process['line']}" if process["file"] else "",
+        str(process.restarts),
+        f"{process.file}:{process.line}" if process.file else "",
     )
 
 
-def _worker_row(worker: dict[str, Any]) -> tuple[str, ...]:
-    calls = "-" if worker["calls"] is None else str(worker["calls"])
+def _worker_row(worker: Worker) -> tuple[str, ...]:
+    calls = "-" if worker.calls is None else str(worker.calls)
     return (
-        str(worker["pid"]),
-        worker["kind"],
+        str(worker.pid),
+        worker.kind,
         calls,
-        f"{worker['cpu']:.0%}",
-        size_text(worker["memory"]),
+        f"{worker.cpu:.0%}",
+        size_text(worker.memory),
     )
 
 
-def _entity_lines(types: list[dict[str, Any]]) -> list[str]:
-    figures = {"backlog": "", "backlog_age": " s", "failing": "", "set_aside": ""}
+def _entity_lines(types: Iterable[EntityMemory]) -> list[str]:
     rows: list[tuple[str, ...]] = [
         ("entity", "active", "state size", "backlog", "oldest", "failing", "set aside")
     ]
     for entity_type in types:
-        name = _type_name(entity_type["type"])
-        stored = [
-            "-" if entity_type.get(figure) is None else f"{entity_type[figure]:.0f}{unit}"
-            for figure, unit in figures.items()
-        ]
-        rows.append((name, str(entity_type["active"]), size_text(entity_type["state"]), *stored))
+        name = _type_name(entity_type.type)
+        stored = _backlog_cells(entity_type)
+        rows.append((name, str(entity_type.active), size_text(entity_type.state), *stored))
         rows += [
-            (f"  {at['key']}", "", size_text(at["state"]), *[""] * len(stored))
-            for at in entity_type["largest"]
-            if at["key"]
+            (f"  {at.key}", "", size_text(at.state), *[""] * len(stored))
+            for at in entity_type.largest
+            if at.key
         ]
     return table(rows)
+
+
+def _backlog_cells(entity_type: EntityMemory) -> list[str]:
+    if not isinstance(entity_type, EntityReport):
+        return ["-"] * 4
+    figures = [
+        (entity_type.backlog, ""),
+        (entity_type.backlog_age, " s"),
+        (entity_type.failing, ""),
+        (entity_type.set_aside, ""),
+    ]
+    return ["-" if figure is None else f"{figure:.0f}{unit}" for figure, unit in figures]
 
 
 def _type_name(type: str) -> str:
@@ -164,48 +190,48 @@ def _type_name(type: str) -> str:
     return _INTERNAL_TYPES.get(type) or type.removeprefix("Main.")
 
 
-def _sizes(memory: dict[str, int] | None) -> tuple[str, str]:
-    return (size_text(memory["state"]), size_text(memory["mailbox"])) if memory else ("-", "-")
+def _sizes(memory: Memory | None) -> tuple[str, str]:
+    return (size_text(memory.state), size_text(memory.mailbox)) if memory else ("-", "-")
 
 
-def _tree(supervisor: dict[str, Any]) -> Iterator[str]:
-    yield f"{supervisor['name']} {supervisor['pid']} ({_rules(supervisor)})"
+def _tree(supervisor: RootSupervisor) -> Iterator[str]:
+    yield f"{supervisor.name} {supervisor.pid} ({_rules(supervisor)})"
     yield from _children(supervisor, "")
 
 
-def _children(supervisor: dict[str, Any], indent: str) -> Iterator[str]:
-    children = supervisor["children"]
+def _children(supervisor: Supervision, indent: str) -> Iterator[str]:
+    children = supervisor.children
     for at, child in enumerate(children, 1):
-        last = at == len(children) and not supervisor["left_out"]
-        details = [child["restart"]]
-        if child["restarts"]:
-            details.append(f"{child['restarts']} restart{'' if child['restarts'] == 1 else 's'}")
-        if "children" in child:
+        last = at == len(children) and not supervisor.left_out
+        details = [child.restart]
+        if child.restarts:
+            details.append(f"{child.restarts} restart{'' if child.restarts == 1 else 's'}")
+        if isinstance(child, ChildSupervisor):
             details.append(_rules(child))
-        where = child["pid"] or "not running"
-        yield f"{indent}{'└─' if last else '├─'} {child['name']} {where} ({', '.join(details)})"
-        if "children" in child:
+        where = child.pid or "not running"
+        yield f"{indent}{'└─' if last else '├─'} {child.name} {where} ({', '.join(details)})"
+        if isinstance(child, ChildSupervisor):
             yield from _children(child, indent + ("   " if last else "│  "))
-    if supervisor["left_out"]:
-        yield f"{indent}└─ … {supervisor['left_out']} more"
+    if supervisor.left_out:
+        yield f"{indent}└─ … {supervisor.left_out} more"
 
 
-def _rules(supervisor: dict[str, Any]) -> str:
-    return f"{supervisor['strategy']}, at most {supervisor['limit']}"
+def _rules(supervisor: Supervision) -> str:
+    return f"{supervisor.strategy}, at most {supervisor.limit}"
 
 
-def process_lines(details: dict[str, Any]) -> list[str]:
+def process_lines(details: ProcessDetails) -> list[str]:
     """Format the details and recent messages of one process."""
-    fields = [(name, value) for name, value in details["process"].items() if value]
-    state, mailbox = _sizes(details["memory"])
-    fields = [("node", details["node"]), *fields, ("state size", state), ("mailbox size", mailbox)]
+    fields = [(name, value) for name, value in details.process.items() if value]
+    state, mailbox = _sizes(details.memory)
+    fields = [("node", details.node), *fields, ("state size", state), ("mailbox size", mailbox)]
     lines = table([(f"{name}:", value) for name, value in fields])
-    if details["stack"]:
+    if details.stack:
         lines.append("stack:")
-        lines += [f"  in {at['function']} at {at['file']}:{at['line']}" for at in details["stack"]]
-    if details["messages"] is None:
+        lines += [f"  in {at.function} at {at.file}:{at.line}" for at in details.stack]
+    if details.messages is None:
         return [*lines, "last messages: hidden; the node must be started with MESH_REPL=allow"]
-    return [*lines, "last messages:", *(f"  {text}" for text in details["messages"] or ["(none)"])]
+    return [*lines, "last messages:", *(f"  {text}" for text in details.messages or ["(none)"])]
 
 
 def crop_to_screen(lines: list[str], columns: int, rows: int) -> list[str]:

@@ -11,17 +11,29 @@ import time
 from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Literal
 
-from meshc.tools.dashboard.leases import LeaseTable
-from meshc.tools.dashboard.observe_client import entity_figures, query_snapshot
+from meshc.tools.dashboard.leases import LeaseTable, MergedLeases
+from meshc.tools.dashboard.metrics import (
+    EntityFigures,
+    HistogramTotal,
+    Metric,
+    Readiness,
+    entity_figures,
+    readiness,
+    summarize,
+)
+from meshc.tools.dashboard.observe_client import query_snapshot
+from meshc.tools.dashboard.replies import Clients, Crash, Leases, Snapshot
 from meshc.tools.dashboard.routes import (
     RouteHistory,
+    RouteTotal,
     count_routes,
     count_server_errors,
     merge_routes,
 )
 from meshrt.cluster.admin.admin_client import AdminRequestError, Route, query_status, route_of
+from meshrt.cluster.wire.messages import SessionStatus, StatusReply
 from meshrt.process.observe.runtime_metrics import REFRESH_TIMEOUT
 
 INTERVAL = 1.0
@@ -43,8 +55,65 @@ IDLE_TIMEOUT = 5.0
 MAX_NODES = 256
 MAX_SAMPLE_BYTES = 128 << 10
 
-# The metrics whose series are combined into their maximum instead of their sum.
-_MAXIMA = ("_longest", "mesh_entity_backlog_age_seconds")
+_NO_SNAPSHOT: Snapshot[Metric] = Snapshot(
+    metrics=(), crashes=(), leases=Leases(total=0, entries=()), clients=Clients(total=0, entries=())
+)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Sample:
+    """The totals of a node's metrics at the Unix `time` in seconds.
+
+    `creation` changes when the node restarts, and `server_errors` counts all 5xx responses.
+    """
+
+    time: float
+    values: dict[str, float]
+    histograms: dict[str, HistogramTotal]
+    creation: int
+    server_errors: float
+
+
+@dataclass(frozen=True, kw_only=True)
+class Peer:
+    """A node's session with a peer. `round_trip` is in seconds, or None without a response."""
+
+    round_trip: float | None
+    name: str
+    state: str
+    sent_bytes: int
+    received_bytes: int
+    queued_bytes: int
+
+
+@dataclass(frozen=True, kw_only=True)
+class NodeView:
+    """A node as the page shows it. `last_seen` is a Unix time, and it and `uptime` are seconds."""
+
+    name: str
+    state: Literal["connecting", "up", "down"]
+    error: str
+    last_seen: float | None
+    uptime: float
+    peers: list[Peer]
+    metrics: tuple[Metric, ...]
+    entities: list[EntityFigures]
+    readiness: Readiness
+    not_ready: str | None
+    crashes: tuple[Crash, ...]
+    leases: Leases
+    clients: Clients
+    samples: list[Sample]
+
+
+@dataclass(frozen=True, kw_only=True)
+class ClusterView:
+    """The cluster at the Unix `time` in seconds. `target` is the node that was queried first."""
+
+    time: float
+    target: str
+    nodes: list[NodeView]
+    leases: MergedLeases
 
 
 @dataclass
@@ -56,7 +125,8 @@ class Node:
         listed_at: The last time at which the node answered, or a peer listed it.
         due_at: The time from which the pending query counts against `PATIENCE`, or None.
         thread: The polling thread, which exits when no page is open.
-        latest: The data of the latest replies.
+        status: The latest status, or None before the first.
+        last_seen: The Unix time of the latest `snapshot` in seconds, or None before the first.
     """
 
     address: str
@@ -64,8 +134,10 @@ class Node:
     due_at: float | None = None
     error: str = ""
     thread: threading.Thread | None = None
-    latest: dict[str, Any] = field(default_factory=dict)
-    samples: deque[dict[str, Any]] = field(default_factory=deque)
+    status: StatusReply | None = None
+    snapshot: Snapshot[Metric] = _NO_SNAPSHOT
+    last_seen: float | None = None
+    samples: deque[Sample] = field(default_factory=deque)
     routes: RouteHistory = field(default_factory=RouteHistory)
 
 
@@ -89,12 +161,12 @@ class Monitor:
 
     def start(self, target: str) -> None:
         """Start with the node `target`. Raises `AdminRequestError` if it does not answer."""
-        self._target = self.run_query(query_status, target)["name"]
+        self._target = self.run_query(query_status, target).name
         self._route = route_of(target)
         with self._lock:
             self._discover(self._target)
 
-    def run_query(self, query: Callable[..., dict[str, Any]], *arguments: object) -> dict[str, Any]:
+    def run_query[*A, R](self, query: Callable[[*A, str, float], R], *arguments: *A) -> R:
         """Return the result of `query(*arguments, cookie, timeout)`."""
         with self._lock:
             cookie = self._cookie()
@@ -105,7 +177,7 @@ class Monitor:
         node = self._nodes.get(name)
         return None if node is None else node.address
 
-    def view(self, since: float) -> dict[str, Any]:
+    def view(self, since: float) -> ClusterView:
         """Return the leases, and all nodes with their samples after the Unix time `since`.
 
         A call keeps the polling alive.
@@ -117,10 +189,11 @@ class Monitor:
             now = time.time()
             since = max(since, now - HISTORY)
             nodes = [_describe_node(name, node, since) for name, node in self._nodes.items()]
-            leases = self._leases.merge(nodes, time.monotonic())
-        return {"time": now, "target": self._target, "nodes": nodes, "leases": leases}
+            reports = {node.name: node.leases for node in nodes if node.state == "up"}
+            leases = self._leases.merge(reports, time.monotonic())
+        return ClusterView(time=now, target=self._target, nodes=nodes, leases=leases)
 
-    def recent_routes(self, only: str | None) -> list[dict[str, Any]]:
+    def recent_routes(self, only: str | None) -> list[RouteTotal]:
         """Return the recent requests by route, of all nodes or of the node named `only`."""
         with self._lock:
             now = time.monotonic()
@@ -161,90 +234,58 @@ class Monitor:
         with self._lock:
             node.listed_at = time.monotonic()
             node.due_at = node.listed_at + REFRESH_TIMEOUT
-            peers = [_peer(session) for session in status["sessions"]]
-            node.latest |= {"uptime": status["uptime_ms"] / 1000, "peers": peers}
-            for peer in peers:
-                self._discover(peer["name"])
+            node.status = status
+            for session in status.sessions:
+                self._discover(session.name)
         snapshot = self.run_query(query_snapshot, node.address)
-        routes, creation = count_routes(snapshot["metrics"]), status["creation"]
-        sample = summarize(snapshot["metrics"])
-        sample |= {"creation": creation, "server_errors": count_server_errors(routes)}
-        if len(json.dumps(sample)) > MAX_SAMPLE_BYTES:
+        routes, totals = count_routes(snapshot.metrics), summarize(snapshot.metrics)
+        if len(json.dumps(totals, default=vars)) > MAX_SAMPLE_BYTES:
             raise AdminRequestError(f"{node.address} has too many metrics for the dashboard")
         with self._lock:
             now = time.time()
             node.error, node.due_at = "", None
-            node.latest |= {
-                **snapshot,
-                "entities": entity_figures(snapshot["metrics"]),
-                "readiness": _readiness(snapshot["metrics"]),
-                "last_seen": now,
-            }
-            node.routes.record(time.monotonic(), creation, routes)
-            node.samples.append({"time": now, **sample})
-            while node.samples[0]["time"] < now - HISTORY:
+            node.snapshot, node.last_seen = snapshot, now
+            node.routes.record(time.monotonic(), status.creation, routes)
+            sample = Sample(
+                time=now,
+                values=totals.values,
+                histograms=totals.histograms,
+                creation=status.creation,
+                server_errors=count_server_errors(routes),
+            )
+            node.samples.append(sample)
+            while node.samples[0].time < now - HISTORY:
                 node.samples.popleft()
 
 
-def summarize(metrics: list[dict[str, Any]]) -> dict[str, Any]:
-    """Combine the series of each metric into one of the `values` or one of the `histograms`."""
-    values, histograms = {}, {}
-    for metric in metrics:
-        name, series = metric["name"], metric["series"]
-        numbers = [sample["value"] for sample in series if sample["value"] is not None]
-        if metric["kind"] != "histogram":
-            values[name] = max(numbers, default=0) if name.endswith(_MAXIMA) else sum(numbers)
-            continue
-        histograms[name] = {
-            "count": sum(numbers),
-            "sum": sum(sample["sum"] or 0 for sample in series),
-            "buckets": [
-                (bound, sum(sample["counts"][at] for sample in series))
-                for at, bound in enumerate(metric["buckets"])
-            ],
-        }
-    return {"values": values, "histograms": histograms}
+def _peer(session: SessionStatus) -> Peer:
+    return Peer(
+        round_trip=None if session.round_trip_us is None else session.round_trip_us / 1e6,
+        name=session.name,
+        state=session.state,
+        sent_bytes=session.sent_bytes,
+        received_bytes=session.received_bytes,
+        queued_bytes=session.queued_bytes,
+    )
 
 
-def _readiness(metrics: list[dict[str, Any]]) -> dict[str, Any]:
-    """Return the `status` and the `failing` checks of `/readyz`."""
-
-    def labels(name: str, label: str, value: int) -> list[str]:
-        series = (
-            sample for metric in metrics if metric["name"] == name for sample in metric["series"]
-        )
-        return [sample["labels"].get(label, "") for sample in series if sample["value"] == value]
-
-    status = next(iter(labels("mesh_readiness_status", "status", 1)), None)
-    return {"status": status, "failing": labels("mesh_readiness_check", "check", 0)}
-
-
-def _peer(session: dict[str, Any]) -> dict[str, Any]:
-    fields = ("name", "state", "sent_bytes", "received_bytes", "queued_bytes")
-    microseconds = session["round_trip_us"]
-    round_trip = None if microseconds is None else microseconds / 1e6
-    return {"round_trip": round_trip, **{name: session[name] for name in fields}}
-
-
-def _describe_node(name: str, node: Node, since: float) -> dict[str, Any]:
-    error, due_at = node.error, node.due_at
+def _describe_node(name: str, node: Node, since: float) -> NodeView:
+    error, due_at, status, snapshot = node.error, node.due_at, node.status, node.snapshot
     if not error and due_at is not None and time.monotonic() > due_at + PATIENCE:
         error = f"no response from {name} within {PATIENCE:g} s"
-    state = "down" if error else "up" if "last_seen" in node.latest else "connecting"
-    return {
-        "name": name,
-        "state": state,
-        "error": error,
-        "last_seen": None,
-        "uptime": 0,
-        "peers": [],
-        "metrics": [],
-        "entities": [],
-        "readiness": _readiness([]),
-        "not_ready": None,
-        "crashes": [],
-        "leases": {"total": 0, "entries": []},
-        "clients": {"total": 0, "entries": []},
-        **node.latest,
-        "samples": [sample for sample in node.samples if sample["time"] > since],
-    }
+    return NodeView(
+        name=name,
+        state="down" if error else "connecting" if node.last_seen is None else "up",
+        error=error,
+        last_seen=node.last_seen,
+        uptime=status.uptime_ms / 1000 if status else 0,
+        peers=[_peer(session) for session in status.sessions] if status else [],
+        metrics=snapshot.metrics,
+        entities=entity_figures(snapshot.metrics),
+        readiness=readiness(snapshot.metrics),
+        not_ready=snapshot.not_ready,
+        crashes=snapshot.crashes,
+        leases=snapshot.leases,
+        clients=snapshot.clients,
+        samples=[sample for sample in node.samples if sample.time > since],
+    )

@@ -9,9 +9,10 @@ from __future__ import annotations
 from bisect import bisect_right
 from collections import deque
 from collections.abc import Iterable
+from dataclasses import dataclass
 from operator import sub
-from typing import Any
 
+from meshc.tools.dashboard.metrics import Histogram, Metric
 from meshrt.process.observe.metrics import MAX_SERIES
 from meshrt.process.observe.runtime_metrics import HTTP_DURATION
 
@@ -26,19 +27,38 @@ Counts = dict[tuple[str, str], list[float]]
 count of each bucket of `HTTP_DURATION`."""
 
 
-def count_routes(metrics: list[dict[str, Any]]) -> Counts:
+@dataclass(frozen=True, kw_only=True)
+class RouteTotal:
+    """The recent requests of a route.
+
+    Attributes:
+        errors: The number of 5xx responses.
+        count: The number of requests.
+        sum: Their total duration in seconds.
+        buckets: Each bound in seconds, with the number of requests that took no longer.
+    """
+
+    method: str
+    route: str
+    errors: float
+    count: float
+    sum: float
+    buckets: list[tuple[float, float]]
+
+
+def count_routes(metrics: Iterable[Metric]) -> Counts:
     """Return the totals in the `metrics` of a snapshot."""
     rows = []
     for metric in metrics:
-        if metric["name"] != HTTP_DURATION.name or metric["kind"] != "histogram":
+        if metric.name != HTTP_DURATION.name or not isinstance(metric, Histogram):
             continue
         # Another build can have other buckets. Each bound takes the nearest one that is not above.
-        positions = [bisect_right(metric["buckets"], bound) for bound in HTTP_DURATION.buckets]
-        for series in metric["series"][:_MAX_SERIES]:
-            method, route, status = (series["labels"].get(key, "") for key in HTTP_DURATION.labels)
-            requests, below = series["value"], [0, *series["counts"]]
+        positions = [bisect_right(metric.buckets, bound) for bound in HTTP_DURATION.buckets]
+        for series in metric.series[:_MAX_SERIES]:
+            method, route, status = (series.labels.get(key, "") for key in HTTP_DURATION.labels)
+            requests, below = series.value, [0, *series.counts]
             errors = requests if status.startswith("5") else 0
-            row = [requests, errors, series["sum"] or 0, *(below[at] for at in positions)]
+            row = [requests, errors, series.sum or 0, *(below[at] for at in positions)]
             rows.append(((method, route), row))
     return _add_up(rows)
 
@@ -80,21 +100,18 @@ class RouteHistory:
         return [increase for start, increase in self._intervals if start >= now - WINDOW]
 
 
-def merge_routes(increases: Iterable[Counts]) -> list[dict[str, Any]]:
-    """Return the `method`, `route`, `errors` and histogram of each route that had requests.
-
-    The histogram has the fields `count`, `sum` and `buckets`, as in a sample of the monitor.
-    """
+def merge_routes(increases: Iterable[Counts]) -> list[RouteTotal]:
+    """Return the totals of each route that had requests."""
     totals = _add_up(row for increase in increases for row in increase.items())
     return [
-        {
-            "method": method,
-            "route": route,
-            "errors": errors,
-            "count": requests,
-            "sum": seconds,
-            "buckets": list(zip(HTTP_DURATION.buckets, below, strict=True)),
-        }
+        RouteTotal(
+            method=method,
+            route=route,
+            errors=errors,
+            count=requests,
+            sum=seconds,
+            buckets=list(zip(HTTP_DURATION.buckets, below, strict=True)),
+        )
         for (method, route), (requests, errors, seconds, *below) in totals.items()
         if requests > 0
     ]

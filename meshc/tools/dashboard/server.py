@@ -13,7 +13,6 @@ from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from socketserver import ThreadingTCPServer
-from typing import Any
 from urllib.parse import parse_qsl
 
 from meshc.tools.dashboard.monitor import Monitor
@@ -132,7 +131,7 @@ class _Handler(BaseHTTPRequestHandler):
         else:
             self._reply_if_authorized(self._change)
 
-    def _reply_if_authorized(self, reply: Callable[[], tuple[int, dict[str, Any]]]) -> None:
+    def _reply_if_authorized(self, reply: Callable[[], tuple[int, object]]) -> None:
         authorization = self.headers.get("Authorization", "").encode(errors="replace")
         if not secrets.compare_digest(authorization, f"Bearer {self.server.token}".encode()):
             self.send_error(401, "wrong or missing token; open the URL that meshc observe printed")
@@ -144,7 +143,7 @@ class _Handler(BaseHTTPRequestHandler):
         except AdminRequestError as error:
             self.send_error(502, str(error))
 
-    def _change(self) -> tuple[int, dict[str, Any]]:
+    def _change(self) -> tuple[int, object]:
         length = self.headers.get("Content-Length", "")
         if not re.fullmatch(r"[0-9]{1,9}", length) or int(length) > _MAX_BODY_BYTES:
             return 413, {"error": f"Content-Length must be at most {_MAX_BODY_BYTES}"}
@@ -161,12 +160,13 @@ class _Handler(BaseHTTPRequestHandler):
             return 404, {"error": "no such node"}
         return 200, self.server.monitor.run_query(request_change, fields, address)
 
-    def _data(self, path: str, query: dict[str, str]) -> tuple[int, dict[str, Any]]:
+    def _data(self, path: str, query: dict[str, str]) -> tuple[int, object]:
         monitor = self.server.monitor
         if path == "/api/cluster":
             if not re.fullmatch(r"[0-9]+(\.[0-9]+)?", since := query.get("since", "0")):
                 return 400, {"error": "`since` must be a Unix time in seconds"}
-            return 200, monitor.view(float(since)) | {"allows_control": self.server.allows_control}
+            view = monitor.view(float(since))
+            return 200, vars(view) | {"allows_control": self.server.allows_control}
         if path == "/api/routes":
             return 200, {"routes": monitor.recent_routes(query.get("node"))}
         if path not in ("/api/processes", "/api/process", "/api/runs", "/api/run"):
@@ -196,7 +196,8 @@ class _Handler(BaseHTTPRequestHandler):
         self._send_json(code, {"error": message or self.responses[code][0]})
 
     def _send_json(self, status: int, data: object) -> None:
-        self._send(status, "application/json", json.dumps(data).encode())
+        # Unlike `asdict`, `vars` does not copy the samples of the whole history.
+        self._send(status, "application/json", json.dumps(data, default=vars).encode())
 
     def _send(self, status: int, media_type: str, body: bytes) -> None:
         self.send_response_only(status)

@@ -9,9 +9,11 @@ from __future__ import annotations
 
 from threading import Condition, Thread
 from time import monotonic
-from typing import Any, Final
+from typing import Final
 
-from meshrt.cluster.admin.admin_client import AdminRequestError, query_subject
+from meshc.tools.dashboard.observe_client import query_definitions
+from meshc.tools.dashboard.replies import DefinitionStatistics
+from meshrt.cluster.admin.admin_client import AdminRequestError
 from meshrt.cluster.wire.cookies import NoCookie, configured_cookie, read_cookie
 
 _MAX_WAIT: Final = 0.07  # Seconds that an LSP request waits for fresh data.
@@ -30,7 +32,7 @@ class LiveNodeInfo:
         self.name = name
         self._cookie_file = cookie_file
         self._changed = Condition()
-        self._statistics: dict[str, dict[str, int]] | None = None
+        self._statistics: dict[str, DefinitionStatistics] | None = None
         self._queried_at = self._replied_at = 0.0
         self._needs_refresh = True
         self._is_over = False
@@ -54,11 +56,11 @@ class LiveNodeInfo:
             if self._statistics is None or now - self._replied_at > _STALE:
                 return None
             stats = self._statistics.get(
-                f"{module}.{name}", {"live": 0, "mailbox": 0, "restarts": 0}
+                f"{module}.{name}", DefinitionStatistics(live=0, mailbox=0, restarts=0)
             )
         return (
-            f"On `{self.name}`: {stats['live']} running, longest mailbox {stats['mailbox']}, "
-            f"restarts {stats['restarts']}"
+            f"On `{self.name}`: {stats.live} running, longest mailbox {stats.mailbox}, "
+            f"restarts {stats.restarts}"
         )
 
     def _live(self) -> None:
@@ -75,11 +77,11 @@ class LiveNodeInfo:
                 self._queried_at, self._replied_at = asked_at, monotonic()
                 self._changed.notify_all()
 
-    def _query_node(self) -> dict[str, Any] | None:
+    def _query_node(self) -> dict[str, DefinitionStatistics] | None:
         try:
             cookie = read_cookie(self._cookie_file) if self._cookie_file else configured_cookie()
             if cookie is None:
                 return None
-            return query_subject("processes", "definitions", 1, self.name, cookie, _TIMEOUT)
+            return query_definitions(self.name, cookie, _TIMEOUT)
         except AdminRequestError, NoCookie:
             return None

@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
 
 from meshc.tools.dashboard import leases, monitor, observe_client
-from meshc.tools.dashboard.leases import LeaseTable
+from meshc.tools.dashboard.leases import Contender, LeaseTable
+from meshc.tools.dashboard.metrics import metric_of
+from meshc.tools.dashboard.replies import LeaseHolder, LeaseReport, Leases, MetricReply
 from meshc.tools.dashboard.routes import WINDOW, Counts, RouteHistory, count_routes, merge_routes
 from meshrt.process.observe.metrics import Metric
 from meshrt.process.observe.runtime_metrics import HTTP_DURATION
+from tests.support.admin_replies import node_status
 
 Requests = tuple[str, float, int]
 
@@ -25,11 +29,12 @@ def histogram(*requests: Requests, buckets: tuple[float, ...] = HTTP_DURATION.bu
 
 
 def totals(*requests: Requests, **options: Any) -> Counts:
-    return count_routes([observe_client._metric(histogram(*requests, **options))])
+    reply = observe_client.decode(MetricReply, histogram(*requests, **options), "a")
+    return count_routes([metric_of(reply)])
 
 
-def counts(history: RouteHistory, now: float) -> dict[str, int]:
-    return {row["route"]: row["count"] for row in merge_routes(history.recent(now))}
+def counts(history: RouteHistory, now: float) -> dict[str, float]:
+    return {row.route: row.count for row in merge_routes(history.recent(now))}
 
 
 def test_monitor_adds_up_recent_requests_across_nodes_and_statuses(
@@ -37,8 +42,7 @@ def test_monitor_adds_up_recent_requests_across_nodes_and_statuses(
 ) -> None:
     watcher = monitor.Monitor(lambda: "cookie", 1)
     watcher._nodes = {name: monitor.Node(name, 0) for name in "ab"}
-    status = {"creation": 1, "uptime_ms": 0, "sessions": []}
-    monkeypatch.setattr(monitor, "query_status", lambda *_: status)
+    monkeypatch.setattr(monitor, "query_status", lambda *_: node_status("a"))
 
     def poll(name: str, *requests: Requests) -> None:
         none = {"total": 0, "entries": []}
@@ -52,11 +56,11 @@ def test_monitor_adds_up_recent_requests_across_nodes_and_statuses(
     poll("a", *earlier, ("GET /a 200", 0.5, 6), ("GET /a 404", 0.5, 2), ("PUT /a 200", 1.0, 1))
     poll("b", ("GET /a 503", 16.0, 2))
     get, put = watcher.recent_routes(None)
-    assert (get["method"], get["count"], get["errors"], get["sum"]) == ("GET", 10, 2, 36)
-    assert [count for bound, count in get["buckets"] if bound in (0.25, 0.5, 10)] == [0, 8, 8]
-    assert (put["method"], put["count"], put["errors"]) == ("PUT", 1, 0)
-    assert [row["count"] for row in watcher.recent_routes("b")] == [2]
-    assert [node.samples[-1]["server_errors"] for node in watcher._nodes.values()] == [7, 2]
+    assert (get.method, get.count, get.errors, get.sum) == ("GET", 10, 2, 36)
+    assert [count for bound, count in get.buckets if bound in (0.25, 0.5, 10)] == [0, 8, 8]
+    assert (put.method, put.count, put.errors) == ("PUT", 1, 0)
+    assert [row.count for row in watcher.recent_routes("b")] == [2]
+    assert [node.samples[-1].server_errors for node in watcher._nodes.values()] == [7, 2]
 
 
 def test_requests_expire_and_those_of_a_long_pause_are_not_recent() -> None:
@@ -80,21 +84,23 @@ def test_restart_keeps_earlier_requests_and_subtracts_nothing(creation: int, cou
 
 def test_other_buckets_never_make_a_route_look_faster() -> None:
     [row] = merge_routes([totals(("GET /a 200", 0.02, 1), buckets=(0.01, 0.3))])
-    assert [bound for bound, count in row["buckets"] if count] == [0.5, 1, 2.5, 5, 10]
+    assert [bound for bound, count in row.buckets if count] == [0.5, 1, 2.5, 5, 10]
 
 
-def report(name: str = "export", *, held: float | None = None, **fields: Any) -> dict[str, Any]:
-    holder = None if held is None else {"pid": "<0.7>", "seconds": held, "has_exited": False}
-    waiting = {"waiters": int(held is None), "waited_seconds": 3}
-    return {"name": name, "token": 1, "owner": "a", "holder": holder, **waiting, **fields}
+def report(name: str = "export", *, held: float | None = None, **fields: Any) -> LeaseReport:
+    holder = None if held is None else LeaseHolder(pid="<0.7>", seconds=held, has_exited=False)
+    waiters = int(held is None)
+    usual = LeaseReport(
+        name=name, token=1, owner="a", holder=holder, waiters=waiters, waited_seconds=3
+    )
+    return replace(usual, **fields)
 
 
-def node(name: str, *reports: dict[str, Any], unlisted: int = 0, **fields: Any) -> dict[str, Any]:
-    listing = {"total": len(reports) + unlisted, "entries": list(reports)}
-    return {"name": name, "state": "up", "leases": listing, **fields}
+def node(name: str, *reports: LeaseReport, unlisted: int = 0) -> dict[str, Leases]:
+    return {name: Leases(total=len(reports) + unlisted, entries=reports)}
 
 
-EXITED = {"pid": "<0.7>", "seconds": 9, "has_exited": True}
+EXITED = LeaseHolder(pid="<0.7>", seconds=9, has_exited=True)
 
 
 @pytest.mark.parametrize(
@@ -105,38 +111,49 @@ EXITED = {"pid": "<0.7>", "seconds": 9, "has_exited": True}
         (node("a", report(waiters=0), unlisted=1), "vacant", 0),
         (node("a"), "vacant", 0),
         (node("a", unlisted=1), "claimed", None),
-        (node("a", report(held=9), state="down"), "claimed", None),
         (node("another"), "claimed", None),
     ],
 )
 def test_owner_of_the_claim_decides_whether_a_lease_is_held(
-    owner: dict[str, Any], state: str, seconds: float | None
+    owner: dict[str, Leases], state: str, seconds: float | None
 ) -> None:
-    [lease] = LeaseTable().merge([node("b", report(waiters=2)), owner], 0)["entries"]
-    assert (lease["state"], lease["node"], lease["seconds"]) == (state, "a", seconds)
-    assert lease["contenders"] == [{"node": "b", "count": 2, "seconds": 3}]
+    [lease] = LeaseTable().merge(node("b", report(waiters=2)) | owner, 0).entries
+    assert (lease.state, lease.node, lease.seconds) == (state, "a", seconds)
+    assert lease.contenders == [Contender(node="b", count=2, seconds=3)]
+
+
+def test_last_report_of_a_node_that_is_down_is_ignored(monkeypatch: pytest.MonkeyPatch) -> None:
+    watcher = monitor.Monitor(lambda: "cookie", 1)
+    monkeypatch.setattr(watcher, "_resume", lambda _name: None)
+    for name, listing in (node("a", report(held=9)) | node("b", report(waiters=2))).items():
+        snapshot = replace(monitor._NO_SNAPSHOT, leases=listing)
+        watcher._nodes[name] = monitor.Node(name, 0, snapshot=snapshot, last_seen=0)
+    watcher._nodes["a"].error = "node is unreachable"
+    [lease] = watcher.view(0).leases.entries
+    assert (lease.state, lease.node, lease.seconds) == ("claimed", "a", None)
+    assert lease.contenders == [Contender(node="b", count=2, seconds=3)]
 
 
 def test_holder_with_the_greater_token_is_shown_during_a_handover() -> None:
-    nodes = [node("a", report(held=9)), node("b", report(held=0, token=2))]
-    assert [lease["node"] for lease in LeaseTable().merge(nodes, 0)["entries"]] == ["b"]
+    nodes = node("a", report(held=9)) | node("b", report(held=0, token=2))
+    assert [lease.node for lease in LeaseTable().merge(nodes, 0).entries] == ["b"]
 
 
 def test_vacancy_lasts_until_the_token_changes_or_a_holder_appears() -> None:
     table = LeaseTable()
     free, claimed = report(owner=None), report(token=2)
     durations = [
-        table.merge([node("a", current)], now)["entries"][0]["seconds"]
+        table.merge(node("a", current), now).entries[0].seconds
         for now, current in enumerate([free, free, claimed, claimed, report(held=9), claimed])
     ]
     assert durations == [0, 1, 0, 1, 9, 0]
 
 
 def test_vacant_and_contended_leases_survive_the_limit(monkeypatch: pytest.MonkeyPatch) -> None:
-    nodes = [node("a", report("x", held=1), report("y", held=1, waiters=1), report("z"))]
-    assert LeaseTable().merge(nodes, 0)["is_complete"]
-    assert not LeaseTable().merge([node("a", unlisted=1)], 0)["is_complete"]
+    nodes = node("a", report("x", held=1), report("y", held=1, waiters=1), report("z"))
+    assert LeaseTable().merge(nodes, 0).is_complete
+    assert not LeaseTable().merge(node("a", unlisted=1), 0).is_complete
     monkeypatch.setattr(leases, "MAX_LEASES", 2)
     merged = LeaseTable().merge(nodes, 0)
-    assert [lease["name"] for lease in merged["entries"]] == ["z", "y"]
-    assert not merged["is_complete"]
+    assert [lease.name for lease in merged.entries] == ["z", "y"]
+    assert not merged.is_complete

@@ -7,6 +7,7 @@ import socket
 import threading
 import time
 from collections.abc import Callable, Iterator
+from dataclasses import asdict
 from http.client import HTTPResponse
 from types import SimpleNamespace
 from typing import Any
@@ -14,10 +15,14 @@ from typing import Any
 import pytest
 
 from meshc.tools.dashboard import monitor, observe_client
-from meshc.tools.dashboard.monitor import Monitor, summarize
+from meshc.tools.dashboard.metrics import Metric, Readiness, summarize
+from meshc.tools.dashboard.monitor import ClusterView, Monitor
+from meshc.tools.dashboard.replies import Snapshot
 from meshc.tools.dashboard.server import Server
 from meshrt.cluster.admin.admin_client import AdminRequestError
+from meshrt.cluster.wire.messages import StatusReply
 from meshrt.process.observe import runtime_metrics
+from tests.support.admin_replies import node_status
 
 HOST = "Host: 127.0.0.1:9"
 
@@ -205,7 +210,7 @@ def test_only_the_command_decides_whether_values_are_shown(
     assert [fields["values"] for _, fields in sent] == ["hide", "show"]
 
 
-def snapshot_of(monkeypatch: pytest.MonkeyPatch, *metrics: object) -> dict[str, Any]:
+def snapshot_of(monkeypatch: pytest.MonkeyPatch, *metrics: object) -> Snapshot[Metric]:
     none = {"total": 0, "entries": []}
     reply = {"metrics": list(metrics), "crashes": [], "leases": none, "clients": none}
     monkeypatch.setattr(observe_client, "query_subject", lambda *_: reply)
@@ -232,8 +237,8 @@ def test_series_are_combined_without_infinite_values(monkeypatch: pytest.MonkeyP
         family("mesh_entity_backlog_age_seconds", "gauge", 5, 6),
         family("c", "histogram", {"counts": [1, 2], "sum": 3}, {"counts": [4, 4], "sum": 1}),
     )
-    json.dumps(snapshot, allow_nan=False)
-    assert summarize(snapshot["metrics"]) == {
+    json.dumps(asdict(snapshot), allow_nan=False)
+    assert asdict(summarize(snapshot.metrics)) == {
         "values": {"a": 3.5, "b_longest": 4, "mesh_entity_backlog_age_seconds": 6},
         "histograms": {"c": {"count": 6, "sum": 4, "buckets": [(0.5, 5)]}},
     }
@@ -247,6 +252,9 @@ def test_series_are_combined_without_infinite_values(monkeypatch: pytest.MonkeyP
         family("a", "gauge", "1"),
         family("a", "gauge", 10**400),
         family("a", "histogram", {"counts": [1], "sum": 0}),
+        family("a", "histogram", 1),
+        family("a", "gauge", {"counts": [1, 1]}),
+        family("a", "gauge") | {"series": [[["0"]]]},
         family("a", "gauge", 1) | {"labels": []},
         family("a", "gauge") | {"series": 7},
     ],
@@ -258,17 +266,15 @@ def test_malformed_reply_is_an_error(monkeypatch: pytest.MonkeyPatch, metric: ob
 
 def test_hung_node_is_marked_and_delays_no_other_node(monkeypatch: pytest.MonkeyPatch) -> None:
     released = threading.Event()
-    session = dict.fromkeys(("sent_bytes", "received_bytes", "queued_bytes", "round_trip_us"), 0)
 
-    def status(target: str, *_: object) -> dict[str, Any]:
+    def status(target: str, *_: object) -> StatusReply:
         if target == "hung":
             released.wait()
-        sessions = [{**session, "name": "hung", "state": "up"}]
-        return {"name": target, "creation": 1, "uptime_ms": 0, "sessions": sessions}
+        return node_status(target, "hung")
 
-    def view_when(condition: Callable[..., bool]) -> Any:
+    def view_when(condition: Callable[..., bool]) -> ClusterView:
         deadline = time.monotonic() + 60
-        while not condition(*(view := watcher.view(0))["nodes"]):
+        while not condition(*(view := watcher.view(0)).nodes):
             assert time.monotonic() < deadline, view
             time.sleep(0.005)
         return view
@@ -277,17 +283,17 @@ def test_hung_node_is_marked_and_delays_no_other_node(monkeypatch: pytest.Monkey
     monkeypatch.setattr(watcher, "run_query", lambda query, target: answers[query](target))
     answers: dict[object, Any] = {
         monitor.query_status: status,  # type: ignore[attr-defined]
-        observe_client.query_snapshot: lambda _: {"metrics": [], "crashes": []},
+        observe_client.query_snapshot: lambda _: monitor._NO_SNAPSHOT,
     }
     monkeypatch.setattr(monitor, "INTERVAL", 0.01)
     monkeypatch.setattr(monitor, "PATIENCE", 0.02)
     watcher.start("good")
-    view = view_when(lambda good, *rest: len(good["samples"]) > 2 and rest[0]["state"] == "down")
-    assert view["nodes"][1]["error"].startswith("no response from hung")
+    view = view_when(lambda good, *rest: len(good.samples) > 2 and rest[0].state == "down")
+    assert view.nodes[1].error.startswith("no response from hung")
     released.set()
-    view = view_when(lambda _good, hung: hung["state"] == "up")
-    newer = watcher.view(view["time"])["nodes"][0]["samples"]
-    assert all(sample["time"] > view["time"] for sample in newer)
+    view = view_when(lambda _good, hung: hung.state == "up")
+    newer = watcher.view(view.time).nodes[0].samples
+    assert all(sample.time > view.time for sample in newer)
     # Polling stops when no page is open.
     monkeypatch.setattr(monitor, "IDLE_TIMEOUT", 0)
     for node in watcher._nodes.values():
@@ -307,7 +313,7 @@ def test_node_that_waits_for_its_store_is_up_but_not_ready(monkeypatch: pytest.M
         assert arguments[-1] > runtime_metrics.REFRESH_TIMEOUT
         for delay in (runtime_metrics.REFRESH_TIMEOUT, monitor.PATIENCE + 1):
             now += delay
-            states.append(monitor._describe_node("a", node, 0)["state"])
+            states.append(monitor._describe_node("a", node, 0).state)
         metrics = [
             runtime_metrics.READINESS_STATUS.snapshot({("failing",): 1, ("ready",): 0}),
             runtime_metrics.READINESS_CHECK.snapshot({("entity_store",): 0, ("own",): 1}),
@@ -316,10 +322,10 @@ def test_node_that_waits_for_its_store_is_up_but_not_ready(monkeypatch: pytest.M
         return {"metrics": metrics, "crashes": [], "leases": none, "clients": none}
 
     monkeypatch.setattr(monitor, "time", SimpleNamespace(monotonic=lambda: now, time=time.time))
-    status = {"creation": 1, "uptime_ms": 0, "sessions": []}
-    monkeypatch.setattr(monitor, "query_status", lambda *_: status)
+    monkeypatch.setattr(monitor, "query_status", lambda *_: node_status("a"))
     monkeypatch.setattr(observe_client, "query_subject", slow_snapshot)
-    node.latest["last_seen"] = 0
+    node.last_seen = 0
     watcher._poll(node)
     assert states == ["up", "down"]
-    assert node.latest["readiness"] == {"status": "failing", "failing": ["entity_store"]}
+    readiness = monitor._describe_node("a", node, 0).readiness
+    assert readiness == Readiness(status="failing", failing=["entity_store"])

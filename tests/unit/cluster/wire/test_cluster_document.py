@@ -5,11 +5,13 @@ from __future__ import annotations
 import re
 import shutil
 import subprocess
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from meshc.cli.commands.cluster import as_text
+from meshc.tools.dashboard.replies import Client, Clients
 from meshrt.cluster.formation import bootstrap, discovery, discovery_task
 from meshrt.cluster.remote import remote_pid
 from meshrt.cluster.state import (
@@ -22,6 +24,7 @@ from meshrt.cluster.state import (
     settings,
 )
 from meshrt.cluster.terms import codec as terms
+from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire import (
     admission,
     dialling,
@@ -32,9 +35,10 @@ from meshrt.cluster.wire import (
     outbox,
     transport,
 )
-from meshrt.cluster.wire.messages import CallStatus
+from meshrt.cluster.wire.messages import CallStatus, NameStatus
 from meshrt.durable.continuity import api, entity, routes, runs
 from meshrt.system.settings import CLUSTER_PORT
+from tests.support.admin_replies import node_status, session_status
 from tests.support.environment import only_variables
 
 ROOT = Path(__file__).parents[4]
@@ -197,36 +201,30 @@ def sample(beginning: str) -> str:
 
 
 def test_status_example_matches_the_command_output() -> None:
-    session = {
-        "name": "stock@10.0.0.8:4370",
-        "state": "ready",
-        "age_ms": 190 * 60_000,
-        "received_bytes": round(81.2 * 2**20),
-        "sent_bytes": round(402.7 * 2**20),
-        "queued_bytes": 0,
-        "round_trip_us": 410,
-        "silent_ms": 0,
-    }
-    client = {
-        "name": "uvicorn.812@web-1",
-        "address": "10.0.0.21",
-        "connected_seconds": 754,
-        "requests": 48210,
-        "open_requests": 3,
-        "subscriptions": 0,
-        "queued_bytes": 0,
-    }
-    status = {
-        "clients": {"total": 1, "entries": [client]},
-        "name": "shop@10.0.0.7:4370",
-        "uptime_ms": 192 * 60_000,
-        "creation": 2017186983,
-        "connecting": [],
-        "sessions": [session],
-        "names": [{"name": "shelf", "pid": "<stock@10.0.0.8:4370.4.2055376301>"}],
-        "names_total": 1,
-        "processes": 1204,
-        "runnable": 2,
-        "strangers": 0,
-    }
-    assert as_text("shop@10.0.0.7:4370", status) == sample("target:")
+    session = replace(
+        session_status("stock@10.0.0.8:4370"),
+        age_ms=190 * 60_000,
+        received_bytes=round(81.2 * 2**20),
+        sent_bytes=round(402.7 * 2**20),
+        round_trip_us=410,
+    )
+    client = Client(
+        name="uvicorn.812@web-1",
+        address="10.0.0.21",
+        connected_seconds=754,
+        requests=48210,
+        open_requests=3,
+        subscriptions=0,
+        queued_bytes=0,
+    )
+    status = replace(
+        node_status("shop@10.0.0.7:4370"),
+        uptime_ms=192 * 60_000,
+        creation=2017186983,
+        sessions=(session,),
+        names=(NameStatus("shelf", PidTriple(session.name, 2055376301, 4)),),
+        names_total=1,
+        processes=1204,
+        runnable=2,
+    )
+    assert as_text(status.name, status, Clients(total=1, entries=(client,))) == sample("target:")

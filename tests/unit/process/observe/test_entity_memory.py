@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import sys
+from dataclasses import replace
 from typing import Any, cast
 
 import pytest
@@ -11,6 +12,7 @@ import trio
 
 from meshc.cli.commands.observe import overview_lines, with_backlogs
 from meshc.tools.dashboard import observe_client
+from meshc.tools.dashboard.metrics import Scalar, ScalarSeries
 from meshrt.cluster.admin.observe_queries import handle_query
 from meshrt.cluster.clients.gateway.server import ClientServer
 from meshrt.durable.entities.memory import measure_entities
@@ -58,14 +60,20 @@ def test_overview_lists_types_keys_and_backlogs(monkeypatch: pytest.MonkeyPatch)
     monkeypatch.setattr(observe_client, "query_subject", lambda *_: json.loads(reply))
     found = observe_client.query_processes("memory", 1, "a", "cookie", 1)
     metrics = [
-        {"name": name, "series": [{"labels": {"entity": "Main.Mail"}, "value": value}]}
+        Scalar(
+            name=name,
+            kind="gauge",
+            help="",
+            buckets=(),
+            series=(ScalarSeries(labels={"entity": "Main.Mail"}, value=value),),
+        )
         for name, value in [
             ("mesh_entity_backlog_messages", 200_000),
             ("mesh_entity_backlog_age_seconds", 75.2),
             ("mesh_entity_set_aside_messages", 1),
         ]
     ]
-    found["entities"] = with_backlogs(found["entities"], metrics)
+    found = replace(found, entities=with_backlogs(found.entities or (), metrics))
     assert [" ".join(line.split()) for line in overview_lines(found, "a")][3:7] == [
         "entity active state size backlog oldest failing set aside",
         "Cart 1 1.0 MiB - - - -",

@@ -119,7 +119,7 @@ def test_admin_tools_receive_no_password_from_a_node(monkeypatch: pytest.MonkeyP
         CallReply(1, CallStatus.FAILED, None, URL),
     ]
     monkeypatch.setattr(admin_client, "_query_node", lambda *_arguments: replies.pop(0))
-    assert admin_client.query_status("a@b:1", "", 1)["names"][0]["name"] == HIDDEN
+    assert admin_client.query_status("a@b:1", "", 1).names[0].name == HIDDEN
     query = ("process", "", 1, "node", "", 1)
     assert admin_client.query_subject(*query) == {HIDDEN: [f'{HIDDEN}?token=***" x', 1]}
     with pytest.raises(admin_client.AdminRequestError) as failure:
