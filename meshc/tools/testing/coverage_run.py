@@ -102,33 +102,38 @@ def report(files: dict[str, CoveredFile], html: str | None, lcov: str | None) ->
     """
     if not files:
         return "No modules to measure.\n"
-    coverage = _coverage(MeshFiles(files))
     table = StringIO()
     try:
-        coverage.report(file=table, show_missing=True)
-        if lcov is not None:
-            coverage.lcov_report(outfile=lcov)
+        with _coverage(MeshFiles(files)) as coverage:
+            coverage.report(file=table, show_missing=True)
+            if lcov is not None:
+                coverage.lcov_report(outfile=lcov)
         if html is not None:
             # coverage.py chooses the file names, and overwrites existing files.
             for name in os.listdir(html) if os.path.isdir(html) else ():
                 writable(html, name)
             # A second object is needed, because older releases cache the last file's analysis.
-            pages = _coverage(MeshFiles(files, for_pages=True))
-            pages.html_report(directory=html, title="Coverage")
+            with _coverage(MeshFiles(files, for_pages=True)) as pages:
+                pages.html_report(directory=html, title="Coverage")
     except (CoverageException, ProjectError) as error:
         raise OSError(str(error)) from None
     return table.getvalue() + _unsent(files)
 
 
-def _coverage(plugin: MeshFiles) -> Coverage:
-    """Return an object that reports on the files of `plugin`."""
+@contextmanager
+def _coverage(plugin: MeshFiles) -> Iterator[Coverage]:
+    """Yield an object that reports on the files of `plugin`, and then close its database."""
     coverage = Coverage(
         data_file=None, config_file=False, plugins=[lambda reg: reg.add_file_tracer(plugin)]
     )
     data = coverage.get_data()
-    data.add_arcs({path: _arcs(file) for path, file in plugin.files.items()})
-    data.add_file_tracers(dict.fromkeys(plugin.files, plugin._coverage_plugin_name))
-    return coverage
+    try:
+        data.add_arcs({path: _arcs(file) for path, file in plugin.files.items()})
+        data.add_file_tracers(dict.fromkeys(plugin.files, plugin._coverage_plugin_name))
+        yield coverage
+    finally:
+        # Without `force`, a database in memory stays open.
+        data.close(force=True)
 
 
 def _arcs(file: CoveredFile) -> list[tuple[int, int]]:

@@ -5,14 +5,18 @@ from __future__ import annotations
 import os
 import re
 import signal
+import sqlite3
 import subprocess
 import sys
 from argparse import Namespace
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 from meshc.cli.options import test as command
+from meshc.source import Source
+from meshc.syntax import parse
 from tests.support import forking
 from tests.unit.cli.commands import meshc_test
 
@@ -174,3 +178,27 @@ def test_jobs_stay_in_the_measured_os_process(tmp_path: Path) -> None:
     test = 'test("a") do\n  assert_eq(Env.get("MESH_CORES", ""), "1")\nend\n'
     (tmp_path / "a.test.mpl").write_text(test)
     assert meshc_test(tmp_path, "--coverage", env={"MESH_CORES": "2"}).returncode == 0
+
+
+def test_report_closes_its_databases(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    pytest.importorskip("coverage")
+    from meshc.tools.testing.coverage_plugin import covered_file
+    from meshc.tools.testing.coverage_run import report
+
+    connect = sqlite3.connect
+    connections: list[sqlite3.Connection] = []
+
+    def record(*arguments: Any, **options: Any) -> sqlite3.Connection:
+        connections.append(connect(*arguments, **options))
+        return connections[-1]
+
+    monkeypatch.setattr(sqlite3, "connect", record)
+    path = tmp_path / "main.mpl"
+    path.write_text("fn main() = ()\n")
+    source = Source(str(path), path.read_text())
+    covered = covered_file(source, parse(source)[0], compile("1", path, "exec"), set())
+    report({str(path): covered}, str(tmp_path / "html"), None)
+    assert connections
+    for connection in connections:
+        with pytest.raises(sqlite3.ProgrammingError, match="closed database"):
+            connection.execute("SELECT 1")
