@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sqlite3
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -12,7 +13,7 @@ from scripts.benchmarks.data import __main__ as data
 
 @pytest.mark.slow
 def test_sqlite_query_rate_is_positive(tmp_path: Path) -> None:
-    with sqlite3.connect(tmp_path / "items") as connection:
+    with closing(sqlite3.connect(tmp_path / "items")) as connection, connection:
         connection.execute(data._TABLE)
         connection.execute(data._ROWS)
     assert data.measure("Mesh", data.TASKS[2], f"sqlite:{tmp_path}/items", 10) > 0

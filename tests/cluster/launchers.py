@@ -6,6 +6,7 @@ import os
 import re
 import select
 import subprocess
+import weakref
 from contextlib import closing
 from http.client import HTTPConnection
 from pathlib import Path
@@ -26,6 +27,9 @@ class Launcher:
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
         )
+        assert self.process.stdout is not None
+        # Tests also read the output after they have killed the launcher, or never read it all.
+        weakref.finalize(self, self.process.stdout.close)
         self.text = ""
 
     def read(self) -> bool:

@@ -13,8 +13,9 @@ import signal
 import subprocess
 import threading
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
+from typing import IO
 
 from tests.support import forking
 from tests.support.free_ports import reserved_ports
@@ -82,10 +83,11 @@ class Program:
         _running.append(self)
 
     @staticmethod
-    def _read(stream: Iterator[str], kept: list[str], lines: queue.Queue[str | None]) -> None:
-        for line in stream:
-            kept.append(without_heads(line).rstrip("\n"))
-            lines.put(kept[-1])
+    def _read(stream: IO[str], kept: list[str], lines: queue.Queue[str | None]) -> None:
+        with stream:
+            for line in stream:
+                kept.append(without_heads(line).rstrip("\n"))
+                lines.put(kept[-1])
         lines.put(None)
 
     def write(self, line: str) -> None:
@@ -271,6 +273,10 @@ def killing_programs() -> Iterator[None]:
         del _running[before:]
         for program in started:
             program.kill()
+            assert program.process.stdin is not None
+            # A write that failed has left its data in the buffer.
+            with suppress(BrokenPipeError):
+                program.process.stdin.close()
         for program in started:
             print(f"--- {program.path.stem}", *program.output[-100:], sep="\n")
             print("--- standard error", *program.errors[-100:], sep="\n")

@@ -102,7 +102,7 @@ def test_session_of_a_lost_repl_is_closed(tmp_path: Path, loss: signal.Signals) 
             node.error("Mesh repl .*: closed")
         finally:
             repl.kill()
-            repl.wait()
+            repl.communicate()
 
 
 @pytest.mark.slow

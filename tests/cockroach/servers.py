@@ -78,7 +78,10 @@ class Server:
         command = ["unshare", "--net", "sh", "-c", "echo; exec sleep infinity"]
         self._holder = subprocess.Popen(command, stdout=subprocess.PIPE)
         assert self._holder.stdout is not None
-        if not self._holder.stdout.readline():
+        with self._holder.stdout as output:
+            has_started = output.readline()
+        if not has_started:
+            self._holder.wait()
             raise isolation.Untested("the machine denies a nested network namespace")
         self.prefix = ("nsenter", f"--net=/proc/{self._holder.pid}/ns/net")
         _ip(f"link add veth{number} type veth peer name eth0 netns {self._holder.pid}")

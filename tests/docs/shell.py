@@ -119,7 +119,9 @@ class Shell:
             try:
                 os.killpg(program.pid, signal.SIGKILL)
             except ProcessLookupError:
-                continue
+                # The output of a job that has exited may still be open.
+                with program:
+                    continue
             print("---", program.args, program.communicate()[0], sep="\n")
         self.started.clear()
 

@@ -9,7 +9,6 @@ import shutil
 import signal
 import subprocess
 import sys
-import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -19,6 +18,7 @@ import pytest
 
 from tests.editors.programs import code_server, packages
 from tests.editors.samples import ROOT
+from tests.support.pipes import drain
 from tests.support.project_files import write_files
 from tests.web.browser import Page, running_browser
 
@@ -76,7 +76,7 @@ def running_code_server(home: Path) -> Iterator[str]:
             line = process.stdout.readline()
             assert line, output
             output += line
-        threading.Thread(target=process.stdout.read, daemon=True).start()
+        drain(process.stdout)
         yield found[1]
     finally:
         os.killpg(process.pid, signal.SIGKILL)

@@ -12,6 +12,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 from typing import TextIO
 
@@ -72,12 +73,14 @@ class Member:
             threading.Thread(target=take, args=arguments, daemon=True).start()
 
     def _read_output(self, stream: TextIO, lines: queue.Queue[str]) -> None:
-        for line in stream:
-            self._heard(line.rstrip("\n"), lines)
+        with stream:
+            for line in stream:
+                self._heard(line.rstrip("\n"), lines)
 
     def _read_errors(self, stream: TextIO) -> None:
-        for line in stream:
-            self.errors.append(line)
+        with stream:
+            for line in stream:
+                self.errors.append(line)
 
     def _heard(self, line: str, lines: queue.Queue[str]) -> None:
         if line.startswith("VIOLATION"):
@@ -145,6 +148,9 @@ class Member:
             self.stopped = self.starting = False
             process.kill()
             process.wait()
+            assert process.stdin is not None
+            with suppress(BrokenPipeError):
+                process.stdin.close()
 
     def check(self) -> None:
         """Raise `Failed` if the member exited unexpectedly, crashed or reported a violation."""

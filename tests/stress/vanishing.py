@@ -123,6 +123,7 @@ class Server:
                 self.panics += int(summary[1].replace(",", ""))
             else:
                 self._unexpected.append(line)
+        self._process.stderr.close()
 
     def memory(self) -> int:
         """Return the server's resident memory, in KiB."""

@@ -8,7 +8,6 @@ import re
 import shutil
 import subprocess
 import tempfile
-import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 from itertools import count
@@ -16,6 +15,8 @@ from typing import Any
 
 import pytest
 from websockets.sync.client import ClientConnection, connect
+
+from tests.support.pipes import drain
 
 TIMEOUT = 40.0
 """The timeout in seconds for every wait. A passing test never reaches it."""
@@ -156,7 +157,7 @@ def devtools_url(process: subprocess.Popen[str]) -> str:
         output += line
         if found := re.match("DevTools listening on (.+)", line):
             # Drain the remaining output, so that a full pipe cannot block the browser.
-            threading.Thread(target=process.stderr.read, daemon=True).start()
+            drain(process.stderr)
             return found[1]
     raise AssertionError(f"the browser failed to start:\n{output}")
 

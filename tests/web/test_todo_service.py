@@ -12,6 +12,7 @@ import socket
 import sqlite3
 import sys
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -58,7 +59,7 @@ def all_routes(project: Path, **settings: str) -> None:
 def test_all_routes_with_sqlite(tmp_path: Path) -> None:
     database = tmp_path / "todos.sqlite3"
     all_routes(new_project(tmp_path, "sqlite"), DATA_DIR=str(tmp_path))
-    with sqlite3.connect(database) as connection:
+    with closing(sqlite3.connect(database)) as connection, connection:
         rows = connection.execute("SELECT id, title, done, due FROM todos").fetchall()
     assert rows == [(2, "Tee für zwei", 1, "2026-02-01")]
 

@@ -122,4 +122,4 @@ class Server:
         """Shut down the server and wait for it to exit."""
         self.request("shutdown", None)
         self.send("exit", None)
-        self.process.wait()
+        self.process.communicate()

@@ -19,6 +19,9 @@ _CONNECT_TIMEOUT = 60
 
 _numbers = count(1)
 
+# A server outlives its caller on purpose, and a `Popen` warns if it is freed while it runs.
+_servers: list[subprocess.Popen[str]] = []
+
 
 class Unavailable(Exception):
     """No PostgreSQL server is available. The message has the reason."""
@@ -51,6 +54,7 @@ def _start(owner: int) -> str:
     process = subprocess.Popen(
         command, cwd=ROOT, stdout=subprocess.PIPE, text=True, start_new_session=True
     )
+    _servers.append(process)
     assert process.stdout is not None
     with process.stdout as output:
         return output.readline().strip() or "missing: the server could not be started"

@@ -6,6 +6,7 @@ import gc
 import sqlite3
 import sys
 from collections.abc import Callable, Generator
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
@@ -343,7 +344,7 @@ def test_replaced_sqlite_file_is_reopened(in_process: InProcess, tmp_path: Path)
         file.rename(tmp_path / "away")
         answers = [(yield from pool.query(me, "SELECT * FROM old", []))]
         file.unlink()
-        with sqlite3.connect(tmp_path / "new") as new:
+        with closing(sqlite3.connect(tmp_path / "new")) as new, new:
             new.execute("CREATE TABLE t (n)")
         new.close()
         (tmp_path / "new").rename(file)
@@ -353,7 +354,7 @@ def test_replaced_sqlite_file_is_reopened(in_process: InProcess, tmp_path: Path)
         return answers
 
     assert in_process(main) == [Err("no such table: old"), Ok(1), Ok(1)]
-    with sqlite3.connect(file) as connection:
+    with closing(sqlite3.connect(file)) as connection, connection:
         assert connection.execute("SELECT count(*) FROM t").fetchone() == (2,)
     connection.close()
 

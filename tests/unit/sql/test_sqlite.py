@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sqlite3
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -54,7 +55,7 @@ def test_values_are_returned_as_strings(database: Database, expression: str, tex
 @given(st.integers(-(10**9), 10**9), st.integers(-30, 30))
 def test_reals_use_the_sqlite_format_when_it_is_exact(digits: int, power: int) -> None:
     value = digits * 10.0**power
-    with sqlite3.connect(":memory:") as connection:
+    with closing(sqlite3.connect(":memory:")) as connection, connection:
         (text,) = connection.execute("SELECT printf('%!.15g', ?)", (value,)).fetchone()
     assert float(sqlite_text(value)) == value
     assert sqlite_text(value) == text or float(text) != value

@@ -8,6 +8,7 @@ import subprocess
 import sys
 import threading
 from collections.abc import Callable, Generator
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 
@@ -214,7 +215,7 @@ def test_program_exit_closes_open_connections(in_process: InProcess, tmp_path: P
     assert sqlite_threads() == []
     # Closing the last connection deletes the write-ahead log.
     assert [file.name for file in tmp_path.iterdir()] == ["db"]
-    with sqlite3.connect(path) as connection:
+    with closing(sqlite3.connect(path)) as connection, connection:
         assert connection.execute("SELECT count(*) FROM t").fetchone() == (0,)
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sqlite3
-from contextlib import suppress
+from contextlib import closing, suppress
 
 import pytest
 from hypothesis import given
@@ -127,7 +127,11 @@ def test_any_input_yields_one_statement_with_the_right_parameter_count(
     found = statement(sql, strict)
     # Invalid SQL raises OperationalError, which is expected. A ProgrammingError would indicate
     # multiple statements or a wrong parameter count.
-    with sqlite3.connect(":memory:") as connection, suppress(sqlite3.OperationalError):
+    with (
+        closing(sqlite3.connect(":memory:")) as connection,
+        connection,
+        suppress(sqlite3.OperationalError),
+    ):
         connection.execute(found.text, [""] * found.parameters)
 
 
