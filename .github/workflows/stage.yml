@@ -23,8 +23,6 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-          # tests/upgrade runs the previous release from the history.
-          fetch-depth: 0
       - uses: actions/setup-python@v6
         with:
           python-version-file: .python-version

@@ -1,6 +1,6 @@
 """The refusal of an older store, and the import of an export of Mesh 0.4.0.
 
-`tests/upgrade` repeats these with the real release.
+`tests/upgrade` repeats these with files that the release wrote.
 """
 
 from __future__ import annotations

@@ -9,7 +9,6 @@ import pytest
 
 from tests.cluster.mesh_programs import killing_programs
 from tests.store.stores import Store
-from tests.support.cockroach import distributed
 
 
 @pytest.fixture(autouse=True)
@@ -23,5 +22,4 @@ def store(request: pytest.FixtureRequest, tmp_path: Path) -> Store:
     """Return a store that does not exist yet."""
     if request.param == "sqlite":
         return Store(tmp_path / "store.db")
-    url = request.getfixturevalue("postgres")
-    return Store(url if request.param == "postgres" else distributed(url))
+    return Store(request.getfixturevalue("postgres"))

@@ -1,12 +1,11 @@
-"""Nodes of the program `depot`, which the earlier releases compile too."""
+"""Nodes of the program `depot`, for which earlier releases have written stores."""
 
 from __future__ import annotations
 
-import os
 import re
 import subprocess
+import sys
 from pathlib import Path
-from typing import Any
 
 from tests.cluster.mesh_programs import Program
 from tests.store.stores import Store
@@ -14,27 +13,25 @@ from tests.support import forking
 
 DEPOT = Path(__file__).parent / "depot"
 CRATE = 'Aged(3) 1.50 2.5 2026-01-02T03:04:05.000Z 3 2 (4, north) {"duty":7} None unknown'
+STORED_TOKEN = 1
+"""The fencing token of the lease in each stored file."""
 
-# With an address, this program is a client. Otherwise it hosts the entity.
 PYTHON_PROGRAM = """
 import sys
 import meshc.importer
-from meshrt.python import connect
 
 meshc.importer.install(sys.argv[1])
 from depot import Ledger
 
-for address in sys.argv[2:]:
-    connect(address, cookie="a cookie for tests", timeout=40_000)
 Ledger.add("ann", "from Python")
 """
 
 
 class Depot(Program):
-    """A node that runs `path`, which is `DEPOT` or its executable from an earlier release."""
+    """A node that runs `DEPOT`."""
 
-    def __init__(self, path: Path, name: str, store: Store, **options: Any) -> None:
-        super().__init__(path, NAME=name, MESH_STORE=store.setting, **options)
+    def __init__(self, store: Store) -> None:
+        super().__init__(DEPOT, MESH_STORE=store.setting)
 
     def ask(self, command: str) -> str:
         self.write(command)
@@ -55,11 +52,11 @@ def meshc(store: Store, *command: object) -> subprocess.CompletedProcess[str]:
     return forking.meshc(list(map(str, command)), DEPOT, store.environment)
 
 
-def python_error(python: str | Path, *arguments: object, **environment: str) -> str:
+def python_error(store: Store) -> str:
     """Run `PYTHON_PROGRAM`, and return the last line of its traceback."""
-    command = [python, "-Pc", PYTHON_PROGRAM, *map(str, arguments)]
+    command = [sys.executable, "-Pc", PYTHON_PROGRAM, str(DEPOT)]
     done = subprocess.run(
-        command, env=os.environ | environment, capture_output=True, text=True, check=False
+        command, env=store.environment, capture_output=True, text=True, check=False
     )
     assert done.returncode == 1, done.stderr
     return done.stderr.splitlines()[-1]

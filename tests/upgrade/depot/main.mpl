@@ -1,7 +1,7 @@
-# A node that both releases compile. It runs one command for each line of its standard input.
+# A node that runs one command for each line of its standard input.
 #
-# With HOLD=1, casts, timers, steps and keyed work start but never finish, so the next release
-# finds them.
+# With HOLD=1, casts, timers, steps and keyed work start but never finish, so they stay in the
+# store. Earlier releases wrote the files `depot-*` of ../stores in that way.
 
 from Stock.Shelves import Shelf, crate
 
@@ -27,12 +27,12 @@ end deriving(Row)
   call Send() :: Bool do |entries|
     Ledger.note("casts", "first")
     Ledger.note("casts", "second")
-    Ledger.note(Entity.key(), "due", after: 1, timer: "soon")
+    Ledger.note(Service.key(), "due", after: 1, timer: "soon")
     (entries, true)
   end
 
   call Close() :: Bool do |entries|
-    Entity.delete()
+    Service.delete()
     (entries, true)
   end
 
@@ -56,6 +56,9 @@ end
 
 let pickup :: Signal<Int> = Signal.of("pickup")
 
+# The stored runs must not time out.
+let century = 100 * 365 * 86_400_000
+
 @step(concurrency: 2) fn pack(parcel :: String) do
   println("packing ${parcel} ${Workflow.idempotency_key()}")
   if parcel == "bulky" do
@@ -67,7 +70,7 @@ end
   Ledger.add("shipments", parcel)
   pack(parcel)
   Ledger.add("packed", parcel)
-  Workflow.receive(pickup, 3_600_000).unwrap()
+  Workflow.receive(pickup, century).unwrap()
 end
 
 @workflow fn tick(owner :: String) do
@@ -139,7 +142,6 @@ fn run(words :: List<String>) -> String do
     ["schedule"] -> "${Workflow.schedule("ticks", tick, "ticks", cron: "* * * * * *")}"
     ["size", owner] -> size(owner)
     ["lease"] -> "${spawn(exporter)}"
-    ["connect", node] -> "${Node.connect(node)}"
     _ -> "unknown command"
   end
 end
@@ -151,7 +153,7 @@ actor console() do
 end
 
 fn main() do
-  Node.start("${Env.get("NAME", "depot")}@127.0.0.1:0", "a cookie for tests")
+  Node.start("depot@127.0.0.1:0", "a cookie for tests")
   println("node ${Node.self()}")
   spawn(console)
   ()
