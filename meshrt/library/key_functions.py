@@ -1,16 +1,13 @@
-"""The library functions that act on the key or the entity whose handler is running.
-
-Each also has a name in `Entity`, as a compatibility feature.
-"""
+"""The library functions that act on the key or the entity whose handler is running."""
 
 from __future__ import annotations
 
 from typing import Final
 
-KEY_FUNCTIONS: Final = ("Service.key", "Entity.key")
-CANCEL_FUNCTIONS: Final = ("Service.cancel", "Entity.cancel")
-DELETE_FUNCTIONS: Final = ("Service.delete", "Entity.delete")
-OWN_KEY_FUNCTIONS: Final = (*KEY_FUNCTIONS, *CANCEL_FUNCTIONS, *DELETE_FUNCTIONS)
+KEY_FUNCTION: Final = "Service.key"
+CANCEL_FUNCTION: Final = "Service.cancel"
+DELETE_FUNCTION: Final = "Service.delete"
+OWN_KEY_FUNCTIONS: Final = (KEY_FUNCTION, CANCEL_FUNCTION, DELETE_FUNCTION)
 
 ONLY_KEY: Final = ""
 """The key that generated code passes for a sharded service with a single instance."""

@@ -21,12 +21,12 @@ from meshc.types.durable.step_requests import StepRequests
 from meshc.types.durable.views import check_index_placement
 from meshc.types.environment.declarations import ServiceInfo
 from meshc.types.environment.refs import ClientRef, LibraryRef, Ref, SupervisorRef, library_name
-from meshrt.library.key_functions import CANCEL_FUNCTIONS, DELETE_FUNCTIONS
+from meshrt.library.key_functions import CANCEL_FUNCTION, DELETE_FUNCTION
 
 _WAITING_ITERATORS = ("Iter.batch", "Workflow.read")
 _EFFECTS = {
-    **dict.fromkeys(DELETE_FUNCTIONS, "deletes the entity"),
-    **dict.fromkeys(CANCEL_FUNCTIONS, "cancels a timer"),
+    DELETE_FUNCTION: "deletes the entity",
+    CANCEL_FUNCTION: "cancels a timer",
     "Group.publish": "publishes a message",
     "Workflow.start": "starts a run",
     "Workflow.signal": "sends a signal",
@@ -188,8 +188,8 @@ def _check_operations(
 ) -> None:
     """Check code that runs for a key of the service `owner`, or for no key if that is None."""
     forbidden = (
-        *(() if owner else CANCEL_FUNCTIONS),
-        *(() if owner and may_delete else DELETE_FUNCTIONS),
+        *(() if owner else (CANCEL_FUNCTION,)),
+        *(() if owner and may_delete else (DELETE_FUNCTION,)),
     )
     for node in (node for root in roots for node in descendants(root)):
         ref = cx.refs.get(node)

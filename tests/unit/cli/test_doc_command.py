@@ -143,7 +143,7 @@ def test_compatibility_features_are_marked(capsys: pytest.CaptureFixture[str]) -
     modules = documented_modules()
     whole = ("Continuity", "Global", "Orm")
     functions = [function.name for name in whole for function in modules[name]]
-    single = ("HTTP.clustered", "Entity.key", "Ws.serve", "Ws.broadcast", "List.nth", "IO.puts")
+    single = ("HTTP.clustered", "Ws.serve", "Ws.broadcast", "List.nth", "IO.puts")
     for name in (*whole, "JSON", *single, *functions):
         assert main(["doc", name]) == 0
         assert "kept for compatibility. " in " ".join(capsys.readouterr().out.lower().split()), name

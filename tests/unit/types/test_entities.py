@@ -57,16 +57,17 @@ REJECTED = [
     (entity(init="fn init() = List.map([1], fn n -> Timer.sleep(n) end)"), "E0058", "may wait"),
     (entity(init="fn init() = Iter.batch([1], 5).count()"), "E0058", "may wait"),
     ("fn run(f) = f(1)\n" + entity(init="fn init() = run(Timer.sleep)"), "E0058", "may wait"),
-    ("fn key() = Entity.key()", "E0059", "must be written inside"),
+    (entity(running("Entity.key()")), "E0004", "module `Entity` has no function `key`"),
+    ("fn key() = Service.key()", "E0059", "must be written inside"),
     (
         main("case Service.attempt(fn -> 1 end) do\nErr(Panicked(_)) -> 1\n_ -> 2\nend"),
         "E0001",
         "`Entity.attempt` an `EntityError`",
     ),
-    (entity(running("Entity.key()"), init=""), "E0059", "has no key"),
-    (entity(running("Entity.key() + 1")), "E0001", "String"),
-    (entity(init="fn init() = Entity.delete()"), "E0059", "`Entity.delete` is allowed only"),
-    (main('Entity.cancel("t")'), "E0059", "`Entity.cancel` is allowed only"),
+    (entity(running("Service.key()"), init=""), "E0059", "has no key"),
+    (entity(running("Service.key() + 1")), "E0001", "String"),
+    (entity(init="fn init() = Service.delete()"), "E0059", "`Service.delete` is allowed only"),
+    (main('Service.cancel("t")'), "E0059", "`Service.cancel` is allowed only"),
     (main('A.put("k", 1, after: 1, timer: "t")'), "E0059", "only in a handler of `A`"),
     (
         entity(PUT) + entity(running('1 |2> A.put("k", after: 1, timer: "t")'), name="B"),
@@ -109,14 +110,15 @@ def test_invalid_entity_has_one_error(check: Check, text: str, code: str, expect
 @pytest.mark.parametrize(
     "text",
     [
-        entity(PUT, running("A.put(Entity.key(), 1)")),
+        entity(PUT, running("A.put(Service.key(), 1)")),
         entity(running("A.keys(None, 1)")),
         entity(GET, running('spawn(fn -> A.get("k") end)')),
         entity(GET, running('Job.async(fn -> A.get("k") end)')),
         entity(GET) + entity(running('A.get("k")'), name="B"),
         entity("cast Keys() do |n| n end", "cast Init() do |n| n end", init=""),
         entity("fn upgrade(true :: Bool) = 1", "fn upgrade(false) = 0"),
-        entity(PUT) + 'fn arm() = A.put("k", 1, after: 1, timer: "t")\nfn drop() = Entity.delete()',
+        entity(PUT)
+        + 'fn arm() = A.put("k", 1, after: 1, timer: "t")\nfn drop() = Service.delete()',
         "type Entity do\nPlayer\nOverloaded\nend\nfn f() = [Entity.Player, Overloaded]",
         "type Kind do\nEntity\nLease\nUnavailable(Int)\nend\nfn f() = [Entity, Unavailable(1)]",
         "fn f() do\nlet Available = 1\nAvailable\nend",
@@ -179,7 +181,7 @@ def test_documentation_shows_the_stored_name_and_the_key(check: Check) -> None:
 
 
 def test_handler_that_casts_is_brief_and_callers_are_not_portable(check: Check) -> None:
-    handler = running("A.put(Entity.key(), 1, after: 5)")
+    handler = running("A.put(Service.key(), 1, after: 5)")
     jobs = 'fn pure() = 1\nfn ask() = A.get("k")\nfn main() = Job.async(pure)'
     typed = check(entity(GET, PUT, handler) + jobs).typed
     effects = analyse([typed])

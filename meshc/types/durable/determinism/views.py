@@ -24,13 +24,13 @@ from meshc.types.environment.refs import ClientRef, FunctionRef, GlobalRef
 from meshc.types.terms.print import show_stored
 from meshc.types.typed import TypedModule
 from meshrt.library.determinism import Determinism
-from meshrt.library.key_functions import CANCEL_FUNCTIONS, DELETE_FUNCTIONS, KEY_FUNCTIONS
+from meshrt.library.key_functions import CANCEL_FUNCTION, DELETE_FUNCTION, KEY_FUNCTION
 
 # The actions whose descriptions for workflows do not fit. The keys are functions or modules.
 _ACTIONS: Final = {
     "Entity": "uses entities",
-    **dict.fromkeys(CANCEL_FUNCTIONS, "cancels a timer"),
-    **dict.fromkeys(DELETE_FUNCTIONS, "deletes the key"),
+    CANCEL_FUNCTION: "cancels a timer",
+    DELETE_FUNCTION: "deletes the key",
     "Metric": "uses metrics",
     "Timer": "uses a timer or the clock",
     "Trace": "uses traces",
@@ -113,7 +113,7 @@ def _effect(cx: Context, modules: Modules, use: Use) -> Effect | None:
     if determinism in (None, Determinism.DETERMINISTIC):
         return effect_of(cx.world, use)
     name = name_of(use)
-    if name in KEY_FUNCTIONS:
+    if name == KEY_FUNCTION:
         return None
     if determinism is Determinism.MUTED:
         return Effect(name, "writes output")

@@ -14,7 +14,7 @@ from meshrt.durable.entities.definition import EntityType
 from meshrt.process.api import Process, spawn
 from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.multicore import driver as multicore
-from meshrt.std import datetime, entity
+from meshrt.std import datetime, entity, service
 from meshrt.system import wall_clock
 from meshrt.system.log import formats
 from meshrt.values import Panic
@@ -34,7 +34,7 @@ def ticker(counter: EntityType, times: list[int]) -> Callable[..., Steps]:
 
     def record(_me: Process, state: int, period: int) -> int:
         times.append(datetime.utc_now())
-        tick.in_turn(entity.key(), period, after=period)
+        tick.in_turn(service.key(), period, after=period)
         return state
 
     tick: Any = counter.cast("tick", record, inline=True)

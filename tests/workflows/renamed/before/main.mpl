@@ -49,7 +49,7 @@ end
   end
 
   cast Remind(status :: Status) do |cart|
-    Order.mark(Entity.key(), status, after: 3600000, timer: "reminder")
+    Order.mark(Service.key(), status, after: 3600000, timer: "reminder")
     cart
   end
 end
