@@ -1,8 +1,9 @@
 """Name resolution priority between the standard library and user definitions.
 
-User-defined functions and types always shadow the standard library. For backward compatibility, the
-functions listed here take priority over user-defined methods and variants. All other library
-functions have the lowest priority, so adding one never changes the meaning of an existing program.
+User-defined functions and types always shadow the standard library. The functions listed here are
+those of the original Mesh and its manual. As they do there, they take priority over user-defined
+methods and variants. All other library functions have the lowest priority, so adding one never
+changes the meaning of an existing program.
 """
 
 from __future__ import annotations
@@ -21,20 +22,19 @@ _FIRST: dict[str, str] = {
     "Debug": "inspect",
     "Display": "to_string",
     "Div": "div",
-    "Env": "get get_int args folder",
+    "Env": "get get_int args",
     "Eq": "eq",
     "Expr": "column value null fn_call call add sub mul div eq neq lt lte gt gte case_when case "
     "coalesce excluded label alias",
     "File": "read write append exists delete rename",
     "Float": "to_int from to_string",
     "Global": "register whereis unregister",
-    "HTTP": "router route on_get on_post on_put on_delete static file stream on_upload "
-    "compress log with_header set_cookie use clustered dispatch serve serve_tls response "
-    "response_with_headers get post",
+    "HTTP": "router route on_get on_post on_put on_delete use clustered serve serve_tls "
+    "response response_with_headers get post",
     "Hash": "hash",
     "Hex": "encode decode",
     "Http": "build header body json query timeout send client send_with client_close stream "
-    "stream_bytes cancel download",
+    "stream_bytes cancel",
     "IO": "read_line eprintln puts",
     "Int": "to_string to_float",
     "Iter": "from map filter take skip enumerate zip count sum any all find reduce collect",
@@ -46,17 +46,15 @@ _FIRST: dict[str, str] = {
     "Json": "parse encode encode_string encode_int encode_bool encode_map encode_list get "
     "get_nested",
     "List": "new length append concat head tail last get nth reverse map filter reduce sort "
-    "sort_by find any all contains zip enumerate flat_map flatten take drop collect join",
-    "Map": "new put get get_or find has_key contains delete size keys values to_list from_list "
-    "merge collect",
+    "find any all contains zip enumerate flat_map flatten take drop collect",
+    "Map": "new put get has_key contains delete size keys values to_list from_list merge collect",
     "Math": "pi abs min max pow sqrt floor ceil round",
     "Migration": "create_table drop_table add_column drop_column rename_column create_index "
     "drop_index execute",
     "Mod": "mod",
     "Mul": "mul",
     "Neg": "neg",
-    "Node": "start start_from_env start_client start_client_from_env read_cookie stop connect ping "
-    "disconnect self list monitor demonitor spawn spawn_link call",
+    "Node": "start start_from_env connect self list monitor spawn spawn_link",
     "Not": "not",
     "Ord": "lt compare",
     "Orm": "build_select build_insert build_update build_delete",
@@ -66,32 +64,29 @@ _FIRST: dict[str, str] = {
     "create_gin_index create_daily_partitions_ahead list_daily_partitions_before "
     "drop_partition",
     "Pool": "open close checkout checkin execute query query_as",
-    "Process": "self register whereis unregister monitor demonitor link spawn_link unlink exit "
-    "trap_exit alive info list",
+    "Process": "register whereis monitor demonitor exit",
     "Query": "from where where_op where_in where_not_in where_null where_not_null where_between "
     "where_or where_expr where_raw where_sub select select_raw select_expr select_exprs "
     "select_count select_count_field select_sum select_avg select_min select_max join join_as "
     "group_by group_by_raw having order_by order_by_raw limit offset fragment",
-    "Queue": "new push pop try_pop peek size is_empty",
+    "Queue": "new push pop peek size is_empty",
     "Range": "new to_list map filter length",
     "Regex": "compile is_match captures replace split",
     "Repo": "all one get get_by count exists preload insert insert_expr update update_where "
     "update_where_expr delete delete_where delete_where_returning insert_or_update "
     "insert_or_update_expr query_raw execute_raw transaction insert_changeset "
     "update_changeset",
-    "Request": "method path body header query param cookie address file",
+    "Request": "method path body header query param",
     "Set": "new add insert remove contains size union intersection difference to_list from_list "
     "collect",
     "Sqlite": "open close execute query begin commit rollback",
     "String": "length slice contains starts_with ends_with trim trim_start trim_end to_upper "
     "to_lower replace split join to_int to_float from collect",
     "Sub": "sub",
-    "Supervisor": "count child start_child stop_child",
-    "Test": "assert assert_shown assert_eq assert_ne assert_raises missed mock_actor attempt "
-    "tearing run finish",
+    "Test": "assert assert_eq assert_ne assert_raises mock_actor",
     "Timer": "sleep send_after",
     "Tuple": "first second nth size",
-    "Ws": "serve serve_tls send send_binary join leave broadcast broadcast_except connect",
+    "Ws": "serve serve_tls send join leave broadcast broadcast_except",
 }
 _FIRST_NAMES = frozenset(
     f"{module}.{name}" if module else name

@@ -10,4 +10,5 @@ fn main() do
   println("${String.downcase("A")}")
   println("${"a".lenght()}")
   println("${math_abs(1)}")
+  println("${map_get_or(%{1 => 2}, 1, 0)}")
 end

@@ -2,6 +2,7 @@
 type Mode do
   Log
   Url
+  Supervisor
   Fixed
 end deriving(Display)
 
@@ -33,6 +34,12 @@ struct Drum do
   repeat :: Fun(Int) -> Int
 end
 
+struct Shelf do
+  get_or :: Fun(Int, Int) -> Int
+end
+
+fn stocked(s) = s.get_or(1, 2)
+
 fn twice(x) = x.lines() * 2
 
 fn beat(d) = d.repeat(4)
@@ -49,4 +56,5 @@ fn main() do
   println("${"a b".words()} ${String.words("a b")}")
   println("${beat(Drum { repeat: fn n -> n + 1 end })}")
   println("${back("abc")} ${back([1, 2])}")
+  println("${Supervisor.to_string()} ${stocked(Shelf { get_or: fn a, b -> a + b end })}")
 end
