@@ -21,7 +21,6 @@ class Parser(argparse.ArgumentParser):
     def __init__(self, **settings: Any) -> None:
         # An abbreviation could drop the unit of an option, as `--timeout` for `--timeout-ms`.
         super().__init__(allow_abbrev=False, **settings)
-        self._is_intermixing = False
 
     def parse_known_args(
         self, args: Iterable[str] | None = None, namespace: Any = None
@@ -31,14 +30,9 @@ class Parser(argparse.ArgumentParser):
         options, unknown = super().parse_known_args(arguments, copy(namespace))
         # Plain parsing leaves an optional argument after an option unparsed: `TYPE --json KEY`.
         # Intermixed parsing is only a fallback, because it loses a `--` before the first argument.
-        if not unknown or self._subparsers is not None or self._is_intermixing:
+        if not unknown or self._subparsers is not None:
             return options, unknown
-        # In older versions of Python, intermixed parsing calls this method.
-        self._is_intermixing = True
-        try:
-            return self.parse_known_intermixed_args(arguments, namespace)
-        finally:
-            self._is_intermixing = False
+        return self.parse_known_intermixed_args(arguments, namespace)
 
     def error(self, message: str, advice: str = "") -> NoReturn:
         lines = "".join(f"{safe_line(line)}\n" for line in (message, advice) if line)

@@ -233,8 +233,7 @@ def _matching(pattern: str) -> List:
 
         # Without a free descriptor, `glob` would silently treat every directory as empty.
         os.close(os.open(os.devnull, os.O_RDONLY))
-        # For `FILE/**`, older versions of Python yield `FILE/`, which does not exist.
-        paths = filter(os.path.lexists, iglob(to_os(pattern), recursive=True))
+        paths = iglob(to_os(pattern), recursive=True)
         return List.adopt(sorted({with_slashes(from_os(path)) for path in paths}))
     except OSError as error:
         raise Panic(f"File.glob: {system_text(error)}") from None

@@ -29,9 +29,7 @@ ATTEMPTS = {
     "listen": lambda: socket.create_server(("127.0.0.1", 0)),
     "resolve": lambda: socket.getaddrinfo("example.invalid", 80),
     "thread": lambda: threading.Thread(target=int).start(),
-    "thread alias": lambda: (
-        getattr(threading, "_start_new_thread", None) or threading._start_joinable_thread
-    )(int, ()),
+    "thread alias": lambda: threading._start_joinable_thread(int, ()),
     "asyncio": lambda: asyncio.run(asyncio.sleep(0)),
     "sleep": lambda: time.sleep(0),
     "event": lambda: threading.Event().wait(),
