@@ -12,6 +12,7 @@ import re
 import signal
 import subprocess
 import threading
+import weakref
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from pathlib import Path
@@ -31,6 +32,13 @@ MEMBER = Path(__file__).parent / "programs" / "member.mpl"
 COOKIE = "a cookie for tests"
 
 _running: list[Program] = []
+
+
+def _close_input(process: forking.Popen) -> None:
+    assert process.stdin is not None
+    # A write that failed has left its data in the buffer.
+    with suppress(BrokenPipeError):
+        process.stdin.close()
 
 
 class Program:
@@ -64,6 +72,8 @@ class Program:
             text=True,
             env=settings,
         )
+        # `kill` cannot close the pipe, because another thread may still write to it.
+        weakref.finalize(self, _close_input, self.process)
         self.output: list[str] = []
         self.errors: list[str] = []
         self._unseen: list[str] = []
@@ -273,10 +283,6 @@ def killing_programs() -> Iterator[None]:
         del _running[before:]
         for program in started:
             program.kill()
-            assert program.process.stdin is not None
-            # A write that failed has left its data in the buffer.
-            with suppress(BrokenPipeError):
-                program.process.stdin.close()
         for program in started:
             print(f"--- {program.path.stem}", *program.output[-100:], sep="\n")
             print("--- standard error", *program.errors[-100:], sep="\n")

@@ -134,7 +134,7 @@ class Popen(subprocess.Popen[Any]):
         streams = [number if end == -1 else end for number, end in enumerate(child_ends)]
         ours, theirs = socket.socketpair()
         # With `__del__`, the collector could finalize the socket first, which would then warn.
-        weakref.finalize(self, ours.close).atexit = False
+        weakref.finalize(self, ours.close)
         with theirs:
             socket.send_fds(_server(), [b"\0"], [theirs.fileno(), *streams])
         ours.sendall(json.dumps(self._request).encode() + b"\n")

@@ -7,6 +7,8 @@ import os
 import pstats
 import subprocess
 import sys
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import Any
 
@@ -252,9 +254,14 @@ class Client:
     def __init__(self, port: int) -> None:
         import socket
 
-        self._file = socket.create_connection(("127.0.0.1", port), 30).makefile("rwb")
+        # The connection stays open until its file is closed too.
+        with socket.create_connection(("127.0.0.1", port), 30) as connection:
+            self._file = connection.makefile("rwb")
         self._count = 0
         self.events: list[dict[str, Any]] = []
+
+    def close(self) -> None:
+        self._file.close()
 
     def send(self, command: str, **arguments: object) -> int:
         self._count += 1
@@ -289,7 +296,16 @@ class Client:
         return found
 
 
-def test_dap_client_stops_at_a_breakpoint_and_evaluates_variables(program: Path) -> None:
+@pytest.fixture
+def connect() -> Iterator[Callable[[int], Client]]:
+    """A function that connects a client to a port. The client is closed after the test."""
+    with ExitStack() as clients:
+        yield lambda port: clients.enter_context(closing(Client(port)))
+
+
+def test_dap_client_stops_at_a_breakpoint_and_evaluates_variables(
+    connect: Callable[[int], Client], program: Path
+) -> None:
     pytest.importorskip("debugpy")
     port = free_ports(1)[0]
     program.write_text(SHARE.replace("  Debug.break()\n", ""))
@@ -300,7 +316,7 @@ def test_dap_client_stops_at_a_breakpoint_and_evaluates_variables(program: Path)
         assert running.stderr is not None and running.stdout is not None
         try:
             assert running.stderr.readline() == f"Waiting for a debugger at 127.0.0.1:{port}\n"
-            client = Client(port)
+            client = connect(port)
             client.call("initialize", adapterID="test", pathFormat="path")
             client.send("attach", justMyCode=True)
             client.event("initialized")
@@ -323,7 +339,9 @@ def test_dap_client_stops_at_a_breakpoint_and_evaluates_variables(program: Path)
             running.kill()
 
 
-def test_dap_client_sees_the_current_binding_of_each_name(program: Path) -> None:
+def test_dap_client_sees_the_current_binding_of_each_name(
+    connect: Callable[[int], Client], program: Path
+) -> None:
     pytest.importorskip("debugpy")
     port = free_ports(1)[0]
     program.write_text(SHADOWED)
@@ -334,7 +352,7 @@ def test_dap_client_sees_the_current_binding_of_each_name(program: Path) -> None
         assert running.stderr is not None and running.stdout is not None
         try:
             running.stderr.readline()
-            client = Client(port)
+            client = connect(port)
             client.call("initialize", adapterID="test", pathFormat="path")
             client.send("attach", justMyCode=True)
             client.event("initialized")
@@ -367,7 +385,7 @@ def test_dap_client_sees_the_current_binding_of_each_name(program: Path) -> None
 
 @pytest.mark.parametrize("own_code", [True, False])
 def test_other_processes_run_while_one_is_stopped_by_a_dap_client(
-    program: Path, own_code: bool
+    connect: Callable[[int], Client], program: Path, own_code: bool
 ) -> None:
     pytest.importorskip("debugpy")
     port = free_ports(1)[0]
@@ -379,7 +397,7 @@ def test_other_processes_run_while_one_is_stopped_by_a_dap_client(
         assert running.stderr is not None and running.stdout is not None
         try:
             running.stderr.readline()
-            client = Client(port)
+            client = connect(port)
             client.call("initialize", adapterID="test", pathFormat="path")
             client.send("attach", justMyCode=own_code)
             client.event("initialized")

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
 
 from meshrt.program.startup import run
 from tests.support.postgres.databases import connect
+from tests.unit.sql.pools import DATABASES
 
 
 @pytest.fixture
@@ -34,3 +35,9 @@ def control(postgres: str) -> Any:
     if "MESH_TEST_DATABASE_URL" in os.environ:
         pytest.skip("cannot reconfigure the server in MESH_TEST_DATABASE_URL")
     return connect(postgres)
+
+
+@pytest.fixture(scope="module", autouse=True)
+def close_memory_databases() -> Iterator[None]:
+    with DATABASES:
+        yield

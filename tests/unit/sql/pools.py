@@ -4,12 +4,21 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Generator, Iterable
+from contextlib import ExitStack, closing
 from typing import Any
 
 from meshrt.sql.handle import Handle
 from meshrt.sql.rows import sqlite_table
 from meshrt.sql.sqlite.database import Database
 from meshrt.values import List, Map, Ok
+
+DATABASES = ExitStack()
+"""The results of `memory_database` that are still open."""
+
+
+def memory_database(strict: bool = False) -> Database:
+    """Return an empty database, which conftest.py closes after the last test of the module."""
+    return DATABASES.enter_context(closing(Database(":memory:", strict)))
 
 
 def finished(running: Generator[Any, Any, Any]) -> Any:
@@ -67,7 +76,7 @@ class SqlitePool(RecordingPool):
 
     def __init__(self, *statements: str) -> None:
         super().__init__(dialect="sqlite")
-        self.database = Database(":memory:", strict=True)
+        self.database = memory_database(strict=True)
         for statement in statements:
             assert self.database.execute(statement, ()).__class__ is Ok
 

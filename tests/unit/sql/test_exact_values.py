@@ -20,7 +20,7 @@ from meshrt.std import repo
 from meshrt.values import Err, List, Ok, float_text
 from meshrt.values.calendar.civil import FIRST, LAST
 from meshrt.values.sql_strings import EMPTY, NULL, Blob, Typed
-from tests.unit.sql.pools import SqlitePool, finished, row
+from tests.unit.sql.pools import SqlitePool, finished, memory_database, row
 
 TABLE = "CREATE TABLE t (r REAL, n NUMERIC(30, 2), s TEXT, i INTEGER)"
 
@@ -89,7 +89,7 @@ def test_sqlite_does_not_round_a_long_number_silently(sql: str, value: str) -> N
 
 
 def test_invalid_unicode_is_an_error_in_sqlite() -> None:
-    database = Database(":memory:")
+    database = memory_database()
     assert "not valid UTF-8" in stored(database, "SELECT CAST(x'ff61' AS TEXT)")._0
     assert "not valid Unicode" in stored(database, "SELECT ?", "\udcff")._0
 
@@ -104,7 +104,7 @@ def test_a_commit_that_fails_after_returning_is_an_error() -> None:
 
 
 def test_a_second_statement_is_not_dropped() -> None:
-    result = Database(":memory:").execute("CREATE TABLE a (x); CREATE TABLE b (x)", [])
+    result = memory_database().execute("CREATE TABLE a (x); CREATE TABLE b (x)", [])
     assert result == Err("cannot run several statements at once")
 
 

@@ -16,7 +16,7 @@ from meshrt.sql.sqlite.database import Database
 from meshrt.sql.sqlite.statement_scanner import statement
 from meshrt.values import Ok
 from meshrt.values.decimal import parsed_decimal
-from tests.unit.sql.pools import SqlitePool
+from tests.unit.sql.pools import SqlitePool, memory_database
 
 
 @pytest.fixture(scope="module")
@@ -195,7 +195,7 @@ def selected(database: Database, sql: str, *parameters: str) -> Any:
 
 @pytest.mark.parametrize("strict", [False, True])
 def test_writes_compare_parameters_like_queries(strict: bool) -> None:
-    database = Database(":memory:", strict)
+    database = memory_database(strict)
     database.execute("CREATE TABLE t (n INTEGER, s TEXT, v)", [])
     database.execute("INSERT INTO t (n) VALUES (1), (200), (300)", [])
     update = "UPDATE t SET v = ?1, s = ?1, n = max(n, ?2) WHERE n + 0 > ?3"

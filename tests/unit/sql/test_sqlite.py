@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sqlite3
+from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
 
@@ -16,8 +17,9 @@ from meshrt.values import Err, Ok, display
 
 
 @pytest.fixture
-def database() -> Database:
-    return Database(":memory:")
+def database() -> Iterator[Database]:
+    with closing(Database(":memory:")) as database:
+        yield database
 
 
 def shown(database: Database, sql: str, *parameters: str) -> str:
@@ -149,8 +151,8 @@ def test_invalid_path_or_file_is_an_error(tmp_path: Path) -> None:
     assert open_database(missing) == Err(f"unable to open database file: {missing}")
     assert open_database("a\0b") == Err("path contains null byte")
     (tmp_path / "text").write_text("This is no database, whatever its name may say." * 20)
-    database = Database(str(tmp_path / "text"))
-    assert database.select("SELECT * FROM t", ()) == Err("file is not a database")
+    with closing(Database(str(tmp_path / "text"))) as database:
+        assert database.select("SELECT * FROM t", ()) == Err("file is not a database")
 
 
 def test_statement_on_a_closed_database_is_an_error(database: Database) -> None:
@@ -165,24 +167,22 @@ def test_statement_on_a_closed_database_is_an_error(database: Database) -> None:
 ENDLESS = "SELECT a.id FROM t a, t b, t c, t d WHERE a.id + b.id + c.id + d.id < 0"
 
 
-def numbers(path: str) -> Database:
-    """Return a database with a table `t` of 1,000 numbers."""
-    database = Database(path)
+def add_numbers(database: Database) -> None:
+    """Create a table `t` of 1,000 numbers."""
     database.execute("CREATE TABLE t (id INTEGER PRIMARY KEY)", ())
     sql = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000)"
     database.execute(f"INSERT INTO t {sql} SELECT i FROM n", ())
-    return database
 
 
-def test_short_query_runs_inline() -> None:
-    database = numbers(":memory:")
+def test_short_query_runs_inline(database: Database) -> None:
+    add_numbers(database)
     found = database.select_inline("SELECT id FROM t WHERE id = ?", ["7"])
     assert found == (["id"], [(7,)])
     assert database.select_inline("SELECT FOO", []) == Err("no such column: FOO")
 
 
-def test_long_query_does_not_run_inline() -> None:
-    database = numbers(":memory:")
+def test_long_query_does_not_run_inline(database: Database) -> None:
+    add_numbers(database)
     assert database.select_inline(ENDLESS, []) is None
     assert database.select_inline("SELECT count(*) FROM t", []) is None
     assert database.select_inline("DELETE FROM t", []) is None
@@ -190,10 +190,11 @@ def test_long_query_does_not_run_inline() -> None:
 
 
 def test_query_blocked_by_a_lock_does_not_run_inline(tmp_path: Path) -> None:
-    database = numbers(str(tmp_path / "db"))
-    other = Database(str(tmp_path / "db"))
-    assert other.execute("BEGIN EXCLUSIVE", ()) == Ok(0)
-    assert database.select_inline("SELECT id FROM t WHERE id = 1", []) is None
-    assert other.execute("COMMIT", ()) == Ok(0)
-    found = database.select_inline("SELECT id FROM t WHERE id = 2", [])
-    assert found == (["id"], [(2,)])
+    database, other = (Database(str(tmp_path / "db")) for _ in range(2))
+    with closing(database), closing(other):
+        add_numbers(database)
+        assert other.execute("BEGIN EXCLUSIVE", ()) == Ok(0)
+        assert database.select_inline("SELECT id FROM t WHERE id = 1", []) is None
+        assert other.execute("COMMIT", ()) == Ok(0)
+        found = database.select_inline("SELECT id FROM t WHERE id = 2", [])
+        assert found == (["id"], [(2,)])

@@ -21,7 +21,7 @@ from meshrt.values import Atom, Err, Ok
 from meshrt.values.calendar.civil import FIRST, LAST, from_microseconds
 from tests.docs.code_blocks import BLOCKS, ROOT
 from tests.unit.durable.store.costs import without_autovacuum
-from tests.unit.sql.pools import SqlitePool, finished, row
+from tests.unit.sql.pools import SqlitePool, finished, memory_database, row
 
 SCHEMA = "CREATE TABLE t (id INTEGER PRIMARY KEY, at TIMESTAMPTZ)", "CREATE INDEX by_time ON t (at)"
 
@@ -116,7 +116,7 @@ def test_view_of_entities_sorts_and_searches_by_its_index() -> None:
     times = (datetime.fromisoformat(text) - datetime(1970, 1, 1) for text in reversed(STORED))
     rows = [(encode_key(n), (time // timedelta(microseconds=1),)) for n, time in enumerate(times)]
     store: Any = MemoryStore()
-    database = Database(":memory:", strict=True)
+    database = memory_database(strict=True)
 
     async def fill() -> None:
         node = await without_autovacuum(store)
