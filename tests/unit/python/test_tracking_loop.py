@@ -93,15 +93,19 @@ def test_cancelled_call_does_not_finish_beside_a_thread_of_anyio() -> None:
         loop = asyncio.get_running_loop()
         release = threading.Event()
 
+        def cancel() -> None:
+            work.task.cancel()
+            # Newer releases of AnyIO raise the cancellation only when the thread has returned.
+            release.set()
+
         def block() -> None:
-            loop.call_soon_threadsafe(work.task.cancel)
+            loop.call_soon_threadsafe(cancel)
             release.wait(60)
 
         try:
             await anyio.to_thread.run_sync(block)
         except asyncio.CancelledError as failure:
             work.note_failure(failure)
-        release.set()
         assert work.threads
 
     run(main)
