@@ -1,4 +1,4 @@
-"""Mutation testing: listed defects, each of which a test of the default tier must detect.
+"""Mutation testing: listed defects, each of which a default or slow test must detect.
 
 * `areas`: the list, with one TOML file for each area.
 * `entries`: reads the list and applies an entry to a source text.

@@ -1,4 +1,4 @@
-"""Check that the default test tier detects each mutation in tests/mutations/areas.
+"""Check that each mutation in tests/mutations/areas is detected by the test that it names.
 
 The command edits only temporary copies of the checkout. It exits with status 1 if a mutation
 survives its test or cannot be checked.

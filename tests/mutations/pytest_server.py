@@ -43,7 +43,7 @@ class _Recorder:
 
     def pytest_deselected(self, items: list[pytest.Item]) -> None:
         if items:
-            self.result = Result("error", "the test is not in the default tier")
+            self.result = Result("error", "the test is marked `external` or `release`")
 
     def pytest_collectreport(self, report: pytest.CollectReport) -> None:
         if not report.passed:
@@ -79,6 +79,7 @@ def _run_pytest(test: str, scratch: str, results: Connection) -> None:
             os.dup2(nothing.fileno(), stream)
     recorder = _Recorder()
     options = ["--exitfirst", "--tb=no", "--assert=plain", "-p", "no:cacheprovider"]
+    options += ["--all", "-m", "not (external or release)"]
     pytest.main([*options, f"--basetemp={scratch}/tmp", test], plugins=[recorder])
     results.send(recorder.result)
 

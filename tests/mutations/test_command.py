@@ -17,7 +17,8 @@ from tests.mutations.__main__ import main
 from tests.mutations.entries import AREAS, ROOT, Mutation
 from tests.mutations.sandbox import Sandbox
 
-CONFIGURATION = "[pytest]\naddopts = --disable-plugin-autoload -k 'not slow'\n"
+CONFIGURATION = "[pytest]\naddopts = --disable-plugin-autoload\n"
+CONFTEST = "def pytest_addoption(parser): parser.addoption('--all', action='store_true')"
 PRODUCT = "def fits(size):\n    return size < 3\n"
 TESTS = """
 import os, signal, subprocess, sys
@@ -26,7 +27,10 @@ from limit import fits
 
 def test_boundary(): assert not fits(3)
 def test_small(): assert fits(0)
-def test_slow(): assert not fits(3)
+@pytest.mark.slow
+def test_slow(pytestconfig): assert pytestconfig.option.all and not fits(3)
+@pytest.mark.external
+def test_external(): assert not fits(3)
 def test_broken(): assert fits(9)
 def test_skipped(): pytest.skip()
 def test_exit(): fits(3) and os._exit(1)
@@ -48,6 +52,7 @@ def project(root: Path, *tests: str) -> Path:
     """Create a project that lists the same edit for each of `tests`, under the test's name."""
     (root / AREAS).mkdir(parents=True)
     (root / "pytest.ini").write_text(CONFIGURATION)
+    (root / "conftest.py").write_text(CONFTEST)
     (root / "limit.py").write_text(PRODUCT)
     os.utime(root / "limit.py", (1, 1))
     (root / "test_it.py").write_text(TESTS)
@@ -117,7 +122,7 @@ def test_child_process_sees_the_mutant_and_the_checkout_is_untouched(tmp_path: P
         ({"new": "< MAXIMUM"}, "with the edit: the test cannot run: NameError"),
         ({"new": "< 3\n1 / 0"}, "with the edit: the test cannot be collected"),
         ({"test": "test_it.py::test_missing"}, "does not exist"),
-        ({"test": "test_it.py::test_slow"}, "not in the default tier"),
+        ({"test": "test_it.py::test_external"}, "is marked `external` or `release`"),
         ({"test": "test_it.py::test_skipped"}, "skipped"),
         ({"test": "test_it.py::test_broken"}, "without the edit: test_broken: AssertionError"),
         ({"test": "test_it.py::test_exit"}, "with the edit: pytest exited without a result"),
@@ -129,6 +134,12 @@ def test_broken_entry_is_not_a_detection(
     verdict = sandbox.check(replace(MUTATION, **changes), timeout=300)
     assert verdict.status == "error"
     assert reason in verdict.reason
+
+
+@pytest.mark.slow
+def test_slow_test_can_detect_a_mutation(sandbox: Sandbox) -> None:
+    verdict = sandbox.check(replace(MUTATION, test="test_it.py::test_slow"), timeout=300)
+    assert verdict.status == "detected"
 
 
 @pytest.mark.slow
