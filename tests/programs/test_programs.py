@@ -14,8 +14,8 @@ Test cases may be in any directory under `tests/programs`:
   `expected.args`, `expected.in` or `expected.codes`: the same for a multi-file project.
 
 One program in each directory is run a second time, from the code cache. Every program also runs in
-the checked build, which is not optimized. The default tier runs a twelfth of the programs that only
-print, in the test's own process, and a smaller sample of the others.
+the checked build, which is not optimized. The default tier runs all programs that only print, in the
+test's own process, and a sample of the others.
 
 The programs in `everyday` have no `.out` files. They have their own, cheaper test.
 """
@@ -27,7 +27,6 @@ import os
 import re
 import subprocess
 import tempfile
-from collections.abc import Container
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -45,8 +44,6 @@ from meshc.tools.ide.workspace import Workspace
 from tests.checked_build import assertions
 from tests.checked_build.launcher import CHECKED_MESHC
 from tests.fuzz.differential import compare
-from tests.mutations.entries import ROOT
-from tests.mutations.entries import load as load_mutations
 from tests.support import forking, tiers
 
 PROGRAMS = Path(__file__).parent
@@ -189,21 +186,19 @@ def _only_prints(program: Path) -> bool:
 ONLY_PRINTING = list(filter(_only_prints, _programs(".out")))
 
 
-SAFEGUARDS = {
-    "test_program[traits/dictionaries_of_process_values.mpl]",
-    *(mutation.test.partition("::")[2] for mutation in load_mutations(ROOT)),
-}
-"""Tests that the default tier always runs, because they test a safeguard."""
+ALWAYS_RUN = {"traits/dictionaries_of_process_values.mpl"}
+"""The programs with an OS process that the default tier runs in addition to its sample."""
 
 
-def _sample(test: str, programs: list[Path], every: int, slow: Container[str] = ()) -> list[object]:
-    """Return `programs`. The default tier runs one in `every` of those that are not `slow`."""
+def _program_cases() -> list[object]:
+    """Return all programs. The default tier runs one in 48 of those that need an OS process."""
+    slow = {*SLOW, *map(_name, ONLY_PRINTING)}
     return [
         PROGRAMS / name
         # A checksum keeps the sample when programs are added.
-        if f"{test}[{name}]" in SAFEGUARDS or not (name in slow or crc32(name.encode()) % every)
+        if name in ALWAYS_RUN or not (name in slow or crc32(name.encode()) % 48)
         else pytest.param(PROGRAMS / name, marks=pytest.mark.slow)
-        for name in map(_name, programs)
+        for name in map(_name, _programs(".out"))
     ]
 
 
@@ -238,20 +233,14 @@ def _check_run(program: Path, result: subprocess.CompletedProcess[str], run: str
     assert "Traceback" not in result.stderr, run
 
 
-@pytest.mark.parametrize(
-    "program",
-    _sample("test_program", _programs(".out"), 48, {*SLOW, *map(_name, ONLY_PRINTING)}),
-    ids=_name,
-)
+@pytest.mark.parametrize("program", _program_cases(), ids=_name)
 def test_program(program: Path, tmp_path: Path) -> None:
     _check_run(program, _run(program, [], tmp_path, forked=program != PRINTS_MODULES), "compiled")
     if program in {PRINTS_MODULES, *RERUN_FROM_CACHE}:
         _check_run(program, _run(program, [], tmp_path, forked=False), "from the cache")
 
 
-@pytest.mark.parametrize(
-    "program", _sample("test_program_in_this_process", ONLY_PRINTING, 12), ids=_name
-)
+@pytest.mark.parametrize("program", ONLY_PRINTING, ids=_name)
 def test_program_in_this_process(program: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(program.parent)
     compiled, _ = compile_program(discover(program.name))

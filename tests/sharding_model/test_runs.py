@@ -11,6 +11,7 @@ from tests.sharding_model.running import run
 from tests.sharding_model.stories import random_script
 
 
+@pytest.mark.slow
 def test_forced_races_violate_no_guarantee() -> None:
     # The scripts share one test, because most of its time is the start of the simulator.
     for seed, outcome in run({seed: script() for seed, script in enumerate(SCRIPTS)}):

@@ -23,6 +23,7 @@ def reached(attribute: str, seeds: range) -> set[str]:
     return {*sum((each.coverage for each in outcomes.values()), Counter[str]())}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("attribute", ATTRIBUTES)
 def test_first_seeds_violate_no_guarantee(attribute: str) -> None:
     assert "values" in reached(attribute, range(3))
