@@ -14,8 +14,8 @@ Test cases may be in any directory under `tests/programs`:
   `expected.args`, `expected.in` or `expected.codes`: the same for a multi-file project.
 
 One program in each directory is run a second time, from the code cache. Every program also runs in
-the checked build, which is not optimized. The default tier runs all programs that only print, in the
-test's own process, and a sample of the others.
+the checked build, which is not optimized. The default tier runs all programs that only print, in
+the test's own process, and a sample of the others.
 
 The programs in `everyday` have no `.out` files. They have their own, cheaper test.
 """
