@@ -22,7 +22,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [default, lint, compiler, runtime, durable]
+        stage: [default, lint, quick, compiler, runtime, durable]
     uses: ./.github/workflows/stage.yml
     with:
       stage: ${{ matrix.stage }}
@@ -33,7 +33,20 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [oldest, mutations, random, soak, kubernetes, cockroach, windows, package]
+        stage:
+          - oldest
+          - mutations
+          - coverage
+          - random
+          - soak
+          - simulator
+          - entities
+          - workflows
+          - clients
+          - store
+          - kubernetes
+          - cockroach
+          - package
     uses: ./.github/workflows/stage.yml
     with:
       stage: ${{ matrix.stage }}

@@ -17,11 +17,10 @@ ROOT = Path(__file__).parents[2]
 SCRIPT = ROOT / ".ci" / "run"
 
 
-@pytest.mark.parametrize("job", ["change", "release"])
-def test_hosted_workflow_runs_every_stage(job: str) -> None:
+def test_hosted_workflow_runs_every_stage_once() -> None:
     jobs = yaml.safe_load((ROOT / ".github" / "workflows" / "ci.yml").read_text())["jobs"]
-    stages = " ".join(jobs[job]["strategy"]["matrix"]["stage"])
-    assert f'\n{job}_stages="{stages}"\n' in SCRIPT.read_text()
+    stages = [stage for job in jobs.values() for stage in job["strategy"]["matrix"]["stage"]]
+    assert stages == re.findall(r"(?m)^  (\w+)  ", run(SCRIPT, "--help").stdout)
 
 
 def test_the_required_python_is_the_one_that_is_tested_and_deployed() -> None:
@@ -55,6 +54,21 @@ def run(*command: str | Path) -> subprocess.CompletedProcess[str]:
 def test_each_directory_belongs_to_one_stage(checkout: Path, stage: str, directory: str) -> None:
     done = run(checkout / ".ci" / "run", stage)
     assert (done.returncode, re.findall(r"tests/(\S*)/", done.stdout)) == (0, [directory])
+
+
+def test_each_slow_test_is_in_either_the_quick_stage_or_that_of_its_area(checkout: Path) -> None:
+    assert re.findall(
+        r"-m (.*release\)?)", run(checkout / ".ci/run", "quick", "runtime").stdout
+    ) == [
+        "(slow or external) and not (costly or release)",
+        "(slow or external) and costly and not release",
+    ]
+
+
+@pytest.mark.parametrize("name", ["simulator", "entities", "workflows", "clients", "store"])
+def test_acceptance_check_is_a_stage_of_the_release(checkout: Path, name: str) -> None:
+    assert f"\npassed  check {name} (" in run(checkout / ".ci" / "run", name).stdout
+    assert f"\n  {name} " in run(SCRIPT, "--help").stdout.partition("`release`")[2]
 
 
 def test_failed_stage_fails_the_run_after_the_other_stages(checkout: Path) -> None:
