@@ -334,7 +334,7 @@ def _signature(function: Any) -> Signature | None:
         return signature
     node.decorator_list = []
     defined = ChainMap({}, scope)
-    # `exec` inherits this module's `from __future__ import annotations`.
-    exec(ast.unparse(node), {}, defined)
+    # The annotations must remain strings, which `scope` evaluates.
+    exec(f"from __future__ import annotations\n{ast.unparse(node)}", {}, defined)
     stub = defined[node.name]
     return signature_of(MethodType(stub, owner) if inspect.ismethod(function) else stub, scope)
