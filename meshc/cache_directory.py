@@ -3,8 +3,6 @@
 A warm start runs this module, so it imports nothing expensive.
 """
 
-from __future__ import annotations
-
 import os
 
 from meshrt.system.ownership import is_trusted_owner

@@ -12,8 +12,6 @@ that it has read, so it uses the rule for reads.
 A warm start runs this module, so it imports nothing expensive.
 """
 
-from __future__ import annotations
-
 import os
 from stat import S_ISLNK
 

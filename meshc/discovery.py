@@ -14,8 +14,6 @@ bytes. A warm start runs this module, so it imports only modules that the interp
 loaded.
 """
 
-from __future__ import annotations
-
 import os
 
 from meshc import MANIFEST as MANIFEST

@@ -3,8 +3,6 @@
 Every pytest session loads this module, so it imports nothing else of Mesh.
 """
 
-from __future__ import annotations
-
 import re
 from argparse import ArgumentTypeError, Namespace
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Source files, spans, and the conversion of offsets to lines and columns."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from typing import NamedTuple
 

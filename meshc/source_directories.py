@@ -1,7 +1,5 @@
 """Listing of the directories of a project, without its environments and generated files."""
 
-from __future__ import annotations
-
 import os
 from typing import Final
 

@@ -8,8 +8,6 @@
 The commands run in an empty environment.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 import tomllib

@@ -4,8 +4,6 @@ The check reads the metadata of PyPI with uv, and installs nothing. Its result c
 one of the packages has a new release.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """The lowering context of a Python module that wraps a Mesh module."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from meshc.bindings.names import Key, public_names

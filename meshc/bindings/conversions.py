@@ -4,8 +4,6 @@ These are the conversions of `@python` declarations, applied in the opposite dir
 and return Python expressions as source strings.
 """
 
-from __future__ import annotations
-
 from meshc.bindings.context import BindingContext
 from meshc.bindings.exceptions import exception_class
 from meshc.bindings.type_hints import GROUPS, NAMES, STREAMS, WORKFLOWS, hint, run_class

@@ -15,8 +15,6 @@ Wrappers are built as source strings, with unique placeholder names for the para
 parameter names are substituted after parsing.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable
 from dataclasses import dataclass, field

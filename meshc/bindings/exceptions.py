@@ -4,8 +4,6 @@ An `except` clause cannot name a generic class with its argument. Each struct or
 used as an error therefore gets a subclass of `MeshError`, such as `RefusalException`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from meshc.bindings.context import BindingContext

@@ -1,7 +1,5 @@
 """Construction of a single Python wrapper function."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Mapping, Sequence
 from textwrap import indent

@@ -1,7 +1,5 @@
 """Generation of the wrapper modules of a program."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator
 

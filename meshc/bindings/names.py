@@ -5,8 +5,6 @@ If a definition or parameter shadows a built-in name, the generated code uses an
 built-in (see `Renaming`).
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import re

@@ -1,7 +1,5 @@
 """Type stubs (`.pyi`), derived from the wrapper modules by removing the function bodies."""
 
-from __future__ import annotations
-
 import ast
 import os
 from collections.abc import Iterator, Mapping

@@ -4,8 +4,6 @@ The hint depends on the position: an argument (`given`), a result (`got`), or a 
 (`inside`), where a `Result` is not unwrapped.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 from meshc.bindings.context import BindingContext

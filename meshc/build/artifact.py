@@ -13,8 +13,6 @@ The same files are also written unpacked to `target/NAME`, beside the sources. `
 runs the program, and Python programs can import its modules from there.
 """
 
-from __future__ import annotations
-
 import marshal
 import os
 import shutil

@@ -14,8 +14,6 @@ An entry consists of a checksum and marshalled data. The checksum protects `mars
 files. If the cache cannot be read or written, the compiler works without it.
 """
 
-from __future__ import annotations
-
 import marshal
 import os
 import sys

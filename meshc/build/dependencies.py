@@ -6,8 +6,6 @@ pass's result stays valid while all these fingerprints are unchanged. The record
 trace* (A. Mokhov, N. Mitchell and S. Peyton Jones, "Build Systems à la Carte", ICFP 2018).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Set
 from types import FunctionType, MethodType
 from typing import Any, cast

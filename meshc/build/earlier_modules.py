@@ -4,8 +4,6 @@ A check that iterated over these modules would depend on the existence of each o
 their impls. It makes the queries of `Interfaces` instead, and depends only on the answers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import fields
 from functools import cached_property

@@ -5,8 +5,6 @@ of a declaration needs no change here. It leaves out only what an edit may chang
 other modules: source positions, source text and the bodies of functions.
 """
 
-from __future__ import annotations
-
 import marshal
 from collections.abc import Callable, Iterable
 from functools import cache

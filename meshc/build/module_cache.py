@@ -4,8 +4,6 @@ The sources never change, so nothing is checked twice. Programs whose files can 
 `meshc.build.incremental`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from types import CodeType
 

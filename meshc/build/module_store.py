@@ -7,8 +7,6 @@ concurrent builds and eviction can cause only cache misses. The file format and 
 are those of `meshc.build.cache`. No file of a project is ever deserialized.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Iterable, Mapping

@@ -1,7 +1,5 @@
 """The result of compilation: code objects, and the metadata needed to run them."""
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from types import CodeType

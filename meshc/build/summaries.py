@@ -9,8 +9,6 @@ module is stored as its address, and a built-in object as its position or name. 
 therefore shares these objects, as the original did.
 """
 
-from __future__ import annotations
-
 import pickle
 import sys
 from collections.abc import Callable, Hashable, Iterator, Mapping

@@ -5,8 +5,6 @@ without argparse and without importing the compiler. `meshc.cli.arguments` handl
 lines, including invalid ones.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 

@@ -3,8 +3,6 @@
 Each command defines its arguments in a module of `meshc.cli.options`, which is imported on demand.
 """
 
-from __future__ import annotations
-
 import argparse
 import io
 import sys

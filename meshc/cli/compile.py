@@ -1,7 +1,5 @@
 """Compilation for commands, which reports errors instead of raising them."""
 
-from __future__ import annotations
-
 from meshc.build.incremental import compile_program
 from meshc.build.pipeline import CompilationFailed, render_warnings
 from meshc.build.program import Program

@@ -1,7 +1,5 @@
 """Manifest and dependency warnings for the commands that compile a project."""
 
-from __future__ import annotations
-
 import os
 
 from meshc.discovery import MANIFEST, Inputs, may_depend

@@ -5,8 +5,6 @@ huge, such as the home directory around a single file. An entry of such a direct
 directory, counts only if a watched file mentions its name or it belongs to a watched package.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Callable, Iterable

@@ -1,7 +1,5 @@
 """Shared code of the commands that query a running node: cookies and polling."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import signal

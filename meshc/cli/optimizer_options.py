@@ -4,8 +4,6 @@ The functions import the optimizer only when one of the options is used, so `--h
 the cache do not load the compiler.
 """
 
-from __future__ import annotations
-
 import argparse
 
 from meshc.cli.parser import Parser, UsageError

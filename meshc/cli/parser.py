@@ -1,7 +1,5 @@
 """The argument parser and the options that several commands share."""
 
-from __future__ import annotations
-
 import argparse
 import re
 from collections.abc import Callable, Iterable

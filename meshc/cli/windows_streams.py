@@ -1,7 +1,5 @@
 """The standard streams of a command on Windows."""
 
-from __future__ import annotations
-
 import io
 import sys
 

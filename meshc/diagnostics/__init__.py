@@ -1,7 +1,5 @@
 """Compiler diagnostics, and their text and JSON renderers."""
 
-from __future__ import annotations
-
 from meshc.diagnostics.diagnostic import Diagnostic, Label
 from meshc.diagnostics.json import render_json
 from meshc.diagnostics.text import render

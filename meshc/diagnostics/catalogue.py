@@ -24,8 +24,6 @@ page states this and has no examples. `meshc explain` prints the pages, `docs/re
 is generated from them, and the tests compile the examples.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from functools import cache

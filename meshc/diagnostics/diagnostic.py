@@ -1,7 +1,5 @@
 """Data model for the errors, warnings and hints that compiler passes report."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Literal

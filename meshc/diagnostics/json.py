@@ -1,7 +1,5 @@
 """JSON renderer for diagnostics, with one object per line."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

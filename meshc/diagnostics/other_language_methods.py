@@ -1,7 +1,5 @@
 """Suggestions that map library function names from other languages to their Mesh equivalents."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from functools import cache
 

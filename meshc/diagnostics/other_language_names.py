@@ -1,7 +1,5 @@
 """Suggestions that map names, types and keywords from other languages to Mesh."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from meshc.diagnostics.suggest import suggest

@@ -1,7 +1,5 @@
 """ "Did you mean" suggestions for misspelled names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 

@@ -7,8 +7,6 @@ Column numbers in the header count characters. Underlines are measured in cells:
 multiples of four, wide East Asian characters take two cells, and combining characters take none.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from dataclasses import dataclass

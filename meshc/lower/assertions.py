@@ -3,8 +3,6 @@
 `tests/checked_build` implements it. See docs/internals/soundness-testing.md.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Iterator, Mapping
 from typing import Protocol

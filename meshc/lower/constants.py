@@ -1,7 +1,5 @@
 """The constant pool: values that are created once, when a generated module is loaded."""
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.core import Lowerer

@@ -1,7 +1,5 @@
 """The struct and variant classes that a module uses, and the fields that analyses track."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple

@@ -6,8 +6,6 @@ else counts, such as the layout of the source, the bodies of its callees or the 
 closures with the same digest can therefore replace each other, given the same captures.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import fields
 from hashlib import blake2b

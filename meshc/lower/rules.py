@@ -1,7 +1,5 @@
 """The lowering rules of each class of expression."""
 
-from __future__ import annotations
-
 from typing import assert_never
 
 from meshc.lower.core import RULES, Rules

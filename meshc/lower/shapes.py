@@ -1,7 +1,5 @@
 """Shapes: the digests of field types in the serialized names of structs, fields and variants."""
 
-from __future__ import annotations
-
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.digests import digest
 

@@ -8,8 +8,6 @@ parameters. If the substitution would not evaluate the arguments exactly once an
 is not inlined.
 """
 
-from __future__ import annotations
-
 import ast
 import linecache
 from collections import Counter

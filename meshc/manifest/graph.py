@@ -1,7 +1,5 @@
 """Resolution of a project's transitive dependencies."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from typing import NamedTuple

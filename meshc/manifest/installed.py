@@ -1,7 +1,5 @@
 """Lookup of a project's installed packages. Only `meshc deps` fetches packages."""
 
-from __future__ import annotations
-
 import os
 
 from meshc import PACKAGES

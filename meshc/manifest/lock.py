@@ -1,7 +1,5 @@
 """The lock file, `mesh.lock`, which records the packages that `meshc deps` installed."""
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterable
 from json import dumps

@@ -1,7 +1,5 @@
 """Checks of the Python packages that `[python] requires` lists in `mesh.toml`."""
 
-from __future__ import annotations
-
 import importlib.metadata
 import sys
 

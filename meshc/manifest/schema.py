@@ -4,8 +4,6 @@ A project with dependencies reads its manifest on every start, so the modules th
 reporting needs are imported lazily.
 """
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Iterable

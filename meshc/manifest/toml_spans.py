@@ -1,7 +1,5 @@
 """Source spans of TOML keys and values, which `tomllib` does not provide."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from typing import NamedTuple

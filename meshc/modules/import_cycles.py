@@ -5,8 +5,6 @@ caller needs only the signatures of the handlers. If their annotations are compl
 from outside the cycle, no module of the cycle has to be checked before another one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 from typing import Final

@@ -4,8 +4,6 @@ An import refers to the nearest module with that name (`meshc.discovery.distance
 starts with a package's name, such as `pricing.Utils`, refers to the module of that package.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Protocol
 

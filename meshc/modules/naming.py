@@ -1,7 +1,5 @@
 """Reserved names, stored names, and the mapping from Mesh module names to Python module names."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from keyword import iskeyword

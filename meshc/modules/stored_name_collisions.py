@@ -1,7 +1,5 @@
 """Collisions between the stored names of top-level definitions, in all modules of a program."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from meshc.diagnostics.diagnostic import Diagnostic, Label

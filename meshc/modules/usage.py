@@ -4,8 +4,6 @@ A project can contain files that the program never imports. They are checked, bu
 change the meaning of the other modules.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from meshc.modules.naming import ENTRY

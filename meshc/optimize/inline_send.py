@@ -13,8 +13,6 @@ the test and the `append`. The mailbox of a remote pid is always empty. `FAST_SE
 thus false, while sends are intercepted or debugged.
 """
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements

@@ -9,8 +9,6 @@ A short string is still split eagerly (`meshrt.std.string_lazy_split`). A separa
 newline is assumed to split a single line, where the extra call would cost too much.
 """
 
-from __future__ import annotations
-
 import ast
 from collections import Counter
 

@@ -6,8 +6,6 @@ subset of them. Tail call elimination is always enabled, because programs rely o
 stack use.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Collection, Mapping
 from typing import NamedTuple

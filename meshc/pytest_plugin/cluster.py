@@ -1,7 +1,5 @@
 """Test clusters, of which the pytest process is either a node or a client."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Generator
 from typing import Any

@@ -4,8 +4,6 @@ When pytest reaches the first test of a file, all selected tests in that file ru
 `meshc test`. With pytest-xdist, one worker runs the file and the others read its results.
 """
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os

@@ -4,8 +4,6 @@ Every pytest session in an environment with Mesh loads this module, also with an
 not affect a session that does not use Mesh, whatever options, fixtures and variables that has.
 """
 
-from __future__ import annotations
-
 import sys
 from argparse import Namespace
 from collections.abc import Iterator

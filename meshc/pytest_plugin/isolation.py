@@ -1,7 +1,5 @@
 """The separation of a test from the cluster that the application connects to."""
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The member nodes of a test cluster, each in an OS process of its own."""
 
-from __future__ import annotations
-
 import json
 import os
 import secrets

@@ -6,8 +6,6 @@ The node prints one JSON object, with its `name` or an `error`. It then serves r
 stdin is closed.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys

@@ -1,7 +1,5 @@
 """The value of the fixture `mesh`."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any
 

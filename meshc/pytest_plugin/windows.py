@@ -1,7 +1,5 @@
 """The failure of Mesh tests and of the fixtures with nodes on Windows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

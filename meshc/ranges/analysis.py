@@ -18,8 +18,6 @@ which intervals alone cannot do. A unit is interpreted again whenever an interva
 changes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable
 from dataclasses import dataclass, field
 

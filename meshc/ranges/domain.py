@@ -13,8 +13,6 @@ Sums hold modulo 2^64, like Mesh's arithmetic, so they are valid whatever the in
 "between" relation holds only if the operands do not wrap.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from meshc.ranges.intervals import (

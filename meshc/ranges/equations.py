@@ -27,8 +27,6 @@ intermediate values, by induction over the steps of the run. Otherwise only the 
 used.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from meshc.ranges.domain import AbstractValue, Sum, Value, of_unknown

@@ -8,8 +8,6 @@ code that the condition guards, so the results do not depend on the order of ope
 node without a rule may have any value, and its parts see no facts about local variables.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Sequence
 from typing import Any, Protocol
 

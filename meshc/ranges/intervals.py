@@ -1,7 +1,5 @@
 """Interval arithmetic on Ints, for `meshc.ranges.analysis`."""
 
-from __future__ import annotations
-
 Interval = tuple[int, int]
 
 INT_MIN = -(2**63)

@@ -4,8 +4,6 @@ A summary specifies which arguments the Ints in the result come from, and which 
 receives. A function without a summary may return anything.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Trip count bounds: a loop that stores one item per iteration is limited by available memory."""
 
-from __future__ import annotations
-
 from meshc.syntax import tree
 from meshc.syntax.branching import branch_blocks, selectors
 from meshc.syntax.walk import children, descendants

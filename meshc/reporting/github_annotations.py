@@ -3,8 +3,6 @@
 https://docs.github.com/actions/reference/workflows-and-actions/workflow-commands
 """
 
-from __future__ import annotations
-
 import os
 from typing import TYPE_CHECKING
 

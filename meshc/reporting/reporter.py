@@ -1,7 +1,5 @@
 """Command output on standard error: diagnostics, status lines and the final error."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable
 

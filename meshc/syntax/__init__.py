@@ -4,8 +4,6 @@
 without loading the parser.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:

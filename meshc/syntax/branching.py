@@ -3,8 +3,6 @@
 The analyses of tail calls, results, ranges and coverage read these expressions through this module.
 """
 
-from __future__ import annotations
-
 from typing import assert_never
 
 from meshc.syntax import tree

@@ -1,7 +1,5 @@
 """Hints for characters that have a meaning in other languages, but start no token in Mesh."""
 
-from __future__ import annotations
-
 import re
 
 _CLOSURE = "a closure is written `fn x -> … end`"

@@ -1,7 +1,5 @@
 """Extraction of doc comments from the gaps between tokens."""
 
-from __future__ import annotations
-
 import re
 
 _BLOCK_EDGE = re.compile(r"#=|=#")

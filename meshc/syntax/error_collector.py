@@ -1,7 +1,5 @@
 """Collection of a file's syntax errors as diagnostics (P0001)."""
 
-from __future__ import annotations
-
 import re
 
 from meshc.diagnostics.diagnostic import Diagnostic, Label, SyntaxCause

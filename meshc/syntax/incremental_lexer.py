@@ -5,8 +5,6 @@ sides of such a boundary are independent, provided that all strings and comments
 boundaries are closed. Otherwise the whole file is scanned again.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 
 from meshc.source import Source

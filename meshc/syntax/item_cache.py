@@ -5,8 +5,6 @@ AST, and its spans are shifted if it has moved. Later passes recognize unchanged
 identity of their nodes.
 """
 
-from __future__ import annotations
-
 from dataclasses import fields
 from functools import cache
 from typing import TYPE_CHECKING

@@ -5,8 +5,6 @@ A run over edited source therefore starts at the last boundary before the edit. 
 first later boundary after which the file is unchanged.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 The type checker warns about it (W0005), and the formatter must not hide it.
 """
 
-from __future__ import annotations
-
 SUBTRACTION_HELP = "to subtract, put the `-` at the end of the previous line"
 
 

@@ -9,8 +9,6 @@ Scanning never fails. An invalid character is reported and skipped. An untermina
 reported and assumed to end on its first line, and scanning resumes after it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from typing import NamedTuple

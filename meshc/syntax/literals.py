@@ -1,7 +1,5 @@
 """Decoding of literals: numbers, string escapes and heredoc margins."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Sequence

@@ -4,8 +4,6 @@ Compiler passes recurse over the AST, so they need a higher limit than Python's 
 program exceeds even that, the compiler reports an error at the most deeply nested node.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager

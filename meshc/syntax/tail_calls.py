@@ -6,8 +6,6 @@ or `or`. Calls inside closures do not count. Neither do calls inside loops, whic
 the loop first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from meshc.syntax import tree

@@ -9,8 +9,6 @@ tokens by an upper-case word (`ID`, `INT`, `NL`). A single-character operator is
 that is safe in a regular expression. The other kinds are assigned letters and digits.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 # The layout pass, error recovery and the tools derive their lists from these groups of keywords.

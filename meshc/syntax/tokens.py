@@ -1,7 +1,5 @@
 """Result types of the layout pass."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 

@@ -1,7 +1,5 @@
 """Warnings about unknown escapes in strings (W0009)."""
 
-from __future__ import annotations
-
 import re
 
 from meshc.diagnostics.diagnostic import Diagnostic, Fix

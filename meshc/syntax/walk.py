@@ -1,7 +1,5 @@
 """Generic AST traversal and rewriting."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import fields, replace

@@ -5,8 +5,6 @@ and with the definitions on which only other nodes depend: services, watches, fu
 groups.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Sequence
 
 from meshc.lower.expressions.remote_entry_points import entry_points, wire_name

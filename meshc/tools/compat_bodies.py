@@ -4,8 +4,6 @@ The new body on the old paths of its new patches must have the operations of the
 paths of its retired ones.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 

@@ -5,8 +5,6 @@ fields or variants, or it has a value of that type. Both can be detected without
 analysis.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 

@@ -1,7 +1,5 @@
 """Check that the entry module has a valid `main` function."""
 
-from __future__ import annotations
-
 from meshc.syntax.soft_keywords import is_test_file
 from meshc.types.typed import TypedModule
 

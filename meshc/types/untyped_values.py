@@ -4,8 +4,6 @@ The runtime uses the result to explain a Python `TypeError` (see `meshrt.system.
 program without untyped values, such an exception is a bug in the compiler or the runtime.
 """
 
-from __future__ import annotations
-
 from meshc.types.environment.refs import library_name
 from meshc.types.terms.term import TCon, all_subterms
 from meshc.types.typed import TypedModule

@@ -5,8 +5,6 @@ one replaces it and the others stay in the same order. Adding nodes to a view of
 only replace the top choice with a higher-ranked node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from hashlib import blake2b
 from typing import Final

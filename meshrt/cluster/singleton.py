@@ -15,8 +15,6 @@ A move only finishes a term, so no supervisor sees it. Any other exit of the ins
 exit of the manager.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from functools import partial
 from time import monotonic

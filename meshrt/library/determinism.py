@@ -10,8 +10,6 @@ is given, and if repeating it has no visible effect. Two dependencies on the ins
 accepted: the time zone database, and the last bit of the results of the C math library.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import Final
 

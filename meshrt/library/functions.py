@@ -21,8 +21,6 @@ type for `T: Concrete`.
 See `mesh` for the options.
 """
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

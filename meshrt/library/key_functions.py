@@ -1,7 +1,5 @@
 """The library functions that act on the key or the entity whose handler is running."""
 
-from __future__ import annotations
-
 from typing import Final
 
 KEY_FUNCTION: Final = "Service.key"

@@ -1,7 +1,5 @@
 """The standard library functions that are portable, which means safe to run in a worker."""
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from meshrt.library.functions import LibraryFunction

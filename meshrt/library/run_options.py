@@ -1,7 +1,5 @@
 """The limits of the options of library functions, for the compiler and the runtime."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

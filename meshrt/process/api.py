@@ -3,8 +3,6 @@
 `generated-code.md` and `scheduler.md` in docs/internals describe the contract with generated code.
 """
 
-from __future__ import annotations
-
 from meshrt.process.core import spawning
 from meshrt.process.core.instrument import preemption_point
 from meshrt.process.core.pid import Pid

@@ -3,8 +3,6 @@
 Other nodes request them by name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from typing import Final

@@ -6,8 +6,6 @@ the value, and that evaluates it on the first call. A program that serves other 
 `evaluate_all` first, so that it fails at its start and not in a handler.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from _thread import get_ident

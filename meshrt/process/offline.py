@@ -1,7 +1,5 @@
 """Execution of a program's code by a command, which has no scheduler. Use only the main thread."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -6,8 +6,6 @@ A thread therefore exits the program once the shutdown timeout has passed and th
 silent. A shutdown that still makes progress is left to its own timeouts.
 """
 
-from __future__ import annotations
-
 import _thread
 import faulthandler
 import os

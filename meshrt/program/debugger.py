@@ -6,8 +6,6 @@ to run. This requires a point at which the process can be parked (see
 pauses the whole program.
 """
 
-from __future__ import annotations
-
 import atexit
 import cmd
 import pdb

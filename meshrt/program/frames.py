@@ -5,8 +5,6 @@ is compiled without the optimizer lists its bindings in `__mesh_scopes__`. The p
 in the source selects the bindings that are in scope, and the latest one of each name wins.
 """
 
-from __future__ import annotations
-
 from collections import UserDict
 from contextlib import suppress
 from itertools import islice

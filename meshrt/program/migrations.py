@@ -6,8 +6,6 @@ also become savepoints. A migration that cannot run in a transaction, for exampl
 `CREATE INDEX CONCURRENTLY`, is run again without one.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from meshrt.process.api import Suspending

@@ -9,8 +9,6 @@ context, mailbox warnings, the context of crashes and the admin port. It imports
 if the program needs it.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 

@@ -1,7 +1,5 @@
 """Mapping between Python exceptions and Mesh panics or `Err` values."""
 
-from __future__ import annotations
-
 import sys
 from _signal import NSIG, getsignal  # type: ignore[import-not-found]  # `signal` is slow.
 

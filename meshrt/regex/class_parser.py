@@ -1,7 +1,5 @@
 """Parser for bracketed character classes: `[a-z&&[^aeiou]]`, `[[:alpha:]_]`, `[\\w--\\d]`."""
 
-from __future__ import annotations
-
 from meshrt.regex.classes import (
     POSIX,
     CharSet,

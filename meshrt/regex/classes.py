@@ -8,8 +8,6 @@ lists of ranges. The members of a class are obtained from RE2 and cached, so tha
 RE2 always agree.
 """
 
-from __future__ import annotations
-
 from meshrt.regex.re2_binding import EngineError, compile_pattern, search
 from meshrt.values.collections.chunked import join_values
 

@@ -1,7 +1,5 @@
 """Translation of a regex AST to RE2 syntax."""
 
-from __future__ import annotations
-
 from meshrt.regex.nodes import Alternate, Assertion, Chars, Concat, Group, Node, Pattern, Repeat
 
 __mesh_preemptible__ = True

@@ -1,7 +1,5 @@
 """The regex AST. Flags are already resolved into the nodes."""
 
-from __future__ import annotations
-
 from meshrt.regex.classes import CharSet
 
 __mesh_preemptible__ = True

@@ -1,7 +1,5 @@
 """The `Regex` type: matching, replacing and splitting, and the choice of engine."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import parks
 from meshrt.regex.emit import TooLarge, emit, numbering
 from meshrt.regex.re2_binding import EngineError, compile_pattern, search

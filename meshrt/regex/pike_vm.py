@@ -9,8 +9,6 @@ of the input length and the program length.
 Class membership is queried from RE2 one character at a time, and cached.
 """
 
-from __future__ import annotations
-
 from meshrt.regex.classes import WORD
 from meshrt.regex.emit import TooLarge, char_class
 from meshrt.regex.nodes import Alternate, Assertion, Chars, Concat, Group, Node, Pattern, Repeat

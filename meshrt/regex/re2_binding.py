@@ -1,7 +1,5 @@
 """The only module that imports RE2's Python binding, which it loads on first use."""
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Protocol

@@ -6,8 +6,6 @@ although any part may be optional. For these, the worst-case number of steps can
 `re` is used only for inputs that are short enough.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 

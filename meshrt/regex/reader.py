@@ -1,7 +1,5 @@
 """The regex scanner: positions, flags, escape sequences and syntax errors."""
 
-from __future__ import annotations
-
 from meshrt.regex import classes
 from meshrt.regex.classes import CharSet, property_set
 

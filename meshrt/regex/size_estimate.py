@@ -4,8 +4,6 @@ RE2 unrolls counted repetitions, and a Unicode class such as `\\w` needs more th
 instructions for each copy. A pattern of ten characters can therefore take a second to compile.
 """
 
-from __future__ import annotations
-
 from meshrt.regex.nodes import Alternate, Chars, Concat, Group, Node, Pattern, Repeat
 
 __mesh_preemptible__ = True

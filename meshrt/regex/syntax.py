@@ -3,8 +3,6 @@
 Error messages match those of Rust's `regex-syntax` crate where it has an equivalent.
 """
 
-from __future__ import annotations
-
 from meshrt.regex import classes
 from meshrt.regex.class_parser import read_class
 from meshrt.regex.classes import CharSet, single

@@ -1,7 +1,5 @@
 """Replacement templates: `$1`, `$name`, `${1}`, `${name}`, and `$$` for a dollar sign."""
 
-from __future__ import annotations
-
 from meshrt.values.panic import Panic
 
 TYPE_CHECKING = False

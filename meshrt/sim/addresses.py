@@ -1,7 +1,5 @@
 """The IP addresses of the machines."""
 
-from __future__ import annotations
-
 import socket
 from functools import cache
 from ipaddress import IPv4Address

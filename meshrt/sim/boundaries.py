@@ -8,8 +8,6 @@ The name of an event, such as `before commit Order.pay`, has no data and no line
 regression test refers to it, so it must survive edits of the program.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Generator
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The coverage of a test: the faults that have struck, and the events and calls that it reached."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field

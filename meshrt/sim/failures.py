@@ -1,7 +1,5 @@
 """The early end of a run: panics, failed assertions, error exits, deadlocks and truncation."""
 
-from __future__ import annotations
-
 import re
 import signal
 import sys

@@ -3,8 +3,6 @@
 It is open while any fault is in force, and for the time in which a cluster recovers afterwards.
 """
 
-from __future__ import annotations
-
 from math import inf
 from typing import Final
 

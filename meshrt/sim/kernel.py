@@ -1,7 +1,5 @@
 """The discrete-event loop, and the machines that it runs."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Generator
 from heapq import heappop, heappush

@@ -1,7 +1,5 @@
 """The program of a machine: its start, its replacement, its exit, and the calls of `Sim.on`."""
 
-from __future__ import annotations
-
 import re
 import signal
 import sys

@@ -1,7 +1,5 @@
 """Outages of the store and of the shared databases, which represent a database server."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Final
 

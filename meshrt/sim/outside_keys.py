@@ -1,7 +1,5 @@
 """The rejection of keys on the test's machine, which is not a node of the simulated cluster."""
 
-from __future__ import annotations
-
 import sys
 from typing import NoReturn
 

@@ -3,8 +3,6 @@
 Only the package `world` may call `replace`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Final
 

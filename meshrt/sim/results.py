@@ -1,7 +1,5 @@
 """The options and the result of one simulated run, as plain data that can be pickled."""
 
-from __future__ import annotations
-
 from typing import Any, Final, NamedTuple
 from zlib import crc32
 

@@ -1,7 +1,5 @@
 """Preparation of the simulator's OS process, and one run in a fork of it."""
 
-from __future__ import annotations
-
 import gc
 import random
 import threading

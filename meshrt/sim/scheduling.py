@@ -8,8 +8,6 @@ The timer signal is off. Instead, a process may be preempted after each operatio
 processes can observe.
 """
 
-from __future__ import annotations
-
 import gc
 import sys
 from collections import deque

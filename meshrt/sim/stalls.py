@@ -5,8 +5,6 @@ process fills, its timers fire, and its callers may time out. Only processes tha
 code are stalled, because the runtime's own processes do little work in a turn.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 

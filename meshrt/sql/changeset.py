@@ -1,7 +1,5 @@
 """The `Changeset` type: casting and validation of input before it is written to a table."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

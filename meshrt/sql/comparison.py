@@ -1,7 +1,5 @@
 """Comparisons with the same semantics in PostgreSQL and SQLite."""
 
-from __future__ import annotations
-
 from meshrt.sql.fragment import ByDialect, Text, parameter
 
 _GLOB_CHARACTERS = str.maketrans({"*": "[*]", "?": "[?]", "[": "[[]"})

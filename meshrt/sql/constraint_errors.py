@@ -1,7 +1,5 @@
 """Translation of constraint violations to changeset errors."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

@@ -7,8 +7,6 @@ All methods are generators that a process runs with `yield from`, so only that p
 blocks. They return `Err(message)` on failure instead of raising.
 """
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence

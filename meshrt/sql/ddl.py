@@ -3,8 +3,6 @@
 SQLite has no `IF [NOT] EXISTS` for columns, so callers run the `has_column` query first.
 """
 
-from __future__ import annotations
-
 import re
 import zlib
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """Builders for INSERT, UPDATE and DELETE statements."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from meshrt.sql.fragment import Text, identifier, identifiers, join, parameter, quote_table_name

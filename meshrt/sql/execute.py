@@ -1,7 +1,5 @@
 """Execution of SQL fragments on a pool."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from meshrt.sql.fragment import Text, render

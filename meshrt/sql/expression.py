@@ -1,7 +1,5 @@
 """The `Expr` type: SQL expressions for the query builder."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 

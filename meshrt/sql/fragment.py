@@ -4,8 +4,6 @@ A fragment (`Text`) is a tuple of literal strings, parameters and dialect-specif
 Placeholders are numbered only in `render`, so fragments can be concatenated and nested freely.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Sequence
 from typing import TYPE_CHECKING, Any, Final, NamedTuple

@@ -4,8 +4,6 @@ A session is the underlying database connection, which a pool may check out many
 refers to a session until the handle is closed or checked in. After that, its statements fail.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.process.core.scheduler import Posted, ready

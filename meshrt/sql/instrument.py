@@ -1,7 +1,5 @@
 """The events of database sessions, in the style of `trio.abc.Instrument`."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from typing import Any, Final, Protocol
 

@@ -3,8 +3,6 @@
 Any argument may be untrusted: names are quoted, and operators and directions come from fixed lists.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from itertools import count

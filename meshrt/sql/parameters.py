@@ -3,8 +3,6 @@
 The compiler inserts a call of `to_parameter` where a library function accepts an SQL value.
 """
 
-from __future__ import annotations
-
 from meshrt.values import List, Map, Some, display
 from meshrt.values.sql_strings import NULL, Blob, Typed
 

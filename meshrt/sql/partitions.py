@@ -1,7 +1,5 @@
 """Statements for PostgreSQL tables with daily partitions, named `TABLE_YYYYMMDD`."""
 
-from __future__ import annotations
-
 from meshrt.sql.fragment import Text, identifier, parameter
 
 

@@ -8,8 +8,6 @@ A checkout ends when the connection is checked in, when its process exits, or wh
 garbage-collected. Any open transaction is then rolled back.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from math import inf

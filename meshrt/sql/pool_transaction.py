@@ -1,7 +1,5 @@
 """Transactions on a connection that is checked out from a pool."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from meshrt.process.core.suspending import Suspending, call

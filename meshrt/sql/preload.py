@@ -4,8 +4,6 @@ Related rows are added as a new column with the name of the association: a List 
 `has_many`, and a single row otherwise. Each association is loaded for all rows in a batched query.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from itertools import islice
 from typing import TYPE_CHECKING, NamedTuple

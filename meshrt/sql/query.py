@@ -1,7 +1,5 @@
 """The `Query` type: an immutable builder for SELECT statements."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from meshrt.sql.fragment import EVERYTHING, ByDialect, SqlValue, Text, join, quote_table_name

@@ -1,7 +1,5 @@
 """Result rows. Each row is a `Map` from column names to strings."""
 
-from __future__ import annotations
-
 from math import inf
 
 from meshrt.values import Ok, Variant

@@ -5,8 +5,6 @@ become part of it, and be rolled back after it has returned `Ok`. The same appli
 handler of a key that has survived a panic, so such a panic rolls the transaction back.
 """
 
-from __future__ import annotations
-
 import re
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final

@@ -1,7 +1,5 @@
 """The spans of SQL statements, by OpenTelemetry's semantic conventions for database clients."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

@@ -10,8 +10,6 @@ day covers a failover of the store. An attempt therefore trusts a missing row on
 pending a few hours ago.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Generator, Sequence
 from functools import partial
 from typing import Any, Final, Protocol

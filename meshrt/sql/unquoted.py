@@ -4,8 +4,6 @@ Quotes would change their meaning: `"int"` is not a type, and `"LOWER"` is not a
 function returns the SQL to write, and panics if the argument would allow SQL injection.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

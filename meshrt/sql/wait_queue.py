@@ -1,7 +1,5 @@
 """A FIFO queue of processes that wait for an exclusive resource."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Generator
 from contextlib import suppress

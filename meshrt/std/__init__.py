@@ -6,8 +6,6 @@ Importing a file registers its functions in `meshrt.library.functions.LIBRARY`. 
 program imports only the files that it uses. The compiler calls `load()` to register them all.
 """
 
-from __future__ import annotations
-
 
 def load() -> None:
     """Import every module of the standard library."""

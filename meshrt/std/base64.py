@@ -3,8 +3,6 @@
 Strings are encoded as UTF-8. To decode binary data, use `Bytes.from_base64`.
 """
 
-from __future__ import annotations
-
 from binascii import b2a_base64
 
 from meshrt.library.functions import mesh

@@ -1,7 +1,5 @@
 """Blocking system calls that park only the calling process and return errors as values."""
 
-from __future__ import annotations
-
 from meshrt.system.offload import OFFLOAD
 from meshrt.system.os_errors import system_text
 from meshrt.values import Err, Ok, Variant

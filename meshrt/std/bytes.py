@@ -1,7 +1,5 @@
 """`Bytes`: immutable binary data. A value is displayed with its length only: `Bytes(3)`."""
 
-from __future__ import annotations
-
 from binascii import Error, a2b_base64, b2a_base64, unhexlify
 
 from meshrt.library.functions import mesh

@@ -4,8 +4,6 @@ Each validation returns the changeset with any new errors. Only the first error 
 recorded.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.sql import changeset
 from meshrt.sql.changeset import Changeset

@@ -1,7 +1,5 @@
 """`Command`: running external programs."""
 
-from __future__ import annotations
-
 import sys
 
 from meshrt.library.functions import mesh

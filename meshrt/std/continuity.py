@@ -3,8 +3,6 @@
 For background jobs, prefer `Workflow`, which adds typed arguments and results, retries and limits.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 
 TYPE_CHECKING = False

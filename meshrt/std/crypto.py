@@ -3,8 +3,6 @@
 An input is Bytes or a String, which is encoded as UTF-8. Digests are lower-case hexadecimal.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.std.base64 import encode as encode_base64
 from meshrt.std.bytes import bytes_of, from_base64

@@ -3,8 +3,6 @@
 A field that contains a separator, a quote or a newline is enclosed in quotes.
 """
 
-from __future__ import annotations
-
 from _csv import __spec__ as _spec
 from _frozen_importlib import module_from_spec
 from io import StringIO

@@ -1,7 +1,5 @@
 """`Debug`: breakpoints."""
 
-from __future__ import annotations
-
 import sys
 
 from meshrt.library.functions import mesh

@@ -3,8 +3,6 @@
 `+`, `-`, `*` and comparisons are exact. Division takes the number of decimal places as an argument.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values import INT_MAX, INT_MIN, NONE, Some, Variant
 from meshrt.values.decimal import Decimal, decimal_of, parsed_decimal

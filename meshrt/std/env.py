@@ -4,8 +4,6 @@ The arguments are `sys.argv[1:]`, which `meshc run` sets. Bytes that are not val
 preserved in the same way as in file names (see `File`).
 """
 
-from __future__ import annotations
-
 import os
 import sys
 

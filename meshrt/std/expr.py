@@ -3,8 +3,6 @@
 Values are sent as bound parameters, separately from the SQL text.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.sql import expression
 from meshrt.sql.expression import Expression

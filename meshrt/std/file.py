@@ -3,8 +3,6 @@
 A byte of a name that is not valid UTF-8 appears as a character from U+10FE80 to U+10FEFF. Every
 function converts it back, so any name from `File.list` or `File.glob` can be opened."""
 
-from __future__ import annotations
-
 import codecs
 import os
 from errno import EXDEV

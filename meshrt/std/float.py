@@ -4,8 +4,6 @@ Rounding applies to the decimal digits that are displayed, not to the exact bina
 example, 2.675 rounds to 2.68, although its binary value is slightly less than 2.675.
 """
 
-from __future__ import annotations
-
 from math import isfinite
 
 from meshrt.library.functions import mesh

@@ -1,7 +1,5 @@
 """`Global`: the cluster-wide registry of process names."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 
 TYPE_CHECKING = False

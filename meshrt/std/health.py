@@ -1,7 +1,5 @@
 """`Health`: readiness checks for load balancers and orchestrators."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 
 TYPE_CHECKING = False

@@ -1,7 +1,5 @@
 """`Hex`: hexadecimal encoding. To decode binary data, use `Bytes.from_hex`."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.std.bytes import bytes_of, from_hex, text_of
 from meshrt.values import Variant

@@ -1,7 +1,5 @@
 """`Html`: escaping of text for web pages."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values.collections.chunked import convert_text
 

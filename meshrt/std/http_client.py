@@ -4,8 +4,6 @@
 returns the same handle, so calls can be chained or written as separate statements.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 
 TYPE_CHECKING = False

@@ -1,7 +1,5 @@
 """`HTTP`: the HTTP server, with routing, middleware and responses (the client is `Http`)."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.web.http.response import Response
 

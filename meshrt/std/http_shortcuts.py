@@ -1,7 +1,5 @@
 """`HTTP`: the client shortcuts `HTTP.get` and `HTTP.post`. The full client is `Http`."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 
 TYPE_CHECKING = False

@@ -1,7 +1,5 @@
 """Indexing of a collection whose type is generic."""
 
-from __future__ import annotations
-
 from meshrt.std.list import get
 from meshrt.std.map import get_or_zero
 from meshrt.values import List, Map

@@ -1,7 +1,5 @@
 """`Int`: signed 64-bit integers."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values import INT_MAX, INT_MIN, NONE, Panic, Some, Variant, wrap
 from meshrt.values.collections.chunked import strip_text, stripped_start

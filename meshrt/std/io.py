@@ -1,7 +1,5 @@
 """`IO`: standard input and standard error."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.std.blocking_calls import attempt
 from meshrt.system.line_reader import NOT_UTF8, STANDARD_INPUT, read_lines, text_of

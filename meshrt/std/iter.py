@@ -7,8 +7,6 @@ Each element passes through all stages before the next one is read. A stage stop
 it has enough elements. Only `Iter.batch` reads ahead.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values import NONE, List, Panic, Some, Variant, wrap
 from meshrt.values.collections.iter import Iter, cursor_of, depth_of

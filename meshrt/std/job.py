@@ -1,7 +1,5 @@
 """`Job`: concurrent function calls, each in its own process, whose results can be awaited."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 
 TYPE_CHECKING = False

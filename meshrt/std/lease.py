@@ -1,7 +1,5 @@
 """`Lease`: activities that run on one node of a cluster at a time."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 
 TYPE_CHECKING = False

@@ -7,8 +7,6 @@ through a callback therefore uses Python's stack, which has a checked limit, and
 Loops that never exit early iterate over `to_python()`, which is faster than the list's iterator.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values import EMPTY_LIST, NONE, List, Panic, Some, Variant
 from meshrt.values.collections.chunked import list_in_chunks

@@ -1,7 +1,5 @@
 """`List`: grouping, chunking and deduplication."""
 
-from __future__ import annotations
-
 from _collections import _count_elements  # type: ignore[import-not-found]
 from itertools import groupby, islice
 

@@ -1,7 +1,5 @@
 """`List`: searching, slicing and aggregation."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values import NONE, List, Some, Variant, equal, wrap
 from meshrt.values.collections.sorting import index_of_extreme

@@ -7,8 +7,6 @@ A NaN key is never found. A key that contains a NaN, such as `(nan, 1)`, is foun
 the same NaN object, although the two keys do not compare equal.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values import NONE, List, Map, Set, Some, Variant
 from meshrt.values.collections.iter import cursor_of

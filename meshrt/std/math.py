@@ -1,7 +1,5 @@
 """`Math`: mathematical functions. A Float result that is undefined is NaN, not a panic."""
 
-from __future__ import annotations
-
 import math
 from math import ceil as math_ceil
 from math import cos as math_cos

@@ -1,7 +1,5 @@
 """`Metric`: a program's own counters, gauges and histograms."""
 
-from __future__ import annotations
-
 from math import inf
 from time import monotonic
 

@@ -3,8 +3,6 @@
 Each function runs one statement on a pool. A successful schema change returns `Ok(0)`.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.sql import ddl
 from meshrt.sql import execute as running

@@ -1,7 +1,5 @@
 """`Name`: typed cluster-wide process names, which are stored in the registry of `Global`."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.process.core.process import NULL_PID
 from meshrt.values import NONE, Err, Ok, Panic, Some, Variant

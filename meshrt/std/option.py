@@ -1,7 +1,5 @@
 """`Option`: optional values, either `Some(value)` or `None`."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.std.prelude import panic
 from meshrt.values import NONE, Err, Ok, Some, Variant

@@ -1,7 +1,5 @@
 """`Orm`: builders for the SQL text of simple statements, which they do not execute."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.sql import orm
 

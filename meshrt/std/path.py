@@ -2,8 +2,6 @@
 
 On Windows, `\\` is a separator too, and a path may start with a drive."""
 
-from __future__ import annotations
-
 import sys
 from os import getcwd
 from os.path import abspath, normpath, splitdrive

@@ -1,7 +1,5 @@
 """`Pg`: connections to PostgreSQL servers. See `Sql` for the types of values."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values import Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback

@@ -1,7 +1,5 @@
 """`Pg`: PostgreSQL-specific `Expr` builders."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.sql import expression
 from meshrt.sql.expression import Expression

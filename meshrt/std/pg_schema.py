@@ -3,8 +3,6 @@
 The functions run on a pool. Names are trimmed and always quoted.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.sql import ddl, execute, partitions
 from meshrt.sql.fragment import LONGEST_NAME, identifier

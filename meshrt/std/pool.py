@@ -1,7 +1,5 @@
 """`Pool`: database connection pools for PostgreSQL and SQLite."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values.preemption_marks import preemptible_in_callback
 

@@ -1,7 +1,5 @@
 """The prelude: functions that are available without a module prefix."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.std import list as lists
 from meshrt.system.stdio import write_out

@@ -3,8 +3,6 @@
 Each function returns a new query, and `Repo` runs it.
 """
 
-from __future__ import annotations
-
 from itertools import takewhile
 
 from meshrt.library.functions import mesh

@@ -1,7 +1,5 @@
 """`Queue`: immutable first-in, first-out queues."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.std.prelude import panic
 from meshrt.values import NONE, Queue, Some, Variant

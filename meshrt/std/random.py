@@ -4,8 +4,6 @@ Use `Crypto` for secure random data. A process that calls `Random.seed` gets its
 other processes do not affect its sequence. All other processes share one generator.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from _random import Random

@@ -5,8 +5,6 @@ number at a time. `Range.map` and `Range.filter` return lists, so write `numbers
 a lazy result.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values import INT_MAX, List, Panic, Range
 from meshrt.values.collections.chunked import list_in_chunks

@@ -1,7 +1,5 @@
 """`Regex`: regular expressions with linear-time matching."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh, parks
 from meshrt.regex.pattern import Regex, RegexTooLarge
 from meshrt.regex.syntax import RegexSyntaxError

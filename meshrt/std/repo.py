@@ -3,8 +3,6 @@
 Each function runs on a pool and blocks only the calling process.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.sql import dml, execute
 from meshrt.sql.dml import RETURNING, by_column

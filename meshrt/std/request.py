@@ -1,7 +1,5 @@
 """`Request`: accessors for the request that an HTTP handler receives."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.std.url import decode_query
 from meshrt.values import NONE, List, Map, Some, Variant

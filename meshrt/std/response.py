@@ -1,7 +1,5 @@
 """`Response`: accessors for HTTP responses, for use in middleware."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values import NONE, Err, List, Ok, Some, Variant
 from meshrt.web.http.response import Deferred, Response, encode_text

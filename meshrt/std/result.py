@@ -1,7 +1,5 @@
 """`Result`: the outcome of an operation that can fail, either `Ok(value)` or `Err(error)`."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values import NONE, Err, List, Ok, Panic, Some, Variant
 from meshrt.values.to_string import error_text

@@ -1,7 +1,5 @@
 """`Service`: operations that apply to every local or remote service."""
 
-from __future__ import annotations
-
 from operator import attrgetter
 
 from meshrt.library.functions import mesh

@@ -1,7 +1,5 @@
 """`Set`: immutable sets that preserve insertion order."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values import List, Set
 from meshrt.values.collections.iter import cursor_of

@@ -1,7 +1,5 @@
 """`Signal`: typed names for the values that a program sends to a run of a workflow."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values.structs.typed_names import known_type
 from meshrt.values.structs.workflows import Signal

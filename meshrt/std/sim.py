@@ -3,8 +3,6 @@
 The implementation is in `meshrt.sim`, which is imported only when a simulation runs.
 """
 
-from __future__ import annotations
-
 import sys
 
 from meshrt.library.functions import mesh

@@ -1,7 +1,5 @@
 """`Sim`: the entry point of a simulation. The test runner provides the simulator."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.std.test import SETTINGS, running
 from meshrt.values import Panic

@@ -4,8 +4,6 @@ Parameters and column values are Strings. The special Strings for NULL, binary d
 retain their meaning as long as the program does not modify them.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.sql.parameters import instant_parameter
 from meshrt.sql.row_decoding import decode_row, row_bytes, row_datetime

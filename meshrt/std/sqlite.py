@@ -1,7 +1,5 @@
 """`Sqlite`: connections to SQLite databases. See `Sql` for the types of values."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.sql.rows import sqlite_table
 from meshrt.values import Err, Ok, Variant

@@ -1,7 +1,5 @@
 """`Stream`: typed names for the values that a run of a workflow sends to its readers."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values.structs.typed_names import known_type
 from meshrt.values.structs.workflows import Stream

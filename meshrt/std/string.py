@@ -5,8 +5,6 @@ characters as whitespace, and accept underscores and non-ASCII digits in numbers
 check for those cases.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.std.string_lazy_split import (
     LONG,

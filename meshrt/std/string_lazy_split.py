@@ -5,8 +5,6 @@ are lazy, for a loop that reads the result once (`meshc.optimize.lazy_split`). T
 take three to ten times the memory of the string.
 """
 
-from __future__ import annotations
-
 from itertools import chain, islice
 
 from meshrt.values.collections.chunked import convert_text, list_in_chunks, translate_text

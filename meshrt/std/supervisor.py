@@ -1,7 +1,5 @@
 """`Supervisor`: inspecting and managing the children of a local or remote supervisor."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 
 TYPE_CHECKING = False

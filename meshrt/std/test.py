@@ -4,8 +4,6 @@ A failed assertion is recorded with its source location, and the test continues.
 the tests.
 """
 
-from __future__ import annotations
-
 import sys
 from time import monotonic
 

@@ -12,8 +12,6 @@ values from them. After a failure, the values are shrunk to the simplest ones th
 (`meshrt.testing.shrinking`).
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.std import test
 from meshrt.testing.failure_printer import format_for_failure

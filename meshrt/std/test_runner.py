@@ -3,8 +3,6 @@
 Each test runs in its own process. When it finishes, all processes that it leaked are killed.
 """
 
-from __future__ import annotations
-
 from time import monotonic
 
 from meshrt.library.functions import mesh

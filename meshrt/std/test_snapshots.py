@@ -1,7 +1,5 @@
 """`Test`: snapshot testing. `meshrt.testing.snapshots` implements the storage."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.std import test
 from meshrt.values import Panic

@@ -1,7 +1,5 @@
 """`Timer`: sleeping, delayed and periodic messages, and a monotonic clock."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.system.uptime import uptime_ns
 

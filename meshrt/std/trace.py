@@ -1,7 +1,5 @@
 """`Trace`: spans of the program's own, and the propagation of a trace through messages."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from meshrt.library.functions import mesh

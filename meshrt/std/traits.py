@@ -4,8 +4,6 @@ A call such as `n.to_string()`, `x.hash()` or `a.add(b)` uses these functions if
 matching `impl`, or if the receiver's type is a type parameter.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values import Variant, display, equal, hash_value, less
 from meshrt.values import compare as compare_values

@@ -3,8 +3,6 @@
 The signatures here are placeholders. The type checker infers the actual element types.
 """
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values import Panic
 

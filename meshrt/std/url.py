@@ -1,7 +1,5 @@
 """`Url`: URL parsing, percent-encoding and query strings (RFC 3986)."""
 
-from __future__ import annotations
-
 import re
 from string import ascii_letters, digits, hexdigits
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """`Watch`: values that a key computes from its state, and that any process can follow."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.process.behaviours.subscriptions import check_functions
 from meshrt.process.core.process import current

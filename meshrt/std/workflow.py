@@ -1,7 +1,5 @@
 """`Workflow`: the runs of `@workflow` functions, and the operations of their bodies."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values.preemption_marks import preemptible_passthrough
 

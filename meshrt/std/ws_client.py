@@ -1,7 +1,5 @@
 """`Ws`: the WebSocket client."""
 
-from __future__ import annotations
-
 from meshrt.library.functions import mesh
 from meshrt.values import Err
 

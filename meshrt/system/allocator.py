@@ -1,7 +1,5 @@
 """Tuning of the C library's memory allocator."""
 
-from __future__ import annotations
-
 # glibc does not adapt its thresholds to a block of 32 MiB or more.
 _REUSED_BYTES = 31 << 20
 

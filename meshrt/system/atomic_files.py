@@ -9,8 +9,6 @@ only the contents and follow links, so `meshc` first checks the path with `meshc
 `creating_private` follows links too.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import stat

@@ -3,8 +3,6 @@
 The pytest plugin withdraws it before it imports any code of the application.
 """
 
-from __future__ import annotations
-
 from typing import Final, Literal
 
 type Mode = Literal["allow", "refuse", "ignore"]

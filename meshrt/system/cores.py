@@ -1,7 +1,5 @@
 """The CPU cores and memory that a program may use. See sched_setaffinity(2) and cgroups(7)."""
 
-from __future__ import annotations
-
 import math
 import os
 from collections.abc import Callable, Iterator

@@ -3,8 +3,6 @@
 This is separate from `meshrt.system.crash.report`, so that `meshc run` does not load that module.
 """
 
-from __future__ import annotations
-
 from meshrt.system import settings
 
 _default = "stack"

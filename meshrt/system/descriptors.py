@@ -1,7 +1,5 @@
 """File descriptor exhaustion: its detection, and the connection limit that prevents it."""
 
-from __future__ import annotations
-
 import errno
 import os
 import sys

@@ -5,8 +5,6 @@ child that never calls `exec`. If the parent died, its peers and clients would s
 successor could not listen on the same port.
 """
 
-from __future__ import annotations
-
 import os
 import stat
 import threading

@@ -5,8 +5,6 @@ closures. Programs also create many long-lived objects, which frequent collectio
 repeatedly. A program with processes also has `meshrt.process.scheduling.gc_pacer`.
 """
 
-from __future__ import annotations
-
 import gc
 
 YOUNG_OBJECTS = 100_000

@@ -17,8 +17,6 @@ scans the newest objects, and `gc.collect()` all that are not frozen.
 Source: https://go.dev/doc/gc-guide#GOGC
 """
 
-from __future__ import annotations
-
 import gc
 import os
 import sys

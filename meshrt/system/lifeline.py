@@ -1,7 +1,5 @@
 """Lifelines: pipes that kill a child when its parent exits, even by SIGKILL."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import signal

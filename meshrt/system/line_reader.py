@@ -5,8 +5,6 @@ is lost if the waiting process is killed. Python's buffered reader is unsuitable
 blocked in it at exit still holds its lock, which is a fatal error for the interpreter.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from _thread import allocate_lock

@@ -4,8 +4,6 @@ A replay executes code that has already printed and logged. Every output that a 
 use therefore does nothing `if MUTED and MUTED[0]()`. Without a replay, that costs one test.
 """
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable

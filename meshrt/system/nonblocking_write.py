@@ -10,8 +10,6 @@ depends on the file type:
                      room for only one byte.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import select

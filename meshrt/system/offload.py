@@ -5,8 +5,6 @@ In a program without processes, such calls run directly. While processes run,
 the calling process waits.
 """
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The text of OS errors in panics and `Err` values."""
 
-from __future__ import annotations
-
 import os
 import sys
 

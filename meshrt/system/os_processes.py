@@ -1,7 +1,5 @@
 """Inspection of other OS processes through proc(5). Without it, all results are empty."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from contextlib import suppress

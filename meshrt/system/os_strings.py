@@ -6,8 +6,6 @@ surrogates for this (PEP 383), but those are not valid in UTF-8, JSON, SQL or me
 nodes.
 """
 
-from __future__ import annotations
-
 import sys
 from os import fsdecode, fsencode
 

@@ -5,8 +5,6 @@ while writes fail, and from the time that the buffer overflows until it is empty
 buffer calls `flush` when the descriptor is writable.
 """
 
-from __future__ import annotations
-
 import os
 import select
 import threading

@@ -6,8 +6,6 @@ directory where others can create files, they usually inherit the right to chang
 too, so that the owner of a file proves nothing.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from stat import S_IWOTH

@@ -1,7 +1,5 @@
 """The error for features that Windows lacks. docs/reference/platforms.md lists them."""
 
-from __future__ import annotations
-
 import sys
 
 from meshrt.values.panic import Panic

@@ -12,8 +12,6 @@ recursion limit is reduced to fit it.
 Every program imports this module, so it imports only modules that are already loaded.
 """
 
-from __future__ import annotations
-
 import sys
 
 _STACK = 640 << 20

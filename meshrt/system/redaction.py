@@ -19,8 +19,6 @@ A sink cannot recognize a URL that was cut before its `@`. Shorten text with `ab
 Every program loads this module, so it imports `re` only when it meets a possible secret.
 """
 
-from __future__ import annotations
-
 import os
 
 TYPE_CHECKING = False

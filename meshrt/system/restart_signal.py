@@ -6,8 +6,6 @@ the program. The shell scripts that start Python ignore the signal. That loses n
 the program is read afterwards.
 """
 
-from __future__ import annotations
-
 # Every program imports this module, and `signal` would import `enum`.
 import _signal  # type: ignore[import-not-found]
 

@@ -1,7 +1,5 @@
 """The run mode: the way in which Mesh code was started in this OS process."""
 
-from __future__ import annotations
-
 
 def _do_nothing() -> None:
     """Ignore an event that only the launcher needs."""

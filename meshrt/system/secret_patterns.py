@@ -4,8 +4,6 @@
 that is linear in the length of the text.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Notifications to a service manager, for a systemd unit with `Type=notify`. See sd_notify(3)."""
 
-from __future__ import annotations
-
 import socket
 import sys
 from typing import Final

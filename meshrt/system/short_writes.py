@@ -4,8 +4,6 @@ With `PYTHONUNBUFFERED` or `-u`, `print` makes one system call and ignores how m
 A signal, such as that of preemption, interrupts a write to a full pipe, and the rest is then lost.
 """
 
-from __future__ import annotations
-
 import io
 import sys
 from collections.abc import Iterator

@@ -6,8 +6,6 @@ watchdog therefore replaces the stream with `/dev/null` and interrupts all threa
 retry succeeds.
 """
 
-from __future__ import annotations
-
 import _thread
 import os
 import select

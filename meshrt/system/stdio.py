@@ -11,8 +11,6 @@ the printing process blocks. A server neither blocks nor exits: see `meshrt.syst
 This module is not preemptible, because writes from different actors must not interleave.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import sys

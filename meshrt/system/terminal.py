@@ -4,8 +4,6 @@ Untrusted text must not start a line of its own, control the terminal (CWE-117, 
 the text around it (CVE-2021-42574). Every program loads this module, so it does not import `re`.
 """
 
-from __future__ import annotations
-
 from meshrt.system.redaction import MAX_LINE, redact
 from meshrt.values.to_string import CONTROLS
 

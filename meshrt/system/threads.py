@@ -3,8 +3,6 @@
 Each of these cases would otherwise hang the caller forever.
 """
 
-from __future__ import annotations
-
 import sys
 import threading
 from concurrent.futures import Future

@@ -5,8 +5,6 @@ would block then raises that error too, on any other connection of the thread
 (https://github.com/python/cpython/issues/148594).
 """
 
-from __future__ import annotations
-
 import ssl
 from functools import cache
 

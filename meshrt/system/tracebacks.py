@@ -1,7 +1,5 @@
 """Release of the stack frames that a handled exception refers to."""
 
-from __future__ import annotations
-
 
 def drop_tracebacks(error: BaseException) -> None:
     """Remove the tracebacks of `error`, of its causes and of the members of its groups.

@@ -3,8 +3,6 @@
 A traced layer checks the switch when it is imported, and only then loads its `spans` module.
 """
 
-from __future__ import annotations
-
 from meshrt.system import settings
 from meshrt.system.run_mode import RUN_MODE
 

@@ -1,7 +1,5 @@
 """Warnings about the `MESH_` variables that are not settings, most of which are misspelt."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from difflib import get_close_matches

@@ -1,7 +1,5 @@
 """The monotonic clock of `Timer.now_ms`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from time import monotonic_ns
 

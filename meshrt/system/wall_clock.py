@@ -4,8 +4,6 @@ It is the clock of the operating system, except in a test that uses entities or 
 Such a test stops the clock at the first use, and only `Entity.advance` moves it afterwards.
 """
 
-from __future__ import annotations
-
 import time
 
 

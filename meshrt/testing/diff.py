@@ -15,8 +15,6 @@
 Lines with `-` belong to the left value, lines with `+` to the right value, and all others to both.
 """
 
-from __future__ import annotations
-
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
 from meshrt.testing.exact_printer import format_exactly

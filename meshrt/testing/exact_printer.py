@@ -5,8 +5,6 @@ whose display omits something provides `mesh_contents()`, which returns its part
 values without comparable content have no exact text: functions, iterators and connections.
 """
 
-from __future__ import annotations
-
 from meshrt.values import Range, display
 from meshrt.values.printer import Printer, format_scalar
 from meshrt.values.python_objects import object_text

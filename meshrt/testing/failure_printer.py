@@ -1,7 +1,5 @@
 """The printer for the values in the report of a failed test."""
 
-from __future__ import annotations
-
 from meshrt.values.printer import Printer
 
 TYPE_CHECKING = False

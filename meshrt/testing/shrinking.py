@@ -6,8 +6,6 @@ smaller. When a sequence is exhausted, the remaining choices are zero, which sel
 value: 0, the empty list, or the first alternative.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 TYPE_CHECKING = False

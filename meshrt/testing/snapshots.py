@@ -11,8 +11,6 @@ Each line of a String starts with `|`, so a snapshot can contain any text. Each 
 value starts with `>`, so that no String has the same snapshot as that value.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from typing import NamedTuple

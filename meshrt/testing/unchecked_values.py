@@ -1,7 +1,5 @@
 """Detection of a test whose last expression was meant as a check."""
 
-from __future__ import annotations
-
 from meshrt.values.collections.iter import Iter
 
 

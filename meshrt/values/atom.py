@@ -4,8 +4,6 @@ As on the BEAM, an atom is never freed, so code that creates atoms from a peer's
 their number.
 """
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any

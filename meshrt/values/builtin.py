@@ -1,7 +1,5 @@
 """The built-in sum types: Option, Result and Ordering."""
 
-from __future__ import annotations
-
 from meshrt.values.adt import Variant
 from meshrt.values.structural import order
 

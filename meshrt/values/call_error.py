@@ -1,7 +1,5 @@
 """The built-in sum type `CallError`: the reason why a service call failed."""
 
-from __future__ import annotations
-
 from meshrt.values.adt import Variant
 
 

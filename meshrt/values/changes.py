@@ -10,8 +10,6 @@ Changes apply in order. Those of a list have ascending indexes, so the step of e
 finds its part in `new`. Changes consist of tuples and Mesh values, and can be serialized as terms.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from enum import IntEnum
 from itertools import compress, islice

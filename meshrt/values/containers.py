@@ -5,8 +5,6 @@ container needs one entry. Equality, hashing and `display` use the methods of ea
 (`meshrt.values.structural`), and the wire format has its own tags.
 """
 
-from __future__ import annotations
-
 from itertools import chain
 
 from meshrt.values.adt import Struct, Variant

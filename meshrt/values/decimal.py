@@ -5,8 +5,6 @@ a private, exact context. Importing `decimal` takes 10 ms, and is deferred until
 created.
 """
 
-from __future__ import annotations
-
 from meshrt.values.collections.chunked import strip_text
 from meshrt.values.slots import add_aliases
 from meshrt.values.to_string import WHITE_SPACE

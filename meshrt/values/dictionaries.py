@@ -5,8 +5,6 @@ polymorphism less ad hoc", POPL 1989). Python code has no Mesh types, so it omit
 Their default is then a `ClassDictionary`, which selects the impl by the class of each receiver.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from meshrt.values.panic import MissingType, Panic

@@ -1,7 +1,5 @@
 """The built-in sum type `EntityError`: the reason why an entity call failed."""
 
-from __future__ import annotations
-
 from meshrt.values.adt import Variant
 
 

@@ -6,8 +6,6 @@ trait is installed as a Python operator (`meshrt.values.implement`). When the ty
 generated code uses Python's operators and `meshrt.values.number` directly.
 """
 
-from __future__ import annotations
-
 from meshrt.values.number import (
     INT_MAX,
     INT_MIN,

@@ -10,8 +10,6 @@ strings therefore defines `mesh_hashed_parts`, and all values that are compared 
 same hash. Only a Python object with its own `__hash__` is outside this guarantee.
 """
 
-from __future__ import annotations
-
 from meshrt.values.atom import Atom
 from meshrt.values.collections.map import Map
 from meshrt.values.collections.set import Set

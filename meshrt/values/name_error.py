@@ -1,7 +1,5 @@
 """The built-in sum type `NameError`: the reason why a typed name was not registered or removed."""
 
-from __future__ import annotations
-
 from meshrt.values.adt import Variant
 
 

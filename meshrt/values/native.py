@@ -4,8 +4,6 @@ These are Ints, Strings, Bools and tuples of native values. Any other value may 
 a user-defined order or equality.
 """
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Sequence

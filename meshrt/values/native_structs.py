@@ -4,8 +4,6 @@ Such structs are used directly as keys of a `PersistentDict`. These methods run 
 operations on the shared dict, so this module is not preemptible.
 """
 
-from __future__ import annotations
-
 from _operator import attrgetter
 
 TYPE_CHECKING = False

@@ -5,8 +5,6 @@ operations never raise. Generated code calls these functions only where the comp
 that Python's operator has the same result.
 """
 
-from __future__ import annotations
-
 import math
 
 from meshrt.values.collections.chunked import strip_text, stripped_start

@@ -1,7 +1,5 @@
 """The exceptions for panics and startup failures."""
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any

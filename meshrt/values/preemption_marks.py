@@ -19,8 +19,6 @@ A function that reaches user code only through such functions is `preemptible_pa
 be preempted inside those calls, but not in its own code.
 """
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable

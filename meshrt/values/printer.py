@@ -5,8 +5,6 @@ it quotes and escapes strings at every depth, keeps the point of a float and the
 and shows the content of bytes. The traversal uses an explicit stack, so it handles any depth.
 """
 
-from __future__ import annotations
-
 from itertools import chain, cycle
 
 from meshrt.values.atom import Atom

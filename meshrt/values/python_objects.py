@@ -1,7 +1,5 @@
 """Panics for exceptions that the special methods of Python objects raise."""
 
-from __future__ import annotations
-
 import sys
 
 from meshrt.values.panic import Panic

@@ -6,8 +6,6 @@ same slot descriptor under a second name, and costs nothing. A `__setattr__` met
 store several times slower.
 """
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -5,8 +5,6 @@ Strings. They behave like ordinary Strings, except that the database drivers and
 recognize them. A String that is computed from one of them loses the special meaning.
 """
 
-from __future__ import annotations
-
 
 class SqlString(str):
     """A String with a special meaning for the database drivers."""

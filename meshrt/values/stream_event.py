@@ -1,7 +1,5 @@
 """The built-in sum type `StreamEvent<T>`: an item that the reader of a stream receives."""
 
-from __future__ import annotations
-
 from meshrt.values.adt import Variant
 
 

@@ -14,8 +14,6 @@ pair. Classes without these methods, such as pids, are compared with Python's op
 NaN is not equal to itself, so identical objects cannot be assumed to be equal.
 """
 
-from __future__ import annotations
-
 from _contextvars import ContextVar
 from types import NoneType
 

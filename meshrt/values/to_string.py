@@ -8,8 +8,6 @@ A class's `mesh_display(value)` takes precedence. It comes from a user's `impl D
 class outside this package, such as a pid.
 """
 
-from __future__ import annotations
-
 from types import NoneType
 
 from meshrt.values.atom import Atom

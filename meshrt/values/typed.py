@@ -6,8 +6,6 @@ enough for an impl that needs its type arguments, so the compiler wraps such an 
 wraps the parts in turn. It does so one level at a time, so values can have any depth.
 """
 
-from __future__ import annotations
-
 from itertools import cycle
 
 from meshrt.values.adt import iterate_result, order_by

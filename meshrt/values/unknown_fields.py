@@ -6,8 +6,6 @@ them. The subclass reports the declared class as its `__class__`, and inherits e
 fields. An update calls `value.mesh_constructor` instead of the class, which passes them on.
 """
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Final

@@ -1,7 +1,5 @@
 """The built-in sum type `WorkflowError`: the reason why a run has no result."""
 
-from __future__ import annotations
-
 from meshrt.values.adt import Variant
 
 

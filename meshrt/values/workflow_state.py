@@ -1,7 +1,5 @@
 """The built-in sum type `RunState`: the state of a run of a workflow."""
 
-from __future__ import annotations
-
 from meshrt.values.adt import Variant
 
 

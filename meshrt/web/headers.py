@@ -1,7 +1,5 @@
 """The header map of a response, for the HTTP client and `HTTP.dispatch`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from meshrt.values import Map

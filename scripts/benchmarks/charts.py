@@ -4,8 +4,6 @@ The charts have the size, the fonts and the light and dark colours of the diagra
 The same results always produce the same text, so that a new measurement makes a small diff.
 """
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Iterator, Sequence
 from html import escape

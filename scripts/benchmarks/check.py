@@ -8,8 +8,6 @@ functions, clauses, sum types, closures, pipes and `case` expressions of realist
 command runs in its own OS process. The results are median CPU times.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import platform

@@ -13,8 +13,6 @@ Much code runs only once, before the interpreter has specialized it. The first c
 measured separately, each time in a fresh process.
 """
 
-from __future__ import annotations
-
 import argparse
 import platform
 import sys

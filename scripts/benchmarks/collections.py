@@ -10,8 +10,6 @@ yields a ratio of CPU time per element, and the table shows the medians.
 total time is linear.
 """
 
-from __future__ import annotations
-
 import argparse
 import gc
 import platform

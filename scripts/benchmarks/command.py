@@ -1,7 +1,5 @@
 """CPU time and peak memory of a subprocess."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -6,8 +6,6 @@
 objects by module name. Pass `mesh` if they were compiled from Mesh.
 """
 
-from __future__ import annotations
-
 import marshal
 import sys
 from time import process_time

@@ -10,8 +10,6 @@ of a shared machine varies from minute to minute. The tables show medians over t
 per second of CPU time.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import statistics

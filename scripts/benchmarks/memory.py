@@ -1,7 +1,5 @@
 """Memory usage of the current OS process."""
 
-from __future__ import annotations
-
 import resource
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Runner for the Mesh versions of the actor workloads, compiled as by `meshc run`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from scripts.benchmarks import probe

@@ -8,8 +8,6 @@ Both servers keep running, and the cases alternate every half second. The speed 
 changes within seconds, so longer samples would mostly measure those changes.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Command-line options and the report header that the benchmarks share."""
 
-from __future__ import annotations
-
 import argparse
 import platform
 from collections.abc import Sequence

@@ -5,8 +5,6 @@ medians. Much code runs only once, before the interpreter has specialized it. Th
 therefore measured separately, each time in a fresh process.
 """
 
-from __future__ import annotations
-
 import gc
 import marshal
 import subprocess

@@ -1,7 +1,5 @@
 """The `Probe` module, through which Mesh benchmark programs communicate with the harness."""
 
-from __future__ import annotations
-
 from time import perf_counter, process_time, process_time_ns
 
 from meshrt.library.functions import mesh

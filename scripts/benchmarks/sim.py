@@ -7,8 +7,6 @@ start of the simulator and the repeated runs of the reproducibility check, but n
 They are in wall-clock time, so the machine must be idle.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import statistics

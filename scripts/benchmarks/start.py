@@ -7,8 +7,6 @@ actors, and `python -c 'import trio'` for one with actors. The commands alternat
 shows median CPU times.
 """
 
-from __future__ import annotations
-
 import argparse
 import platform
 import statistics

@@ -4,8 +4,6 @@ The cases of a group alternate, and each ratio is one of medians. The times of s
 times without the export. The HTTP server exports its spans, and needs the extra `observe`.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Workloads of `./scripts/bench local`, with their sizes and performance targets."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ Run `.venv/bin/python -m scripts.screenshot` on an idle machine. It needs Chromi
 90 seconds. It runs five nodes under load, kills one, and replaces docs/images/dashboard*.png.
 """
 
-from __future__ import annotations
-
 import base64
 import tempfile
 import time

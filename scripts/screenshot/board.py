@@ -4,8 +4,6 @@ Run `.venv/bin/python -m scripts.screenshot.board`. It needs Chromium, and repla
 docs/images/board.png.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import tempfile

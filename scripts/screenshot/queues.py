@@ -4,8 +4,6 @@ Run `.venv/bin/python -m scripts.screenshot.queues`. It needs Chromium, and repl
 docs/images/workflow-queues.png.
 """
 
-from __future__ import annotations
-
 import base64
 import os
 import tempfile

@@ -4,8 +4,6 @@ Run `.venv/bin/python -m scripts.screenshot.timeline`. It needs Chromium, and re
 docs/images/workflow-timeline.png.
 """
 
-from __future__ import annotations
-
 import base64
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Smoke tests for the `local`, `collections` and `code` benchmarks, with tiny workloads."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 

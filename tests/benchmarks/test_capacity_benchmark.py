@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench capacity`."""
 
-from __future__ import annotations
-
 import pytest
 
 pytest.importorskip("psycopg")

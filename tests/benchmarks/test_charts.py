@@ -1,7 +1,5 @@
 """Tests for the charts of the benchmarks."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from xml.etree import ElementTree
 

@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench clients`."""
 
-from __future__ import annotations
-
 import pytest
 
 from scripts.benchmarks.clients import __main__ as clients

@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench cores`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from importlib.util import find_spec
 

@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench data`."""
 
-from __future__ import annotations
-
 import sqlite3
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Smoke test for `./scripts/bench editor`, with short modules."""
 
-from __future__ import annotations
-
 import pytest
 
 from scripts.benchmarks.editor import __main__ as benchmark

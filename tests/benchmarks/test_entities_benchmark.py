@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench entities`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests for `./scripts/bench everyday` and its programs."""
 
-from __future__ import annotations
-
 import pytest
 
 from scripts.benchmarks.everyday import __main__ as everyday

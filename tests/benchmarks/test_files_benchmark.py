@@ -1,7 +1,5 @@
 """Smoke test for `./scripts/bench files`, which also checks that both versions agree."""
 
-from __future__ import annotations
-
 import pytest
 
 from scripts.benchmarks.files import __main__ as files

@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench growth`."""
 
-from __future__ import annotations
-
 import pytest
 
 from scripts.benchmarks.growth import __main__ as growth

@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench pauses`."""
 
-from __future__ import annotations
-
 import pytest
 
 from scripts.benchmarks.pauses.__main__ import Result, Workload, measure, table

@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench python`."""
 
-from __future__ import annotations
-
 import pytest
 
 from scripts.benchmarks.python import __main__ as python

@@ -1,7 +1,5 @@
 """Smoke test for `./scripts/bench queues`."""
 
-from __future__ import annotations
-
 import pytest
 
 from scripts.benchmarks.queues import __main__ as queues

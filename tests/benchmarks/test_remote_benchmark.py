@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench remote`."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 from pathlib import Path
 

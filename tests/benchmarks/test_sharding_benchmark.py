@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench sharding`."""
 
-from __future__ import annotations
-
 import pytest
 
 from scripts.benchmarks.remote.sides import SIDES, Failed

@@ -1,7 +1,5 @@
 """Smoke test for `./scripts/bench sim`."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench steps`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench streams`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench tasks`."""
 
-from __future__ import annotations
-
 import pytest
 
 from scripts.benchmarks.tasks import __main__ as tasks

@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench watches`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench web`."""
 
-from __future__ import annotations
-
 import pytest
 
 from scripts.benchmarks.web.__main__ import TASKS, compare, table

@@ -1,7 +1,5 @@
 """Smoke tests for `./scripts/bench workflows`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from xml.etree import ElementTree
 

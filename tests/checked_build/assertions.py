@@ -5,8 +5,6 @@ to `Assertions.check`. A violation stops the OS process at once. It is not a pan
 supervisor, a job or a test could handle a panic and hide it.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys

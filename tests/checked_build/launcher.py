@@ -1,7 +1,5 @@
 """Selection of the checked build. Importing this module registers it with the compiler."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from zlib import crc32

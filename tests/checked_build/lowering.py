@@ -9,8 +9,6 @@ inferred type and the predicted range. The code does not rely on these predictio
 `tests.checked_build.assertions` compares them with the values.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator, Mapping
 from pathlib import Path

@@ -7,8 +7,6 @@ logs of its nodes. A delay above its limit is only marked, because the limits ap
 machine.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 import tempfile

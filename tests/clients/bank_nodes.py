@@ -1,7 +1,5 @@
 """Real nodes of the project `bank`, which share a store."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Fixtures for clients inside the OS process of the tests."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

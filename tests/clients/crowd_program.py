@@ -9,8 +9,6 @@ The program takes a command from each line of stdin, and prints a line when it h
   requesting BURST large replies at a time.
 """
 
-from __future__ import annotations
-
 import os
 import random
 import resource

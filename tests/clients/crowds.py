@@ -1,7 +1,5 @@
 """Scenarios with hundreds of clients on one node. Measuring its memory and CPU time needs Linux."""
 
-from __future__ import annotations
-
 import select
 import subprocess
 import time

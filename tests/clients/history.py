@@ -4,8 +4,6 @@ Each call appends a unique token to a journal, and returns the token's position.
 write their events to the file in `HISTORY`.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections import Counter

@@ -1,7 +1,5 @@
 """A cluster of real nodes that run `journal/main.mpl`, and the OS processes of its clients."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

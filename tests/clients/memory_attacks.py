@@ -6,8 +6,6 @@ A process on the node and a client with another token call an entity during each
 their calls may fail, and the node may grow by `MAX_GROWTH`.
 """
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Short versions of the scenarios of `./scripts/check clients`, and the check of their history."""
 
-from __future__ import annotations
-
 import sys
 from contextlib import ExitStack
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`meshc call`, inside the OS process of the tests."""
 
-from __future__ import annotations
-
 import io
 import json
 import signal

@@ -1,7 +1,5 @@
 """Clients in the metrics, in the dashboard's snapshot, and in the output of the commands."""
 
-from __future__ import annotations
-
 import json
 import os
 from argparse import Namespace

@@ -1,7 +1,5 @@
 """A client with a newer build than its nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import closing
 from pathlib import Path

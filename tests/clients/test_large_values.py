@@ -1,7 +1,5 @@
 """Values of 16 MiB, and many large results at once, between a Python client and a real node."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from importlib import import_module

@@ -1,7 +1,5 @@
 """Later replies on real nodes, for other nodes, for clients and for a Python host."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A Mesh program as the client of a real node."""
 
-from __future__ import annotations
-
 import shutil
 import signal
 from collections.abc import Iterator

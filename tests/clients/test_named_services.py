@@ -1,7 +1,5 @@
 """Named services, from a client and from a program that hosts them."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 from collections.abc import Iterator

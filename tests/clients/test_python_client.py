@@ -1,7 +1,5 @@
 """A Python program as the client of a real node."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import logging

@@ -1,7 +1,5 @@
 """The keys of sharded services for Python programs, Mesh clients, tokens and the command line."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re

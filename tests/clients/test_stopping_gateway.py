@@ -1,7 +1,5 @@
 """A client whose gateway is replaced in a rolling update."""
 
-from __future__ import annotations
-
 import signal
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Groups, from a client and from a Python program that hosts them."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """Clients with tokens, honest and hostile, on a real node."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

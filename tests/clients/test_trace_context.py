@@ -1,7 +1,5 @@
 """The trace of a Python client's caller."""
 
-from __future__ import annotations
-
 import sys
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The flow control of a client's subscription, and the limits of a token, without a network."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterator
 from concurrent.futures import Future
 from importlib import import_module

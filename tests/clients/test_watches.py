@@ -1,7 +1,5 @@
 """Watches for Python programs, Mesh clients, tokens and the command line."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import os

@@ -6,8 +6,6 @@ The node is a checked build, so a value of a wrong type crashes the code that re
 request may crash anything, reach code or data outside the grants, or stop the other clients.
 """
 
-from __future__ import annotations
-
 import json
 import random
 import re

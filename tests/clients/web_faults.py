@@ -1,7 +1,5 @@
 """Faults of web workers and of nodes under load, and the check of their effects."""
 
-from __future__ import annotations
-
 import os
 import signal
 import time

@@ -1,7 +1,5 @@
 """Web servers whose workers are clients, and a steady load of HTTP requests on them."""
 
-from __future__ import annotations
-
 import http.client
 import secrets
 import socket

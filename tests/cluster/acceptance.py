@@ -1,7 +1,5 @@
 """The command line of the long acceptance runs, which use real nodes and the default timings."""
 
-from __future__ import annotations
-
 import argparse
 import io
 import sys

@@ -1,7 +1,5 @@
 """In-process test nodes that have only a transport layer, connected over loopback TLS."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
 from typing import Any

@@ -1,7 +1,5 @@
 """A member that knows the cookie, and sends whichever messages a test chooses."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A launcher in an OS process, and requests to its nodes."""
 
-from __future__ import annotations
-
 import os
 import re
 import select

@@ -4,8 +4,6 @@ Tests synchronize only on lines of output. Different actors may print in any ord
 for a specific line, and the lines that it skips remain available for later matches.
 """
 
-from __future__ import annotations
-
 import os
 import queue
 import re

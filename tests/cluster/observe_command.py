@@ -1,7 +1,5 @@
 """Runners of `meshc observe`."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

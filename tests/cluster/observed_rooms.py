@@ -1,7 +1,5 @@
 """Real nodes of `programs/observed_rooms.mpl`."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """HTTP requests to the service of the `durable` template."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from http.client import HTTPConnection
 

@@ -1,7 +1,5 @@
 """A cluster of real nodes that run an application on one store."""
 
-from __future__ import annotations
-
 import atexit
 import json
 import os

@@ -1,7 +1,5 @@
 """Mutual TLS between nodes, with certificates signed by a certificate authority."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

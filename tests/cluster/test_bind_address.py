@@ -1,7 +1,5 @@
 """`MESH_NODE_BIND`, and the warning for a node that listens only on loopback."""
 
-from __future__ import annotations
-
 import errno
 import socket
 from collections.abc import Callable

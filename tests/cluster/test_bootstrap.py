@@ -4,8 +4,6 @@ All nodes listen on the same port at different loopback addresses. The discovery
 `localhost`, which resolves to one of them.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from pathlib import Path

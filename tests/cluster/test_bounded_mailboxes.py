@@ -1,7 +1,5 @@
 """Bounded mailboxes with senders on another node."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Busy polling on connections, tested over real loopback TLS."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The lifetime of remote functions that call Python, on real nodes."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Callable
 

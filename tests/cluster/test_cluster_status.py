@@ -1,7 +1,5 @@
 """`meshc cluster status`: its output for running nodes, and its error messages."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Tests for the templates `cluster` and `durable`, and for their deployment files."""
 
-from __future__ import annotations
-
 import json
 import signal
 import sys

@@ -1,7 +1,5 @@
 """`HTTP.clustered` on several nodes."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Iterator
 from pathlib import Path

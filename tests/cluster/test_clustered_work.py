@@ -1,7 +1,5 @@
 """`@cluster` functions and `Continuity` on real nodes that share a store."""
 
-from __future__ import annotations
-
 import json
 import signal
 import subprocess

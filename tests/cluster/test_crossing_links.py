@@ -1,7 +1,5 @@
 """Races between link and unlink: both processes eventually agree on the state of the link."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """A node survives while it cannot open any file or socket, and web clients cannot cause that."""
 
-from __future__ import annotations
-
 import resource
 import signal
 import socket

@@ -1,7 +1,5 @@
 """Generic code on another node gets the dictionaries that its types select."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Callable
 

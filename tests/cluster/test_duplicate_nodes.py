@@ -1,7 +1,5 @@
 """Duplicate node names: a node stays connected to the original and rejects the duplicate."""
 
-from __future__ import annotations
-
 from multiprocessing.connection import wait
 
 import pytest

@@ -4,8 +4,6 @@ In a running program, the collector rarely scans long-lived objects, and it cann
 that OpenSSL allocates for a connection.
 """
 
-from __future__ import annotations
-
 import gc
 import socket
 import ssl

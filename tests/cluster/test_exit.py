@@ -1,7 +1,5 @@
 """`exit(status)` on a connected node, as observed by a service on another node."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

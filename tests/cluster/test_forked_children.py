@@ -1,7 +1,5 @@
 """A forked Python child keeps none of the sockets of the node, its servers or its clients."""
 
-from __future__ import annotations
-
 import socket
 import sys
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The tools reach all nodes of a cluster through the forwarded port of one of them."""
 
-from __future__ import annotations
-
 import json
 import os
 import socket

@@ -1,7 +1,5 @@
 """Function values between nodes, whose builds, optimizers and interpreters may differ."""
 
-from __future__ import annotations
-
 import shlex
 import shutil
 from collections.abc import Callable, Iterator

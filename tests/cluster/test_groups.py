@@ -1,7 +1,5 @@
 """Typed names and process groups on real nodes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Discovery with a malicious DNS server, and with malicious hosts at the addresses it returns."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Awaitable, Callable
 from dataclasses import replace

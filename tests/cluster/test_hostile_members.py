@@ -3,8 +3,6 @@
 The attacked node must keep its guarantees to other peers, and log each problem in one line.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

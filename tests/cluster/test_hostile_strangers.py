@@ -1,7 +1,5 @@
 """Denial-of-service attacks by unauthenticated peers: slow handshakes and connection floods."""
 
-from __future__ import annotations
-
 import errno
 import os
 import socket

@@ -1,7 +1,5 @@
 """Sharded services in an import cycle, on real nodes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

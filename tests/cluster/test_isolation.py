@@ -1,7 +1,5 @@
 """`Node.reason_for_isolation`, with peers on real sockets and a scripted DNS resolver."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager

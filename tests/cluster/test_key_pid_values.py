@@ -1,7 +1,5 @@
 """The pid of a key in the functions that take any pid, and in messages about values."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests of `meshc run --nodes` and `MESH_NODES` with real OS processes."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

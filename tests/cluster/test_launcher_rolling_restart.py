@@ -1,7 +1,5 @@
 """Tests of SIGUSR2, which moves a local cluster to a new build, with real OS processes."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -4,8 +4,6 @@ Covers timers, links, spawned functions, pids created before `Node.start`, and t
 when a process exits or a node is lost.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """The log of a running node: the JSON format, restarts, and nodes that join and leave."""
 
-from __future__ import annotations
-
 import json
 import signal
 from collections.abc import Callable

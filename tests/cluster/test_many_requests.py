@@ -1,7 +1,5 @@
 """Thousands of concurrent global registrations and remote spawns."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

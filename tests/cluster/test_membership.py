@@ -1,7 +1,5 @@
 """Starting, connecting, disconnecting and stopping nodes that run in separate OS processes."""
 
-from __future__ import annotations
-
 import signal
 import socket
 import sys

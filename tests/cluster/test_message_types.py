@@ -1,7 +1,5 @@
 """A `DateTime` or `Json` keeps its type on the way to a Python actor on another node."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

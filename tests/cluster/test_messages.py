@@ -1,7 +1,5 @@
 """Messages and calls between nodes arrive unchanged, complete and in order."""
 
-from __future__ import annotations
-
 import re
 import socket
 from collections.abc import Callable, Iterator

@@ -4,8 +4,6 @@ Each example runs in its own OS process, with only its port numbers changed. It 
 partner, and meets the other members through that node.
 """
 
-from __future__ import annotations
-
 import signal
 import socket
 import time

@@ -1,7 +1,5 @@
 """The global name registry, tested with nodes in separate OS processes."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

@@ -3,8 +3,6 @@
 These tests need real signals. tests/simulator/test_cluster.py checks the timeouts in virtual time.
 """
 
-from __future__ import annotations
-
 import signal
 import time
 

@@ -1,7 +1,5 @@
 """`Node.map` outside a cluster, and its progress bar. `tests/simulator` covers several nodes."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Callable, Iterator

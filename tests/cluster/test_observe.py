@@ -1,7 +1,5 @@
 """`meshc observe`: listing a node's processes and supervisors, and tracing one process."""
 
-from __future__ import annotations
-
 import signal
 import time
 from collections.abc import Iterator

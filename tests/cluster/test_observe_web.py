@@ -1,7 +1,5 @@
 """`meshc observe` and its dashboard's routes on two nodes, one of which leaks memory."""
 
-from __future__ import annotations
-
 import json
 import signal
 import subprocess

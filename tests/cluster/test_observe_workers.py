@@ -1,7 +1,5 @@
 """The workers of a node in `meshc observe`. `tests/web/test_dashboard_page.py` has their page."""
 
-from __future__ import annotations
-
 import re
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Two builds exchange structs although only one of them has some optional fields."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import Path

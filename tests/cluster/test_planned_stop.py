@@ -1,7 +1,5 @@
 """A planned stop logs no warning on the node, its peers or its clients, but a kill does."""
 
-from __future__ import annotations
-
 import re
 import signal
 import sys

@@ -1,7 +1,5 @@
 """End-to-end cluster guarantees when a node is killed."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Iterator
 from pathlib import Path

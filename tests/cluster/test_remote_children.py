@@ -1,7 +1,5 @@
 """Supervision across nodes."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Callable
 

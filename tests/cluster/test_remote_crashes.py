@@ -1,7 +1,5 @@
 """A failed remote call names the position and the node of the original crash."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Spawning, links, monitors and exit signals across nodes."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Callable
 from pathlib import Path

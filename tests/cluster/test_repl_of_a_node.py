@@ -1,7 +1,5 @@
 """`meshc repl --node`: a node that allows remote REPL sessions evaluates and logs each input."""
 
-from __future__ import annotations
-
 import shutil
 import signal
 import subprocess

@@ -3,8 +3,6 @@
 `tests/simulator` covers their failures.
 """
 
-from __future__ import annotations
-
 import signal
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Rolling restarts of real nodes with remote children, a singleton, presence and remote calls."""
 
-from __future__ import annotations
-
 import signal
 import time
 from pathlib import Path

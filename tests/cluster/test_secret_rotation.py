@@ -1,7 +1,5 @@
 """The renewal of certificates, and the rotation of cookies."""
 
-from __future__ import annotations
-
 import signal
 from argparse import Namespace
 from collections.abc import Callable

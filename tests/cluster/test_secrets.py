@@ -1,7 +1,5 @@
 """The cookie never appears in a program's output or log."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests of the notifications that a program sends to systemd through `NOTIFY_SOCKET`."""
 
-from __future__ import annotations
-
 import os
 import signal
 import socket

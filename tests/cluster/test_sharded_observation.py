@@ -1,7 +1,5 @@
 """The metrics, traces, logs and process listings of sharded services."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Sharded services on real nodes: large states, stuck handlers, killed hosts and a hostile peer."""
 
-from __future__ import annotations
-
 import json
 import signal
 import time

@@ -4,8 +4,6 @@ A peer that stops reading blocks only the processes that send to it. A peer that
 than its senders stays connected.
 """
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Callable
 

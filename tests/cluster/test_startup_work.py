@@ -1,7 +1,5 @@
 """Startup functions: `@cluster` functions that run once in each life of the cluster."""
 
-from __future__ import annotations
-
 import signal
 import sys
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Unauthenticated traffic on a node's port affects neither the program nor the cluster."""
 
-from __future__ import annotations
-
 import signal
 import socket
 import ssl

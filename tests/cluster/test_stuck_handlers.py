@@ -1,7 +1,5 @@
 """Handlers that a simulation cannot run: an endless loop, and a blocking call of Python."""
 
-from __future__ import annotations
-
 import signal
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Timers that send messages to remote processes."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Traces of real nodes, as an OTLP collector receives them."""
 
-from __future__ import annotations
-
 import json
 import os
 import socket

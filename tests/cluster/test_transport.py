@@ -1,7 +1,5 @@
 """The transport layer, tested over real loopback TLS with both nodes in this process."""
 
-from __future__ import annotations
-
 import socket
 import ssl
 from collections.abc import Awaitable, Callable

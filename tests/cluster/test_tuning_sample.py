@@ -1,7 +1,5 @@
 """The sample `python/tuning` on real nodes, while its workers crash, restart and join."""
 
-from __future__ import annotations
-
 import fcntl
 import runpy
 import shutil

@@ -3,8 +3,6 @@
 Usage: ./scripts/check cluster --runs N [--seed S] [--nodes A-B], or ./scripts/check cluster --cost
 """
 
-from __future__ import annotations
-
 import argparse
 import multiprocessing
 import random

@@ -1,7 +1,5 @@
 """Partial partition scenario: with some connections broken, nodes must form disjoint groups."""
 
-from __future__ import annotations
-
 from itertools import combinations
 
 from tests.cluster_model.simulated_cluster import SimulatedCluster

@@ -4,8 +4,6 @@ The counts of messages and bytes exclude heartbeats, which a node sends regardle
 also exclude the four messages of each handshake, and TLS and TCP overhead.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from meshrt.cluster.state.settings import Settings

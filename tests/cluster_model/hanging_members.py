@@ -7,8 +7,6 @@ Nodes are suspended or partitioned, and recover before the heartbeat timeout. Th
 - Registering an uncontended name does not wait for unresponsive nodes if a majority responds.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from tests.cluster_model.registration_race import NAMES, Race

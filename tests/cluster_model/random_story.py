@@ -1,7 +1,5 @@
 """Randomized cluster scenario: program actions, node faults and network faults from a seed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -7,8 +7,6 @@ These invariants must hold for any message delays:
 - One of the contenders gets a name that is free.
 """
 
-from __future__ import annotations
-
 from meshrt.cluster.state.settings import Settings
 from meshrt.cluster.terms.primitives import PidTriple
 from tests.cluster_model.simulated_cluster import SETTINGS, SimulatedCluster

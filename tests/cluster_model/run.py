@@ -1,7 +1,5 @@
 """A single simulation run: selecting the scenario from a seed, and recording the outcome."""
 
-from __future__ import annotations
-
 import hashlib
 import time
 import traceback

@@ -5,8 +5,6 @@ exactly one outcome: its own ID, the function's panic or exit reason, `timeout` 
 or `noconnection` if its session was closed.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Literal
 

@@ -5,8 +5,6 @@ agree on every global name, and no link, monitor, lock or request has leaked. Th
 check the invariants that must hold at all times (see `simulated_node`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from functools import partial
 from itertools import permutations

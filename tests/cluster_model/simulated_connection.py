@@ -1,7 +1,5 @@
 """An established connection between simulated nodes."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from meshrt.cluster.wire.connection import PeerInfo

@@ -1,7 +1,5 @@
 """Handshakes between simulated nodes, using the real state machines and a deadline."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Callable
 from typing import TYPE_CHECKING

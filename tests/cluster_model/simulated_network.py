@@ -8,8 +8,6 @@ the data in flight.
 This module does not depend on nodes. All randomness comes from `rng`, so a seed replays exactly.
 """
 
-from __future__ import annotations
-
 import heapq
 import random
 from collections import deque

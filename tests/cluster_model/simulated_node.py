@@ -7,8 +7,6 @@ models that follow the rules of the process runtime.
 A node continuously checks its guarantees to programs, and raises `Violation` if one fails.
 """
 
-from __future__ import annotations
-
 import hashlib
 import sys
 from collections import deque

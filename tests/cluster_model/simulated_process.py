@@ -1,7 +1,5 @@
 """A model of a process as the cluster sees it: links, monitors, messages and an exit reason."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -4,8 +4,6 @@ Every process acts as a service that replies with the number of messages it has 
 caller. That must equal the number sent before the call, regardless of their sizes.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from meshrt.cluster.state.session import Session

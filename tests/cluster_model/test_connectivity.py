@@ -1,7 +1,5 @@
 """Partial partitions: every connectivity graph of five nodes, faulty nodes and slow nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import combinations, compress, product
 

@@ -1,7 +1,5 @@
 """The join barrier: the guarantees of `Node.connect` in a cluster of more than two nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -3,8 +3,6 @@
 Use `./scripts/check cluster` to run thousands of them, or to replay one seed.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from tests.cluster_model.run import Plan, play

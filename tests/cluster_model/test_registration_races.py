@@ -1,7 +1,5 @@
 """Concurrent registration of the same global names. See `registration_race`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """Scripted failure scenarios on the simulated network."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from itertools import pairwise, permutations

@@ -1,7 +1,5 @@
 """`./scripts/check cluster`: deterministic replay, failure reports and Ctrl-C handling."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -6,8 +6,6 @@ A violated guarantee fails the run, which then prints the path of a folder with 
 nodes. The scenarios share the servers, and each has a database of its own.
 """
 
-from __future__ import annotations
-
 import sys
 from collections import Counter
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """One program with timers, leases, queues, streams and views, and an operator who repairs it."""
 
-from __future__ import annotations
-
 import json
 import time
 from contextlib import ExitStack

@@ -1,7 +1,5 @@
 """Outages of one CockroachDB server, and their effect on the commits of the nodes."""
 
-from __future__ import annotations
-
 import tempfile
 import time
 from collections import Counter

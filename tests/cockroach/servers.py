@@ -4,8 +4,6 @@ The caller must be isolated (see `tests.support.isolation`). A bridge in its nam
 to the servers, and all of them exit with it.
 """
 
-from __future__ import annotations
-
 import atexit
 import os
 import shutil

@@ -6,8 +6,6 @@ programs. `apt-get install` copies further programs from the host. Like Docker, 
 fails if a step needs something that no earlier step has provided. Unknown syntax is an error.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import os

@@ -1,7 +1,5 @@
 """The `Dockerfile` of the templates, executed step by step for a project with dependencies."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

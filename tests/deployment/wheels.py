@@ -4,8 +4,6 @@ Each wheel has the real metadata of its package, and a `.pth` file instead of th
 dependencies and extras as usual, and a package is importable only once pip has installed it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from importlib.metadata import distributions
 from pathlib import Path

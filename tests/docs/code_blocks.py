@@ -1,7 +1,5 @@
 """The code blocks of `README.md` and `docs`. `test_readme.py` describes their conventions."""
 
-from __future__ import annotations
-
 import re
 from copy import copy
 from pathlib import Path

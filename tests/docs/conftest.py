@@ -1,7 +1,5 @@
 """Settings for the tests of the documents."""
 
-from __future__ import annotations
-
 import pytest
 
 

@@ -4,8 +4,6 @@ A citation is a link definition, `[LABEL]: ../tests/FILE "NAME"`. `NAME` is a py
 or without its parameters, or the name of a Mesh test up to any interpolation.
 """
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

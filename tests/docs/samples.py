@@ -1,7 +1,5 @@
 """The command and the output that a sample's opening comment documents."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The replay of a document's shell session."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """Checks that docs/internals and the docstrings of packages describe the code that exists."""
 
-from __future__ import annotations
-
 import ast
 import re
 from importlib import import_module

@@ -4,8 +4,6 @@
 simulate two machines. Dependencies come from the test environment.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -9,8 +9,6 @@ the command when it has printed the lines before it. The lines after a backgroun
 a `kill` of its job `%1`, must occur in the output of that job.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 from collections.abc import Iterator

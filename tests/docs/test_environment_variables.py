@@ -1,7 +1,5 @@
 """Tests that `docs/reference/environment-variables.md` agrees with the code."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ The documented rules must accept the tokens of all valid programs, and every rul
 compiler's layout pass first resolves newlines and the different uses of `fn` and `do`.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from pathlib import Path

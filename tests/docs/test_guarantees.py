@@ -1,7 +1,5 @@
 """The citations of `docs/guarantees.md`."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

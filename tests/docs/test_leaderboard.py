@@ -1,7 +1,5 @@
 """Simulation of the leaderboard in `docs/how-to/sharded-services.md`."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The table in docs/reference/metrics.md matches the runtime's declarations."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from meshrt.process.observe.metrics import name_error

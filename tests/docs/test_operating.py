@@ -1,7 +1,5 @@
 """Tests for the guide's Prometheus configuration and the reference's alert rules."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

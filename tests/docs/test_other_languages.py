@@ -8,8 +8,6 @@
   column `In the example` must occur in the program before the table.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A node recognizes every cookie that a user could copy from the project."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

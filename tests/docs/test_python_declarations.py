@@ -1,7 +1,5 @@
 """Tests that `meshc check --python` reports nothing for the samples, templates and documents."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

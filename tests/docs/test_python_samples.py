@@ -1,7 +1,5 @@
 """Tests that the samples that use Python packages behave as their comments describe."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -17,8 +17,6 @@ A block's info string determines how it is checked:
 of block has a dedicated test, and `EXECUTED` lists the documents that may contain it.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

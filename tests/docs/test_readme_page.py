@@ -1,7 +1,5 @@
 """The page of the README's `game.mpl` in a browser, during a deployment and a rollback."""
 
-from __future__ import annotations
-
 import signal
 from pathlib import Path
 from urllib.request import urlopen

@@ -1,7 +1,5 @@
 """Tests that each sample prints the output shown in its header comment."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Tests for the examples of workflows. `test_document_sessions.py` replays their shell sessions."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from pathlib import Path

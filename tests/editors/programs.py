@@ -1,7 +1,5 @@
 """Installation of the editors and editor components that the tests need."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

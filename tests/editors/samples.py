@@ -1,7 +1,5 @@
 """Sample programs and their tokens, as classified by the compiler's lexer."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import NamedTuple
 

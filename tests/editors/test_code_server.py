@@ -1,7 +1,5 @@
 """End-to-end test of the VS Code extension in code-server (VS Code in a browser)."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Debugging a Mesh program as VS Code does, with the extension's configuration and debugpy."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

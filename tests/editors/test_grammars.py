@@ -3,8 +3,6 @@
 To regenerate the grammars: MESH_UPDATE=1 pytest tests/editors/test_grammars.py
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """The Neovim plugin starts the language server for Mesh files."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

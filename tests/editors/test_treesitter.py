@@ -1,7 +1,5 @@
 """The Tree-sitter grammar parses the repository's programs and classifies tokens like the lexer."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The VS Code extension: its manifest, its indentation rules and its search for `meshc`."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

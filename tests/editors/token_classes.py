@@ -1,7 +1,5 @@
 """Comparison of a grammar's highlighting with the compiler's tokens."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.editors.samples import Token, tokens

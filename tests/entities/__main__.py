@@ -7,8 +7,6 @@ logs of its nodes. A delay above its limit is only marked, because the limits ap
 machine.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """A cluster of real nodes that run `bank/main.mpl` on one store."""
 
-from __future__ import annotations
-
 import json
 import sqlite3
 from collections.abc import Callable

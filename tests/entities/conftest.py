@@ -1,7 +1,5 @@
 """Fixtures that run clusters of the bank and of the warehouse."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator
 from contextlib import ExitStack
 

@@ -4,8 +4,6 @@ A fault is a function that disturbs a cluster. It returns the `Harm` that it may
 other calls must not notice more than a delay. `store_faults` and `message_faults` have more faults.
 """
 
-from __future__ import annotations
-
 import signal
 import time
 from collections.abc import Callable, Collection, Iterator

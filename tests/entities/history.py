@@ -17,8 +17,6 @@ For such a counter, linearizability (Herlihy and Wing, 1990) can be checked in o
 reads the count from the account's row in the view, and must be as recent as a read.
 """
 
-from __future__ import annotations
-
 import math
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence

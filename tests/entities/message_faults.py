@@ -1,7 +1,5 @@
 """Faults that handlers cause: slow turns, backlogs, and messages that kill their node."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections import Counter

@@ -5,8 +5,6 @@ server, and leaves the established ones alone. The clients never retry. They clo
 when a response tells them to, and do not check it before they reuse it.
 """
 
-from __future__ import annotations
-
 import random
 import signal
 import threading

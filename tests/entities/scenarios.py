@@ -4,8 +4,6 @@ Each function asserts the guarantees that do not depend on the speed of the mach
 its measurements.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Faults of a store that keeps running: failovers, silence, locks and rejected commits."""
 
-from __future__ import annotations
-
 import os
 import signal
 import time

@@ -1,7 +1,5 @@
 """`./scripts/check entities`: its options, its report and its exit status."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

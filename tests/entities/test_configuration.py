@@ -1,7 +1,5 @@
 """Misconfigured stores: calls are refused, and the error names the remedy."""
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The bank's history and its lease under faults. `faults.check` has the assertions."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.entities import faults, message_faults, store_faults

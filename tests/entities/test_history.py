@@ -1,7 +1,5 @@
 """The history checker, on valid histories and on histories with a planted violation."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.entities.history import Account, Export, History, export_violations

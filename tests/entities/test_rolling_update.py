@@ -1,7 +1,5 @@
 """A small version of the rolling updates of `./scripts/check entities`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Entities under `Sim`: the history check with random faults, and single failovers."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The columns of a view, through a compiled program on a real store."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Rolling upgrades that add and change a view. `view_upgrade.check` has the assertions."""
 
-from __future__ import annotations
-
 from tests.entities import view_upgrade
 from tests.entities.view_upgrade import Warehouse
 

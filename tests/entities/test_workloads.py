@@ -1,7 +1,5 @@
 """Restarts, many keys, failing messages, overload and unreadable states, on real nodes."""
 
-from __future__ import annotations
-
 import os
 
 from tests.cluster.store_cluster import wait_until

@@ -1,7 +1,5 @@
 """Plain SQL clients of the view of `warehouse`, which use no code of the runtime."""
 
-from __future__ import annotations
-
 import re
 import sqlite3
 import threading

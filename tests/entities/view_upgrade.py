@@ -1,7 +1,5 @@
 """Rolling upgrades of `warehouse` that add and change a view, under load and with faults."""
 
-from __future__ import annotations
-
 import time
 from contextlib import ExitStack, closing
 from pathlib import Path

@@ -9,8 +9,6 @@ installs Patroni from PyPI, and etcd and a missing PostgreSQL from conda-forge, 
 The servers have no route to the outside. The exit status is 3 if the machine cannot run them.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 import traceback

@@ -1,7 +1,5 @@
 """Three PostgreSQL servers under Patroni, with etcd. Start them only after `isolate`."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

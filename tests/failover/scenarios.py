@@ -1,7 +1,5 @@
 """The faults of a Patroni cluster, and the load under which they strike."""
 
-from __future__ import annotations
-
 import json
 import signal
 import time

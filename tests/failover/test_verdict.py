@@ -1,7 +1,5 @@
 """Tests that the verdict detects what it should, and that the configuration fits the timeouts."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 

@@ -1,7 +1,5 @@
 """The verdict on the calls and runs of one fault. Times are monotonic, in seconds."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import pairwise

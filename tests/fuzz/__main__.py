@@ -1,7 +1,5 @@
 """The fuzz command: ./scripts/check fuzz [cluster | programs | optimizer | soundness] [OPTIONS]"""
 
-from __future__ import annotations
-
 import argparse
 import ast
 import itertools

@@ -4,8 +4,6 @@ Each target builds one input from a random generator. It raises `Broken` if the 
 invariant, and lets unexpected exceptions from the code under test propagate.
 """
 
-from __future__ import annotations
-
 import random
 import struct
 from collections.abc import Sequence

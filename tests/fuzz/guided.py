@@ -1,7 +1,5 @@
 """Coverage-guided fuzzing of the decoders with atheris: `./scripts/check fuzz --guided`."""
 
-from __future__ import annotations
-
 import random
 import sys
 import tempfile

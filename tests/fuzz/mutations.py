@@ -1,7 +1,5 @@
 """Random and mutated bytes."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Fuzz target that compares the output of random programs with a model of the language."""
 
-from __future__ import annotations
-
 import contextlib
 import io
 import random

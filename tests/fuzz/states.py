@@ -4,8 +4,6 @@ It applies a random sequence of peer messages, network events and local calls. T
 must not raise, must resolve every call exactly once, and must release all state of a lost peer.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 from typing import Any

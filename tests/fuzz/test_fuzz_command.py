@@ -1,7 +1,5 @@
 """Short runs of `./scripts/check fuzz`: the real code passes, and planted bugs are detected."""
 
-from __future__ import annotations
-
 import importlib.util
 import os
 import random

@@ -1,7 +1,5 @@
 """The soundness fuzzer: short runs find nothing, and each oracle detects a planted bug."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Random generators of well-formed terms and protocol messages of every kind."""
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 import random

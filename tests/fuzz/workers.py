@@ -1,7 +1,5 @@
 """Worker processes and progress reports for the fuzzers."""
 
-from __future__ import annotations
-
 import multiprocessing
 import signal
 import sys

@@ -3,8 +3,6 @@
 Usage: ./scripts/check kubernetes [--base-image IMAGE] [--only NAME,NAME]
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import shutil

@@ -4,8 +4,6 @@ Prometheus and the Horizontal Pod Autoscaler are real. Like KEDA, the stand-in t
 `ScaledObject` into an autoscaler, and serves the result of its query as an external metric.
 """
 
-from __future__ import annotations
-
 import json
 import ssl
 import threading

@@ -4,8 +4,6 @@ They keep its `Dockerfile`. The shop gets a large stock, a workflow that waits f
 step with a role, and a Python client. The lobby replaces the program with `samples/lobby`.
 """
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import sys

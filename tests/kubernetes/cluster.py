@@ -3,8 +3,6 @@
 The servers exit with the namespaces of the check, so nothing here stops them.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 import socket

@@ -4,8 +4,6 @@ Buildah's layers and the finished images stay in `CACHE`. An unchanged checkout 
 the further builds share all layers up to the project's files with the first.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Deployments of `samples/lobby` with the template's manifests, and without a database."""
 
-from __future__ import annotations
-
 import secrets
 import subprocess
 import time

@@ -4,8 +4,6 @@ Namespaces do not cover the kernel's settings or the control groups. The kubelet
 plain files in place of those settings, and read-only control groups.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The scenarios. Each starts and finishes with three ready pods, and returns its observations."""
 
-from __future__ import annotations
-
 import subprocess
 import time
 from collections.abc import Callable, Iterator

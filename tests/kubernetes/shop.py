@@ -1,7 +1,5 @@
 """The template's shop in the cluster, with its database, its warehouse and its customers."""
 
-from __future__ import annotations
-
 import json
 import secrets
 import threading

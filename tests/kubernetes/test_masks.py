@@ -1,7 +1,5 @@
 """The conditions under which `./scripts/check kubernetes` refuses to start a kubelet."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

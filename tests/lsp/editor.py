@@ -1,7 +1,5 @@
 """LSP test client, built on pygls, which validates every message against lsprotocol's types."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import Coroutine

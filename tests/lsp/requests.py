@@ -1,7 +1,5 @@
 """Language server requests whose results are reduced to what the tests compare."""
 
-from __future__ import annotations
-
 from lsprotocol import types as lsp
 
 from meshc.build.pipeline import analyse_program

@@ -1,7 +1,5 @@
 """Code actions: each one makes the expected edit, and the result compiles."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.lsp.editor import Editor

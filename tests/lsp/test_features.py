@@ -3,8 +3,6 @@
 `¦` marks the cursor position.
 """
 
-from __future__ import annotations
-
 import pytest
 from lsprotocol import types as lsp
 

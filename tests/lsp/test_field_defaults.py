@@ -1,7 +1,5 @@
 """The language server supports default values of struct fields."""
 
-from __future__ import annotations
-
 from tests.lsp.editor import Editor, applied, marked
 from tests.lsp.requests import apply_action
 

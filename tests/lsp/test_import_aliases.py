@@ -1,7 +1,5 @@
 """Language server features on import aliases and qualified names."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.lsp.editor import Editor

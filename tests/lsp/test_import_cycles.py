@@ -1,7 +1,5 @@
 """Language server features across an import cycle, in both directions."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import pytest

@@ -1,7 +1,5 @@
 """Process statistics from a running node in hovers. The server never blocks on the node."""
 
-from __future__ import annotations
-
 import socket
 from pathlib import Path
 from threading import Event

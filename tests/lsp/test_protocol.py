@@ -1,7 +1,5 @@
 """LSP protocol handling: lifecycle, error responses, document sync and diagnostics."""
 
-from __future__ import annotations
-
 import json
 import signal
 import subprocess

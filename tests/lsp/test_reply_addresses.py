@@ -1,7 +1,5 @@
 """Language server features on the reply address of a call handler."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.lsp.editor import Editor

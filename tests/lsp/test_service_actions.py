@@ -1,7 +1,5 @@
 """Service refactorings, which must preserve behaviour: convert an actor, add a state field."""
 
-from __future__ import annotations
-
 import sys
 
 import pytest

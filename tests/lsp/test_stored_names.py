@@ -1,7 +1,5 @@
 """Renaming of the definitions that are in a store."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Language server features on the views of entities, their formatting and their documentation."""
 
-from __future__ import annotations
-
 from meshc.build.pipeline import analyse_program
 from meshc.source import Source
 from meshc.tools.formatter.file import format_source

@@ -1,7 +1,5 @@
 """Language server features on watches."""
 
-from __future__ import annotations
-
 import pytest
 from lsprotocol import types as lsp
 

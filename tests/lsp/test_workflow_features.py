@@ -1,7 +1,5 @@
 """Language server features on workflows and steps, and their entries in the documentation."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.build.pipeline import analyse_program

@@ -1,7 +1,5 @@
 """Two real nodes that run the cases of the program `operations` under its memory probe."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

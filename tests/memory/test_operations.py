@@ -5,8 +5,6 @@ and returns whether its operation succeeded, failed or timed out as planned. The
 as do the actors, services and connections that the case does not stop.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import closing

@@ -4,8 +4,6 @@ The command edits only temporary copies of the checkout. It exits with status 1 
 survives its test or cannot be checked.
 """
 
-from __future__ import annotations
-
 import argparse
 import signal
 import sys

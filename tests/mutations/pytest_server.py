@@ -5,8 +5,6 @@ with a `Result`. The server stops its test and exits when the input closes. It m
 `meshc` or `meshrt`, because their files change between two runs.
 """
 
-from __future__ import annotations
-
 import gc
 import json
 import multiprocessing

@@ -1,7 +1,5 @@
 """A temporary copy of the checkout, in which mutations are applied one at a time."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

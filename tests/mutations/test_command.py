@@ -1,7 +1,5 @@
 """The mutation command, on a small project."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

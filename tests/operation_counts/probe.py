@@ -12,8 +12,6 @@ PostgreSQL a commit is one statement, and its *writes* are the parts that change
 undone, so only the measured programs import this module.
 """
 
-from __future__ import annotations
-
 import fcntl
 import gc
 import json

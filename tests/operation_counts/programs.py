@@ -1,7 +1,5 @@
 """Runners for the measured programs."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ Small additions to a hot path are lost in the noise of a benchmark, but they add
 these counts are the same on every machine. `probe` defines them.
 """
 
-from __future__ import annotations
-
 from itertools import islice
 from pathlib import Path
 

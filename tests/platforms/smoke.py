@@ -6,8 +6,6 @@ They import nothing from the other tests, which need Linux. Windows cannot run a
 `SMOKE_NODE` is the address of a running `bank`, and `MESH_CLUSTER_COOKIE` is its cookie.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import secrets

@@ -1,7 +1,5 @@
 """Tests on Linux without the modules and names that Windows or macOS lacks."""
 
-from __future__ import annotations
-
 import os
 import secrets
 import subprocess

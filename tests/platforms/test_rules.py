@@ -1,7 +1,5 @@
 """The rules for Windows and macOS that the smoke tests on Linux cannot show."""
 
-from __future__ import annotations
-
 import ntpath
 import os
 import socket

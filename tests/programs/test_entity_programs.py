@@ -1,7 +1,5 @@
 """End-to-end tests of entities that need the test clock, or several builds."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A program that stays within the common subset behaves the same under `@sharded` and `@entity`."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from itertools import product

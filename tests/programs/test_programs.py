@@ -20,8 +20,6 @@ the test's own process, and a sample of the others.
 The programs in `everyday` have no `.out` files. They have their own, cheaper test.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """End-to-end tests of workflows that need `Test.stub` or several starts of a program."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

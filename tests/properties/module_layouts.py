@@ -5,8 +5,6 @@ all earlier impls. Here a module imports only the definitions that it needs, and
 program's own interfaces that it can reach. An impl of a built-in trait needs no import.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field

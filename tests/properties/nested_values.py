@@ -1,7 +1,5 @@
 """Conversion of nested Python values to Mesh values."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from meshrt.values import List

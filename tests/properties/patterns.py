@@ -1,7 +1,5 @@
 """Random patterns, and a model of the values that they match."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 from dataclasses import dataclass

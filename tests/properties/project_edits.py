@@ -1,7 +1,5 @@
 """A project with random edits of its definitions, impls, imports and files."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 

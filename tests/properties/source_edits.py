@@ -1,7 +1,5 @@
 """Random edits of source files."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from random import Random
 

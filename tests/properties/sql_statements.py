@@ -3,8 +3,6 @@
 A seed determines the statements. The style determines only how their values reach the database.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from decimal import Decimal as PythonDecimal

@@ -1,7 +1,5 @@
 """Branch coverage reports the arm that ran, however its patterns and guards were compiled."""
 
-from __future__ import annotations
-
 import sys
 from types import FrameType
 from typing import Any

@@ -5,8 +5,6 @@ inside the file. The inputs are random tokens, truncated or mutated test program
 constructs. Each runs through all passes of `meshc check`, and accepted inputs are also lowered.
 """
 
-from __future__ import annotations
-
 import random
 import time
 from functools import cache

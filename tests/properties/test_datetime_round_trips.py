@@ -4,8 +4,6 @@ Results are compared with Python's `datetime` within its range, and checked by r
 it.
 """
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta, timezone
 
 from hypothesis import given

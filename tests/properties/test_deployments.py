@@ -12,8 +12,6 @@
 To play more sequences, run `.venv/bin/python -m tests.properties.deployments --runs 5000 --jobs 2`.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """After random edits, an incremental build has the same code and diagnostics as a cold build."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from functools import cache
 from pathlib import Path

@@ -4,8 +4,6 @@ Random pipelines with shared cursors are compared with a model that only impleme
 order of every pull and every callback must match.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Property tests of JSON encoding and parsing, with valid and corrupted documents."""
 
-from __future__ import annotations
-
 import json
 import math
 from fractions import Fraction

@@ -3,8 +3,6 @@
 The lists are views that share their buffers with other lists.
 """
 
-from __future__ import annotations
-
 import math
 import re
 import struct

@@ -4,8 +4,6 @@ Any request at any position in any document must return a result or an error res
 must never crash.
 """
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from random import Random

@@ -1,7 +1,5 @@
 """The division of a program into files changes neither its acceptance nor its output."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

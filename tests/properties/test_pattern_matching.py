@@ -4,8 +4,6 @@ For every value in a small domain, the generated code must select the same arm a
 compiler must report unreachable arms as redundant, and unmatched values as missing cases.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Values of random nested types reach Python as Python values, and return unchanged."""
 
-from __future__ import annotations
-
 import dataclasses
 import pickle
 from collections import deque

@@ -4,8 +4,6 @@ Old versions are rechecked after later updates. The module also tests maps with 
 Mesh compare differently.
 """
 
-from __future__ import annotations
-
 import math
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Differential tests of RE2, the Pike VM and Python's `re` on the syntax that they share."""
 
-from __future__ import annotations
-
 import re
 from re import _parser  # type: ignore[attr-defined]
 from typing import Any

@@ -12,8 +12,6 @@ Each build of a sequence is compiled, checked against the store and run. The pro
 To play more sequences, run `.venv/bin/python -m tests.properties.schema_changes --runs 500`.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

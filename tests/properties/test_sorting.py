@@ -1,7 +1,5 @@
 """Property tests that compare sorting, minimum and maximum with a model of Mesh's order."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -3,8 +3,6 @@
 The default tier has no PostgreSQL. Its reference is SQLite with literals in place of parameters.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Generator, Iterator
 from typing import Any
 

@@ -4,8 +4,6 @@ Random programs update, rebuild and exchange structs. A model tracks which value
 update keeps the mark of its base, and a literal has none.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from typing import Any, NamedTuple

@@ -4,8 +4,6 @@ Each seed generates a program with random types, and a service for each that sto
 The patches are applied by the `jsonpatch` library, and by `watch.js` under Node.js.
 """
 
-from __future__ import annotations
-
 import json
 import random
 from collections.abc import Callable

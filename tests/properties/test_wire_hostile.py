@@ -4,8 +4,6 @@ On any input, a decoder must return values or raise its documented exception, an
 must be bounded.
 """
 
-from __future__ import annotations
-
 import contextlib
 import struct
 import tracemalloc

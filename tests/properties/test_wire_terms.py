@@ -1,7 +1,5 @@
 """Round-trip tests of the wire format, for single values and for message streams."""
 
-from __future__ import annotations
-
 import struct
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Incremental analysis: an edited workspace must agree with a fresh one for the same sources."""
 
-from __future__ import annotations
-
 import sys
 from random import Random
 from typing import Any

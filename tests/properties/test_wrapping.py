@@ -5,8 +5,6 @@ programs test that inference with boundary values, branch conditions, counters, 
 recursion, and with call sites that pass both small and large arguments.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Runs of pytest in a subprocess, with the Mesh plugin."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

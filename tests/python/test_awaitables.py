@@ -1,7 +1,5 @@
 """Awaitables, async generators and async context managers that Python code returns."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from concurrent.futures import Future
 from pathlib import Path

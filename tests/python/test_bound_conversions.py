@@ -1,7 +1,5 @@
 """Conversion of structs that are bound to dataclasses, pydantic models and `TypedDict`s."""
 
-from __future__ import annotations
-
 import ast
 import copy
 import sys

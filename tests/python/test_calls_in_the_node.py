@@ -1,7 +1,5 @@
 """Iterators and `sys.exit` in the Python calls that a step makes in its node."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from concurrent.futures import Future

@@ -1,7 +1,5 @@
 """Conversion of arguments and results when Python calls Mesh functions."""
 
-from __future__ import annotations
-
 import copy
 import functools
 import importlib

@@ -1,7 +1,5 @@
 """`:data` types with a user's codec. tests/unit/python/test_codecs.py covers the built-in ones."""
 
-from __future__ import annotations
-
 import shutil
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The `path` and `django` keys of a manifest's `[python]` section."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

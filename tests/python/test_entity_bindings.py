@@ -1,7 +1,5 @@
 """Calls of entities from Python."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The events that Sentry's SDK sends to a local endpoint, with the documented set-up function."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import os

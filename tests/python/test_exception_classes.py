@@ -1,7 +1,5 @@
 """The classes of the exceptions that a Python caller gets."""
 
-from __future__ import annotations
-
 import pickle
 
 import pytest

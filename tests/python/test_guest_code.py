@@ -1,7 +1,5 @@
 """Python modules that Mesh code imports, and that set up a client as Django's settings do."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

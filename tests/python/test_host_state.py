@@ -1,7 +1,5 @@
 """Mesh preserves the interpreter settings of the Python program that hosts it."""
 
-from __future__ import annotations
-
 import csv
 import gc
 import sys

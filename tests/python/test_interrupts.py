@@ -1,7 +1,5 @@
 """Ctrl-C, timeouts and cancellation of calls from Python to Mesh."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
 from concurrent.futures import Future, ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """A Python host evaluates top-level `let`s and imports packages on first use."""
 
-from __future__ import annotations
-
 import sys
 import threading
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A `DateTime` or `Json` in a message reaches Python as such, or reading it is an error."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Python sees Python values at every depth, on every route."""
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 import pickle

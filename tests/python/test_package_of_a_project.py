@@ -1,7 +1,5 @@
 """Importing a Mesh project as a Python package, and using it with mypy, FastAPI and Pydantic."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import dataclasses

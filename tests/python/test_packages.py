@@ -1,7 +1,5 @@
 """Mesh programs that use Python data libraries and HTTP clients (Trio, asyncio and blocking)."""
 
-from __future__ import annotations
-
 import http.server
 import json
 import os

@@ -1,7 +1,5 @@
 """Lifecycle of Mesh processes in a Python host program."""
 
-from __future__ import annotations
-
 import gc
 import signal
 import subprocess

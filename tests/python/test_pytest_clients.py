@@ -1,7 +1,5 @@
 """The pytest plugin, with an application that is a client of a cluster."""
 
-from __future__ import annotations
-
 import re
 import socket
 import sys

@@ -1,7 +1,5 @@
 """The pytest plugin, tested by running pytest in a subprocess."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Exceptions from the special methods of Python objects."""
 
-from __future__ import annotations
-
 import re
 from decimal import Decimal
 from pathlib import Path

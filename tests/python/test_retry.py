@@ -1,7 +1,5 @@
 """`meshrt.python.Retry`, with which the Python code of a step asks for another attempt."""
 
-from __future__ import annotations
-
 import json
 import os
 import pickle

@@ -1,7 +1,5 @@
 """Python threads that reach one Mesh collection at the same time."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor

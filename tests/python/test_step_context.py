@@ -1,7 +1,5 @@
 """The step, the package, the output and the trace that Python code sees in a node and a worker."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -1,7 +1,5 @@
 """A Python host has no default store, and neither has a program with `MESH_CONNECT`."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from pathlib import Path

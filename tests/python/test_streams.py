@@ -1,7 +1,5 @@
 """Python code that emits to a stream in a step and reads it, and the commands for its store."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

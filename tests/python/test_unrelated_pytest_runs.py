@@ -1,7 +1,5 @@
 """The pytest plugin leaves a session alone that does not use Mesh."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

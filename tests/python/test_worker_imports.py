@@ -1,7 +1,5 @@
 """The imports of programs with workers, the state of their modules, and `[python] setup`."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

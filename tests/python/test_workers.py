@@ -1,7 +1,5 @@
 """End-to-end tests of the worker processes that run the Python calls of steps."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

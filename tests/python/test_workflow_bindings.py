@@ -1,7 +1,5 @@
 """Use of workflows from Python. `saga/caller.py` has the assertions."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

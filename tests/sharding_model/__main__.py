@@ -3,8 +3,6 @@
 Usage: ./scripts/check sharding [--runs N] [--seed S], or ./scripts/check sharding --large
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections import Counter

@@ -5,8 +5,6 @@ the new type. The fourth build can also upgrade the old type, which the model do
 desk's next turn.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 from math import inf

@@ -4,8 +4,6 @@ A short cut holds the data of one link without losing it, so it fixes the order 
 any seed. The scripts treat all rooms alike, so they do not depend on the rooms' owners.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The facts of a phase that all checks use: its faults, and the lives that have survived it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

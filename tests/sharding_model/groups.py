@@ -4,8 +4,6 @@ The checks of a life cover the order of publications. A node that has not been r
 may still be joining, so its publications can be lost, and its queries can miss a key.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

@@ -28,8 +28,6 @@ each message increases by one, unless its handler panics. These are the notes:
     census, keys = KEY..., counted              A census, with the result of `Room.keys`.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from dataclasses import dataclass, field

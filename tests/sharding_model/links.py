@@ -1,7 +1,5 @@
 """The guarantees of the linked child of a den, which `init` and `resume` start."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 

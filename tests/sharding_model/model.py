@@ -13,8 +13,6 @@ on the faults of a phase, which ends with a census of a cluster that has settled
 `groups`, `links` and `builds` have the guarantees of those subjects.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from itertools import accumulate, pairwise

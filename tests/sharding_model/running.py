@@ -1,7 +1,5 @@
 """Execution of scripts on the real runtime, with `meshc test`."""
 
-from __future__ import annotations
-
 import shutil
 import tempfile
 from collections import Counter

@@ -1,7 +1,5 @@
 """Scripts: the faults and the requests of a run, for `program/script.test.mpl`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from dataclasses import asdict, dataclass, field

@@ -1,7 +1,5 @@
 """Random scripts. Each has few requests, and aims them at the moments of its faults."""
 
-from __future__ import annotations
-
 import random
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The model accepts correct histories, and rejects one that violates any single guarantee."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.sharding_model.history import History

@@ -1,7 +1,5 @@
 """Simulated runs of sharded services keep their guarantees."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

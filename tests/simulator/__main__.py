@@ -3,8 +3,6 @@
 Usage: ./scripts/check simulator [--only NAMES] [--shrink] [--twin-seeds N] [--first-seed N]
 """
 
-from __future__ import annotations
-
 import argparse
 import signal
 import sys

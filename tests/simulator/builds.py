@@ -1,7 +1,5 @@
 """Other builds of the simulated programs, which are derived from their sources."""
 
-from __future__ import annotations
-
 import shutil
 
 from tests.simulator.running import PROGRAMS, project

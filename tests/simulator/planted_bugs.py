@@ -4,8 +4,6 @@ Each bug is a file `NAME.test.mpl`. Changing `let fixed = false` to `true` turns
 twin. If its header has a line `# Symptom: TEXT`, only a failure with that text counts as the bug.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Helpers that run `meshc test` on the Mesh programs in `tests/simulator/programs`."""
 
-from __future__ import annotations
-
 import atexit
 import functools
 import json

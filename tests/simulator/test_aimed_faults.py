@@ -1,7 +1,5 @@
 """Faults at boundaries, outages, short timeouts, and the regression tests of reports."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

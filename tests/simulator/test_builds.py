@@ -1,7 +1,5 @@
 """Machines that run other builds: `Sim.build`, `Sim.deploy` and rolling upgrades."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -4,8 +4,6 @@ The assertions are in `programs/cluster`. This module adds those about log lines
 program cannot read. `tests/cluster` covers TLS, real sockets and real signals.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

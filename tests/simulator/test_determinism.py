@@ -1,7 +1,5 @@
 """A seed has the same trace in every interpreter, whatever its string hashes and addresses are."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.simulator.running import outcomes

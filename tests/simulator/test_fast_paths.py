@@ -1,7 +1,5 @@
 """The seeds that use the fast paths of sends and calls."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.simulator.running import outcomes

@@ -1,7 +1,5 @@
 """The plans of `Sim.chaos`."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """HTTP between simulated machines, external machines, and the graceful shutdown of `Sim.stop`."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

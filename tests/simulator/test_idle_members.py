@@ -1,7 +1,5 @@
 """The shortcuts of `meshrt.sim.harness.entity_costs`."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.simulator.running import outcomes

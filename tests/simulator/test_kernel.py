@@ -1,7 +1,5 @@
 """Machines, their faults, invariants, failures and seeded scheduling."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The simulated network, the environment of machines, message events and `Sim.chaos`."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

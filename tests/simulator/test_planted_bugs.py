@@ -1,7 +1,5 @@
 """The planted bugs, and a small version of `./scripts/check simulator`."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

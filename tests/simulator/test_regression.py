@@ -1,7 +1,5 @@
 """The statements of regression tests."""
 
-from __future__ import annotations
-
 from meshrt.sim.report.regression import as_mesh, trials
 from meshrt.sim.results import MACHINE, Fault, Result
 

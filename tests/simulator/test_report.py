@@ -1,7 +1,5 @@
 """Tests of the failure report. `MESH_UPDATE=1` regenerates the snapshots in `reports`."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The simulator's rules for partitions, shrinking and file access, without a simulation."""
 
-from __future__ import annotations
-
 from itertools import permutations
 from pathlib import Path
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """The search for a failing seed, with scripted results in place of simulations."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 

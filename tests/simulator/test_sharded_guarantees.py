@@ -1,7 +1,5 @@
 """The documented guarantees of sharded services. The assertions are in the Mesh program."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.simulator.running import outcomes

@@ -1,7 +1,5 @@
 """The restart settings of the singletons in the documents and samples, under bad requests."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Simulated SQLite, files, streams, servers and Python calls, and what is not simulated."""
 
-from __future__ import annotations
-
 import pkgutil
 import re
 

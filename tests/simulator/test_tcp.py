@@ -1,7 +1,5 @@
 """`Tcp.serve` and `Tcp.connect` between simulated machines."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.simulator.running import outcomes

@@ -1,7 +1,5 @@
 """Tests of the events that explain a failure, in real runs."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

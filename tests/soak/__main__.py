@@ -11,8 +11,6 @@ suspended (SIGSTOP) for less or more than the tick time, or has a connection cut
 run again, and must converge on membership, global names and links.
 """
 
-from __future__ import annotations
-
 import argparse
 import random
 import statistics

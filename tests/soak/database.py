@@ -3,8 +3,6 @@
 The configuration follows "Database failover" in `docs/how-to/entities.md`.
 """
 
-from __future__ import annotations
-
 import threading
 from contextlib import ExitStack
 

@@ -1,7 +1,5 @@
 """Memory leak detection for long-lived members of the soak test."""
 
-from __future__ import annotations
-
 import statistics
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """The checks of the shop's soak test. They do no I/O, and raise `Failed` for a violation."""
 
-from __future__ import annotations
-
 import statistics
 from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Launcher for `member.mpl` that adds test-only built-ins. Usage: python member.py NAME …"""
 
-from __future__ import annotations
-
 import random
 import socket
 import sys

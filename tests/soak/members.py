@@ -1,7 +1,5 @@
 """The members of the soak test as OS processes: control, fault injection and convergence checks."""
 
-from __future__ import annotations
-
 import os
 import queue
 import re

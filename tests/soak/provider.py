@@ -1,7 +1,5 @@
 """An unreliable payment provider for the shop's soak test, with its own record of the charges."""
 
-from __future__ import annotations
-
 import json
 import random
 import threading

@@ -5,8 +5,6 @@ Usage: ./scripts/check soak shop [--minutes N] [--seed S]
 A restart resets a node's memory, so the first node is spared until the final rolling upgrade.
 """
 
-from __future__ import annotations
-
 import argparse
 import io
 import json

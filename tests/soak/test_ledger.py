@@ -1,7 +1,5 @@
 """The checks of the shop's soak test detect planted violations."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """`./scripts/check soak`: one short round, and unit tests of its checks."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -6,8 +6,6 @@ The store has a million entities, each with a pending timer, and 10,000 unfinish
 needs 4 GB of space in the temporary directory.
 """
 
-from __future__ import annotations
-
 import argparse
 import filecmp
 import subprocess

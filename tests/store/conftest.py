@@ -1,7 +1,5 @@
 """Fixtures for the tests of `meshc store`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Helpers for the tests of `meshc store export` and `meshc store import`."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Large stores for `fleet.mpl`, whose rows are copies of those that the program has written."""
 
-from __future__ import annotations
-
 import os
 import sqlite3
 import subprocess

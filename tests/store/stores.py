@@ -1,7 +1,5 @@
 """A store for tests, which is given by its value of `MESH_STORE`."""
 
-from __future__ import annotations
-
 import json
 import os
 import sqlite3

@@ -1,7 +1,5 @@
 """A small version of `./scripts/check store`, and the memory for large rows."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """`meshc store check`: its report, its scratch space and its errors."""
 
-from __future__ import annotations
-
 import ast
 import os
 import re

@@ -1,7 +1,5 @@
 """`meshc store` on distributed SQL: CockroachDB, and the same dialect on PostgreSQL."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Iterator
 from pathlib import Path

@@ -3,8 +3,6 @@
 `tests/upgrade` repeats these with files that the release wrote.
 """
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

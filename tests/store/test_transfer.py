@@ -1,7 +1,5 @@
 """`meshc store export` and `meshc store import`."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

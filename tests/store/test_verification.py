@@ -1,7 +1,5 @@
 """`meshc store verify`, on a store that `ledger.mpl` has filled."""
 
-from __future__ import annotations
-
 import sqlite3
 from contextlib import closing
 from functools import partial

@@ -3,8 +3,6 @@
 Usage: ./scripts/check stress [NAME ...] [--seconds N] [--seed N] [--tick MS] [--ticks N]
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import random

@@ -3,8 +3,6 @@
 Each test is a function that runs in this process and raises `StressFailure` if a check fails.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 import time

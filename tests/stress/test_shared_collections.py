@@ -1,7 +1,5 @@
 """Every collection under threads that the interpreter switches as often as it can."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """Short runs of the stress tests. Use `./scripts/check stress` for longer runs."""
 
-from __future__ import annotations
-
 import gc
 import subprocess
 import sys

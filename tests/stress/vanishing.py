@@ -3,8 +3,6 @@
 A client that sends a complete request and keeps reading must receive exactly its own response.
 """
 
-from __future__ import annotations
-
 import os
 import random
 import re

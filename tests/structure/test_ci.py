@@ -1,7 +1,5 @@
 """The stages of `.ci/run`, and the pytest options that it passes."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Imports, pyproject.toml and scripts/constraints.txt agree with each other."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -8,8 +8,6 @@ The check infers sets from expressions, assignments and annotations in the AST, 
 type check takes too long for a test. It does not follow a set into an unannotated parameter.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Import rules: the import-linter contracts in .importlinter hold, and they catch violations."""
 
-from __future__ import annotations
-
 import ast
 import re
 import shutil

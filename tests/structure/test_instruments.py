@@ -3,8 +3,6 @@
 An event has a default, so mypy would accept a listener whose method is never called.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from pathlib import Path

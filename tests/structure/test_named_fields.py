@@ -1,7 +1,5 @@
 """Entities and workflows keep their data in named fields, which mypy can check."""
 
-from __future__ import annotations
-
 import ast
 from pathlib import Path
 

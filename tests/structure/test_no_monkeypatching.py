@@ -5,8 +5,6 @@ event instead, as the `instrument` modules do. The code is formatted, so its lin
 which is much faster than parsing it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

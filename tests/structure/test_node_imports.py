@@ -1,7 +1,5 @@
 """A running node needs no new import, which would fail without a free file descriptor."""
 
-from __future__ import annotations
-
 import ast
 import subprocess
 import sys

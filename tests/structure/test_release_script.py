@@ -1,7 +1,5 @@
 """The tests that `scripts/check release` selects exist. Only nightly CI runs it."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Only `meshrt.system.settings` reads the environment variables that Mesh interprets."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

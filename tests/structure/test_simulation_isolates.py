@@ -1,7 +1,5 @@
 """The modules that all simulated machines share have no state of a node."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Limits on the modules that are imported at start-up, which dominate the start-up time."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """All SQL of entities and workflows is in `meshrt.durable.store`."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -4,8 +4,6 @@ pytest imports test modules and `conftest.py` files in its own way. Importing on
 run it twice, and makes one file's tests depend on the collection of another's.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Files that cannot import `meshc.__version__` repeat the same version."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -5,8 +5,6 @@ takes several seconds for the whole suite. All xdist workers collect the modules
 so each of them would do all of this work.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """A blocking call that a test starts in a thread and releases when it chooses."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Generator
 from typing import Any

@@ -4,8 +4,6 @@ A worker sends its controller five messages about each test: its start, three re
 They take more CPU time than most tests do. The progress display needs only the report of the call.
 """
 
-from __future__ import annotations
-
 import pytest
 from _pytest.runner import runtestprotocol
 

@@ -1,7 +1,5 @@
 """Comparison of incremental builds with builds that use no cache."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from types import CodeType
 

@@ -1,7 +1,5 @@
 """Certificate authorities that issue TLS certificates for tests."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 

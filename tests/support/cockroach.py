@@ -1,7 +1,5 @@
 """A CockroachDB server for tests. It has no route to the outside, and serves a Unix socket."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

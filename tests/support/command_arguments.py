@@ -1,7 +1,5 @@
 """Argument types shared by the long-running test commands."""
 
-from __future__ import annotations
-
 import argparse
 
 

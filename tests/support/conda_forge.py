@@ -4,8 +4,6 @@ Packages are installed in the repository's `.programs` directory with py-rattler
 conda project.
 """
 
-from __future__ import annotations
-
 import asyncio
 import fcntl
 import shutil

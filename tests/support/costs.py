@@ -4,8 +4,6 @@ A test's time includes its fixtures and the OS processes that exit while it runs
 such as PostgreSQL. Without Linux's `/proc`, it also lacks the commands of the fork server.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections import Counter, defaultdict

@@ -4,8 +4,6 @@ Prefer counting function calls. These limits are for work that a count cannot se
 C code. They only need to distinguish linear work from quadratic or exponential work.
 """
 
-from __future__ import annotations
-
 import os
 from functools import cache
 from time import process_time

@@ -1,7 +1,5 @@
 """File descriptor exhaustion for in-process tests."""
 
-from __future__ import annotations
-
 import resource
 from collections.abc import Iterator
 from contextlib import contextmanager

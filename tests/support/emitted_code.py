@@ -1,7 +1,5 @@
 """Compilation of one Mesh source to a Python AST."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Collection
 

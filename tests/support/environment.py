@@ -1,7 +1,5 @@
 """Replacement of the environment variables in the test's own OS process."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -11,8 +11,6 @@ must use `subprocess`, and so must a script that patches a module before another
 A forked command never warns of a slow `:here` call.
 """
 
-from __future__ import annotations
-
 import atexit
 import functools
 import gc

@@ -4,8 +4,6 @@ A port stays unbound until its server starts. A lock file keeps other tests on t
 choosing it in the meantime.
 """
 
-from __future__ import annotations
-
 import atexit
 import errno
 import fcntl

@@ -1,7 +1,5 @@
 """Write failures like those of a full disk."""
 
-from __future__ import annotations
-
 import resource
 import sys
 from collections.abc import Iterator

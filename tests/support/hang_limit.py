@@ -5,8 +5,6 @@ plugin restarts the watchdog at most once per second. The watchdog also runs bet
 suits only a run in which no worker waits long for another.
 """
 
-from __future__ import annotations
-
 import faulthandler
 import math
 import os

@@ -1,7 +1,5 @@
 """A program whose two sharded services are in modules that import each other."""
 
-from __future__ import annotations
-
 SOURCES = {
     "model": """\
 pub struct Seat do

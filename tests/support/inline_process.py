@@ -1,7 +1,5 @@
 """A stand-in for a process, to call library functions without a scheduler."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import Any
 

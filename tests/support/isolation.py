@@ -5,8 +5,6 @@ its programs, calls `isolate`, and only then starts a server. All processes in t
 with the check, even if it is killed.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

@@ -5,8 +5,6 @@ anywhere, for example between `spawn` and `Process.monitor`. Tests of preemption
 stress tests, must not use this module.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from time import thread_time
 from types import FrameType

@@ -1,7 +1,5 @@
 """Sample values of the types in `LIBRARY_TYPES`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from meshrt.cluster.remote.remote_pid import RemotePid

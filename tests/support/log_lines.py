@@ -1,7 +1,5 @@
 """Removal of the time from log lines, so that tests can compare them."""
 
-from __future__ import annotations
-
 import re
 
 TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z"

@@ -1,7 +1,5 @@
 """Linux namespaces, for tests that run a program as a container would."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from functools import cache

@@ -1,7 +1,5 @@
 """The OS processes of this machine, from Linux's `/proc`. Elsewhere there seem to be none."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 

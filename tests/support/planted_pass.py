@@ -1,7 +1,5 @@
 """Run `meshc` with an additional optimizer pass that a test supplies."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

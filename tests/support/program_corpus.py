@@ -1,7 +1,5 @@
 """The files of `tests/programs` as input for tests of the compiler's passes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 _FOLDER = Path(__file__).parents[1] / "programs"

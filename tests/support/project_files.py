@@ -1,7 +1,5 @@
 """Creation of test projects on disk."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A TCP proxy that injects network faults, which would otherwise need root privileges."""
 
-from __future__ import annotations
-
 import select
 import socket
 import threading

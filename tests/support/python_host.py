@@ -1,7 +1,5 @@
 """A Python host inside the OS process of the tests."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager

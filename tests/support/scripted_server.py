@@ -1,7 +1,5 @@
 """Threaded HTTP servers whose responses a test controls byte for byte."""
 
-from __future__ import annotations
-
 import socket
 import ssl
 import struct

@@ -1,7 +1,5 @@
 """The traces of a project's simulation test, for a model that checks them afterwards."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterator

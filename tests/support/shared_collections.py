@@ -4,8 +4,6 @@ A `History` holds versions of one collection. Each step picks a version, derives
 offers that to the other threads. Versions are immutable, so no interleaving may fail a check.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 A test skips itself if a package or a program is missing. In CI, that would hide the test forever.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 
 import pytest

@@ -1,7 +1,5 @@
 """Formatting of the repository's Mesh programs with `meshc fmt`: `./scripts/format`."""
 
-from __future__ import annotations
-
 import argparse
 import re
 import sys

@@ -3,8 +3,6 @@
 Creating them takes 5 ms, which is a fifth of a typical test of entities or workflows.
 """
 
-from __future__ import annotations
-
 import secrets
 import sqlite3
 from collections.abc import Iterator

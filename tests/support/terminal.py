@@ -1,7 +1,5 @@
 """A driver for interactive programs on a pseudo-terminal."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import pty

@@ -4,8 +4,6 @@ The default tier leaves out tests marked `slow`, `external` or `release`. A test
 inputs runs a sample of them in the default tier and all of them with `--all`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from pathlib import Path

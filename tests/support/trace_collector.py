@@ -1,7 +1,5 @@
 """A receiver of the spans that nodes export."""
 
-from __future__ import annotations
-
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any

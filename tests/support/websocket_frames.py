@@ -1,7 +1,5 @@
 """Construction of valid and invalid WebSocket client frames."""
 
-from __future__ import annotations
-
 MASK = b"\x12\x34\x56\x78"
 
 

@@ -1,7 +1,5 @@
 """Nodes of the program `depot`, for which earlier releases have written stores."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The upgrade from Mesh 0.4.0, with the exports and the stores that this release wrote."""
 
-from __future__ import annotations
-
 import re
 import signal
 from pathlib import Path

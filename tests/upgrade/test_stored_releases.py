@@ -1,7 +1,5 @@
 """The current version must finish the work in the store of each release since 0.5.0."""
 
-from __future__ import annotations
-
 import signal
 from pathlib import Path
 

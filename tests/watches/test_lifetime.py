@@ -1,7 +1,5 @@
 """Subscriptions in a real program: its exit, and a body that never returns."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

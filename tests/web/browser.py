@@ -1,7 +1,5 @@
 """A headless Chromium, controlled through the DevTools protocol."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Shared fixtures for the tests of Mesh web servers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

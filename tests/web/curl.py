@@ -1,7 +1,5 @@
 """A client for JSON APIs that tracks route coverage. It uses curl if that is installed."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """A running `meshc observe --web`."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """A raw HTTP client that can send arbitrary bytes."""
 
-from __future__ import annotations
-
 import re
 import socket
 import ssl

@@ -1,7 +1,5 @@
 """The builds and the players of `samples/lobby`, for deployments on local nodes and Kubernetes."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import threading

@@ -1,7 +1,5 @@
 """Helpers for the Python end of a TCP connection."""
 
-from __future__ import annotations
-
 import socket
 
 # This is more than the kernel buffers, and less than the limit on pending output.

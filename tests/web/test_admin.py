@@ -1,7 +1,5 @@
 """The admin port and `HTTP.admin` in real programs."""
 
-from __future__ import annotations
-
 import json
 import signal
 import socket

@@ -1,7 +1,5 @@
 """The sample `assistant`: its size, its README, and a browser that reloads during a crash."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Tests for the `board` sample, on real nodes and in a browser."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Binary bodies, invalid UTF-8, forms, and middleware that reads responses."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Tests for the `chat` sample, with users on two nodes."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections.abc import Iterator

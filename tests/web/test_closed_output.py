@@ -1,7 +1,5 @@
 """Servers and nodes keep running when their standard output is closed."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

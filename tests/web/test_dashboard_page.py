@@ -1,7 +1,5 @@
 """The page of `meshc observe --web`, in Chromium and with real nodes."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

@@ -1,7 +1,5 @@
 """Tests for the site that `meshc doc --html` generates: links, content and offline search."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """After SIGTERM, a server answers every client that has already connected."""
 
-from __future__ import annotations
-
 import signal
 import socket
 import ssl

@@ -1,7 +1,5 @@
 """Tests for graceful shutdown and startup failures of HTTP and WebSocket servers."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Callable
 

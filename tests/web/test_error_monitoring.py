@@ -4,8 +4,6 @@
 without this implementation's extensions.
 """
 
-from __future__ import annotations
-
 import http.server
 import json
 import os

@@ -3,8 +3,6 @@
 Each is followed by a valid request, which the server must not run.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from tests.web.http_client import Client, parse_responses, request

@@ -1,7 +1,5 @@
 """Tests for the HTTP server over real sockets."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.web.http_client import Client, parse_responses, request

@@ -1,7 +1,5 @@
 """Tests for the `lobby` sample, on real nodes and in a browser."""
 
-from __future__ import annotations
-
 import os
 import random
 import signal

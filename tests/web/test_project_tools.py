@@ -1,7 +1,5 @@
 """Tests that run `meshc check` and `meshc test` on a complete project."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

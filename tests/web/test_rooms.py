@@ -1,7 +1,5 @@
 """Tests for WebSocket rooms and groups with members on several nodes."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

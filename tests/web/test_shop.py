@@ -1,7 +1,5 @@
 """Tests for the `shop` sample: its own tests, PostgreSQL, and the walkthrough in its README."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

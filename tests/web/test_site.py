@@ -1,7 +1,5 @@
 """Tests for static files, streaming, uploads, cookies, compression and WebSocket routes."""
 
-from __future__ import annotations
-
 import gzip
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`Tcp.connect`, with Python's `socket` and `ssl` as its servers."""
 
-from __future__ import annotations
-
 import os
 import socket
 import ssl

@@ -1,7 +1,5 @@
 """`Tcp.serve`, with Python's `socket` and `ssl` as its clients."""
 
-from __future__ import annotations
-
 import random
 import resource
 import signal

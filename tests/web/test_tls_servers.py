@@ -1,7 +1,5 @@
 """Tests for HTTP and WebSocket servers over TLS."""
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Callable, Iterator
 from contextlib import suppress

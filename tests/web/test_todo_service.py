@@ -3,8 +3,6 @@
 It has ten routes, a database and a rate limit for writes.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """`watch.js` under Node.js, with a fake network and a virtual clock."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`HTTP.watch` over real sockets, as a WebSocket and as server-sent events."""
 
-from __future__ import annotations
-
 import re
 import signal
 from collections.abc import Callable, Iterator

@@ -4,8 +4,6 @@ An existing `wstest` on PATH is used if there is one. Otherwise the suite, which
 2.7, is installed from PyPI into the project's `.programs` folder.
 """
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os

@@ -1,7 +1,5 @@
 """Tests for the fallback on systems without `epoll`, which uses one Trio task per socket."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Iterator

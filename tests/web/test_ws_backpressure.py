@@ -1,7 +1,5 @@
 """Tests for WebSocket backpressure, with clients that read slowly or not at all."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

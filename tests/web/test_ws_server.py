@@ -1,7 +1,5 @@
 """Tests for the WebSocket server over real sockets."""
 
-from __future__ import annotations
-
 import signal
 import socket
 import sys

@@ -1,7 +1,5 @@
 """Clients of `HTTP.watch`, which apply its patches with the `jsonpatch` library."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """A raw WebSocket client that exposes individual frames."""
 
-from __future__ import annotations
-
 import ssl
 
 from tests.support.websocket_frames import client_frame

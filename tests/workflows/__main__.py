@@ -6,8 +6,6 @@ A violated guarantee fails the run, which then prints the path of a folder with 
 and the logs of the nodes. Each scenario has a cluster and a store of its own.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 

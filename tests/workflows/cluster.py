@@ -1,7 +1,5 @@
 """A cluster of real nodes that run `shop/main.mpl` against one provider."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from contextlib import ExitStack, closing

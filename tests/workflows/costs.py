@@ -3,8 +3,6 @@
 Each function takes a cluster without nodes, and returns a line for the report. They need Linux.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from pathlib import Path

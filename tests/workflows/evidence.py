@@ -1,7 +1,5 @@
 """Checks of the provider's log."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, insort
 from collections import defaultdict
 from collections.abc import Mapping, Sequence

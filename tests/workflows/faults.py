@@ -4,8 +4,6 @@ Each function takes a cluster without unfinished runs and a size, asserts the gu
 depend on the speed of the machine, and returns a line for the report.
 """
 
-from __future__ import annotations
-
 import json
 import signal
 import time

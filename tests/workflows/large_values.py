@@ -1,7 +1,5 @@
 """Runs whose arguments, signals and results have megabytes, beside small calls and a kill."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable, Sequence

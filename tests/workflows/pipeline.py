@@ -1,7 +1,5 @@
 """A pipeline of real Python libraries on two nodes, with and without badly behaved jobs."""
 
-from __future__ import annotations
-
 import json
 import random
 import sqlite3

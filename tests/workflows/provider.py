@@ -3,8 +3,6 @@
 A request is `POST /ACTION/SUBJECT`, with the headers `Idempotency-Key` and `Client`.
 """
 
-from __future__ import annotations
-
 import random
 import threading
 import time

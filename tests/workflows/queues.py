@@ -3,8 +3,6 @@
 Each function takes a cluster without nodes and a size, and returns a line for the report.
 """
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict
 

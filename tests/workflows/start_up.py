@@ -5,8 +5,6 @@ Usage: python -m tests.workflows.start_up [RUNS]
 The runs are copies of 50 real ones at five positions, and the last run is alone at a sixth.
 """
 
-from __future__ import annotations
-
 import os
 import sqlite3
 import subprocess

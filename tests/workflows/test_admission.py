@@ -1,7 +1,5 @@
 """Real programs that start on a store with the runs of another build."""
 
-from __future__ import annotations
-
 import os
 from functools import partial
 from pathlib import Path

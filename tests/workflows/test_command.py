@@ -1,7 +1,5 @@
 """`meshc workflows`, on a store that `builds/old.mpl` has filled."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

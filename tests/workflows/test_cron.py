@@ -1,7 +1,5 @@
 """Cron schedules in Mesh programs."""
 
-from __future__ import annotations
-
 import json
 import os
 from pathlib import Path

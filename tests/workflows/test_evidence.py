@@ -1,7 +1,5 @@
 """The checks of the provider's log find each kind of violation."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.workflows import evidence

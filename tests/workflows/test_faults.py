@@ -1,7 +1,5 @@
 """Small versions of the scenarios on real nodes. `faults` has the assertions."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The sample `jobs`: its size, and its behaviour on two nodes with a client."""
 
-from __future__ import annotations
-
 import shutil
 from contextlib import closing
 from pathlib import Path

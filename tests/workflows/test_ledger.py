@@ -1,7 +1,5 @@
 """The sample `ledger`: its size, and an audit during transfers and cancellations."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

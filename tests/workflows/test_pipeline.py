@@ -1,7 +1,5 @@
 """A small version of the pipeline of real Python libraries. `pipeline` has the assertions."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The behaviour of runs on one node, as Mesh tests with the test clock."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A program and its twin, in which every stored definition is renamed or moved with `@stored`."""
 
-from __future__ import annotations
-
 import ast
 import os
 import sqlite3

@@ -5,8 +5,6 @@ For a long search, run this in the directory `simulated`, with the checkout in `
     meshc test sagas.test.mpl -k 'sagas survive random faults' --sim-seeds 2000
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`transaction=` and transaction steps on PostgreSQL. `postings/checks.py` has most assertions."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Runs that start in the transactions of Django and SQLAlchemy, among killed callers and nodes."""
 
-from __future__ import annotations
-
 import os
 import random
 import subprocess

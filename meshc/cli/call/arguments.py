@@ -1,7 +1,5 @@
 """The conversion of the arguments of `meshc call` to values of the parameters' types."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The loading of a project into a command that acts for its clients."""
 
-from __future__ import annotations
-
 from importlib import import_module
 from types import CodeType
 

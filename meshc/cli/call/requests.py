@@ -3,8 +3,6 @@
 The requests take the same path as those of a Python client, so the program must be one.
 """
 
-from __future__ import annotations
-
 import argparse
 from enum import IntEnum
 from functools import partial

@@ -1,7 +1,5 @@
 """The targets of `meshc call`: handlers, watches, workflows and their runs."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from enum import Enum

@@ -1,7 +1,5 @@
 """`meshc build`: compile a program to an executable file and `.pyc` modules."""
 
-from __future__ import annotations
-
 import argparse
 import ast
 import os

@@ -1,7 +1,5 @@
 """`meshc call`: one request to a cluster, as a client."""
 
-from __future__ import annotations
-
 import argparse
 import os
 from typing import Any, Final

@@ -3,8 +3,6 @@
 A check without diagnostics is recorded in the build cache, keyed by the hash of all inputs.
 """
 
-from __future__ import annotations
-
 from meshc.build import cache
 from meshc.build.program import Program
 from meshc.cli.dependency_check import manifest_warnings, missing_packages

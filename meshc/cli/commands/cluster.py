@@ -1,7 +1,5 @@
 """`meshc cluster`: show the status of a running node, its peers, clients and clustered work."""
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Sequence
 from dataclasses import asdict

@@ -1,7 +1,5 @@
 """`meshc cluster continuity` and `diagnostics`: query a running node about clustered work."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from meshc.tools.dashboard.observe_client import decode

@@ -1,7 +1,5 @@
 """`meshc compat`: compare two builds before a rolling upgrade."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from typing import Final, get_args

@@ -1,7 +1,5 @@
 """`meshc dap`: run debugpy's debug adapter in the interpreter that runs meshc."""
 
-from __future__ import annotations
-
 import sys
 from importlib.util import find_spec
 

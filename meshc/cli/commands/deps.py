@@ -1,7 +1,5 @@
 """`meshc deps`: install the Mesh and Python dependencies of a project."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Mapping

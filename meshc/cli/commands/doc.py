@@ -1,7 +1,5 @@
 """`meshc doc`: the standard library reference in the terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from textwrap import indent, wrap
 

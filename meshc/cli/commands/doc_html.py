@@ -1,7 +1,5 @@
 """`meshc doc --html`: generate a website from the documents, the library and a project."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`meshc entities`: inspect, repair and upgrade the entities in a store."""
 
-from __future__ import annotations
-
 import argparse
 from typing import Final
 

@@ -1,7 +1,5 @@
 """`meshc explain`: explain a diagnostic code, or list all codes."""
 
-from __future__ import annotations
-
 import sys
 
 from meshc.cli.output.text import try_write

@@ -1,7 +1,5 @@
 """`meshc fmt`: format source files."""
 
-from __future__ import annotations
-
 import gc
 import os
 import sys

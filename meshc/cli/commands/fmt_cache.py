@@ -4,8 +4,6 @@ One file in the build cache holds the hashes of the sources, newest last. Each h
 style and the formatter's own source code, so a stale entry never matches.
 """
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """`meshc init`: create a project from the templates in `meshc/cli/templates`."""
 
-from __future__ import annotations
-
 import os
 import re
 import sys

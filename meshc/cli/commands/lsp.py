@@ -1,7 +1,5 @@
 """`meshc lsp`: the language server on standard input and output."""
 
-from __future__ import annotations
-
 import os
 import sys
 

@@ -1,7 +1,5 @@
 """`meshc migrate`: apply, roll back, list and generate the migrations in `migrations/`."""
 
-from __future__ import annotations
-
 import os
 import re
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """`meshc observe`: show a node's processes and supervision tree, or the details of one process."""
 
-from __future__ import annotations
-
 import argparse
 import shutil
 import sys

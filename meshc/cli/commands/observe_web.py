@@ -1,7 +1,5 @@
 """`meshc observe --web`: serve the dashboard."""
 
-from __future__ import annotations
-
 import argparse
 from functools import partial
 

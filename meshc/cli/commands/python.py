@@ -1,7 +1,5 @@
 """`meshc python`: generate Mesh declarations for a Python module, function, class or value."""
 
-from __future__ import annotations
-
 import os
 from importlib.util import find_spec
 

@@ -1,7 +1,5 @@
 """`meshc repl`: set up and run a REPL session."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import signal

@@ -1,7 +1,5 @@
 """`meshc repl --node`: the client for a remote REPL session."""
 
-from __future__ import annotations
-
 import getpass
 import secrets
 import socket

@@ -1,7 +1,5 @@
 """`meshc run --pdb`, `--debug` and `--profile`: debugger and profiler support."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import sys

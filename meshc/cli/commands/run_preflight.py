@@ -1,7 +1,5 @@
 """The check that a build of `meshc run --watch` would start, before the old one is stopped."""
 
-from __future__ import annotations
-
 import errno
 import os
 import sys

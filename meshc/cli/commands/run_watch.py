@@ -4,8 +4,6 @@ The watcher compiles, but never runs the program's code. Its forks check and run
 fork has its own session, so it receives Ctrl-C exactly once, through the watcher.
 """
 
-from __future__ import annotations
-
 import gc
 import os
 import signal

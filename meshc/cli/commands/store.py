@@ -1,7 +1,5 @@
 """`meshc store`: export, import and verify a store, and check an engine."""
 
-from __future__ import annotations
-
 import argparse
 from functools import partial
 

@@ -1,7 +1,5 @@
 """`meshc stubs`: type stubs for Python code that uses a project."""
 
-from __future__ import annotations
-
 import os
 
 from meshc.bindings.modules import bindings

@@ -1,7 +1,5 @@
 """`meshc test`: select and order the test files, run them, and print the summary."""
 
-from __future__ import annotations
-
 import os
 from random import Random
 from tempfile import TemporaryDirectory

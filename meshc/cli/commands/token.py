@@ -1,7 +1,5 @@
 """`meshc token`: the creation of a token for a client. It needs the cookie, but no node."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import re

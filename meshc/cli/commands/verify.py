@@ -1,7 +1,5 @@
 """`meshc verify`: run `check`, `fmt --check` and `test` as one CI step."""
 
-from __future__ import annotations
-
 import os
 
 from meshc.cli.commands import fmt

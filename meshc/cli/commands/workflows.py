@@ -1,7 +1,5 @@
 """`meshc workflows`: inspect and control the runs in a store, and check a build against them."""
 
-from __future__ import annotations
-
 import argparse
 from typing import Final
 

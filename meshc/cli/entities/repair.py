@@ -3,8 +3,6 @@
 Each action first selects its rows and shows them. It then changes only those rows.
 """
 
-from __future__ import annotations
-
 import argparse
 from array import array
 from collections import Counter

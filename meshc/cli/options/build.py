@@ -1,7 +1,5 @@
 """Command-line arguments of `meshc build`."""
 
-from __future__ import annotations
-
 import argparse
 
 from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes, require_pass

@@ -1,7 +1,5 @@
 """Command-line arguments of `meshc call`."""
 
-from __future__ import annotations
-
 import argparse
 
 from meshc.cli.parser import Parser, add_cookie, non_empty_text, unicode_text, whole_number

@@ -1,7 +1,5 @@
 """Command-line arguments of `meshc doc`."""
 
-from __future__ import annotations
-
 import argparse
 
 from meshc.cli.parser import Parser

@@ -1,7 +1,5 @@
 """Command-line arguments of `meshc entities`."""
 
-from __future__ import annotations
-
 import argparse
 
 from meshc.cli.parser import Parser, UsageError, add_number, non_empty_text, whole_number

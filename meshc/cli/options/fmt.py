@@ -1,7 +1,5 @@
 """Command-line arguments of `meshc fmt`."""
 
-from __future__ import annotations
-
 import argparse
 
 from meshc.cli.parser import Parser, UsageError, add_number

@@ -1,7 +1,5 @@
 """Command-line arguments of `meshc observe`."""
 
-from __future__ import annotations
-
 import argparse
 
 from meshc.cli.parser import Parser, UsageError, add_cookie, add_timeout, whole_number

@@ -1,7 +1,5 @@
 """Command-line arguments of `meshc run`."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 

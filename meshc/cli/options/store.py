@@ -1,7 +1,5 @@
 """Command-line arguments of `meshc store`."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 

@@ -1,7 +1,5 @@
 """Command-line arguments of `meshc test`."""
 
-from __future__ import annotations
-
 import argparse
 from importlib.util import find_spec
 

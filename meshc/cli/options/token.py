@@ -1,7 +1,5 @@
 """Command-line arguments of `meshc token`."""
 
-from __future__ import annotations
-
 import argparse
 
 from meshc.cli.parser import Parser, add_cookie, duration, non_empty_text

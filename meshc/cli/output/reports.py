@@ -1,7 +1,5 @@
 """The results and errors of the actions, as JSON objects and as text."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from meshc.cli.output.text import table

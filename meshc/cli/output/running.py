@@ -1,7 +1,5 @@
 """The execution of an action on a store, for `meshc entities`, `workflows` and `store`."""
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Awaitable, Callable
 from contextlib import aclosing

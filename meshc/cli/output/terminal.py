@@ -1,7 +1,5 @@
 """Confirmation, progress and interruption of the actions that change the store."""
 
-from __future__ import annotations
-
 import argparse
 import signal
 import sys

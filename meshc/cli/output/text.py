@@ -1,7 +1,5 @@
 """Plain output: JSON, tables, error lines and writes to a pipe that may be closed."""
 
-from __future__ import annotations
-
 import json
 import os
 import sys

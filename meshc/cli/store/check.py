@@ -1,7 +1,5 @@
 """The action `check`, which runs the conformance checks on the user's engine."""
 
-from __future__ import annotations
-
 import argparse
 from contextlib import suppress
 

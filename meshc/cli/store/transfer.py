@@ -1,7 +1,5 @@
 """The actions `export` and `import`. All their messages go to standard error."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import signal

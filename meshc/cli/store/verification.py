@@ -1,7 +1,5 @@
 """The action `verify`. It prints each finding at once, because there may be one for every row."""
 
-from __future__ import annotations
-
 import argparse
 import json
 from contextlib import aclosing

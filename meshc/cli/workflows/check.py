@@ -1,7 +1,5 @@
 """The action `check`, which replays the unfinished runs against a new build."""
 
-from __future__ import annotations
-
 import argparse
 import json
 

@@ -1,7 +1,5 @@
 """The actions `cancel` and `resume`, for one run or for all that match some filters."""
 
-from __future__ import annotations
-
 import argparse
 from collections import Counter
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The actions that only read: `list` and `show`."""
 
-from __future__ import annotations
-
 import argparse
 import re
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """The actions `schedules` and `unschedule`, for the schedules that programs have created."""
 
-from __future__ import annotations
-
 import argparse
 
 from meshc.cli.output.reports import Rejected, Report, instant_text, limited_table

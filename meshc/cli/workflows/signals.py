@@ -1,7 +1,5 @@
 """The action `signal`. It stores only a value that has the type of the signal."""
 
-from __future__ import annotations
-
 import argparse
 import os
 from typing import TYPE_CHECKING

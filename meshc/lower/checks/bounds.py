@@ -7,8 +7,6 @@ Interval analysis removes all or part of it:
     row[at] if at < len(row) else List_get(row, at)     the index is not negative
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable
 

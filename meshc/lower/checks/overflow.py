@@ -5,8 +5,6 @@
 the check, and a comparison needs only half of it.
 """
 
-from __future__ import annotations
-
 import ast
 from dataclasses import dataclass
 

@@ -9,8 +9,6 @@ globals (`meshrt.process.lazy_globals`), each name is a function that returns th
     key = lazy_let.reader(0)
 """
 
-from __future__ import annotations
-
 import ast
 
 from meshc.effects.facts import let_unit

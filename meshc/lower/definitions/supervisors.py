@@ -5,8 +5,6 @@ def Fleet(me, depot):
     yield from supervise(me, "Fleet", "rest_for_one", 4, 30, [Child("radio", …), …])
 """
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements

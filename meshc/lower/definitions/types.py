@@ -1,7 +1,5 @@
 """Lowering of structs and sum types to classes with `__slots__`."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable
 

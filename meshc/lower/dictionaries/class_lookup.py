@@ -5,8 +5,6 @@ These are Python programs and the standard library. Impls of the traits that the
 interface has a `ClassDictionary` in its module, to which every impl adds itself.
 """
 
-from __future__ import annotations
-
 import ast
 
 from meshc.effects.facts import holds_values

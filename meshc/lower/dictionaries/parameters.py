@@ -9,8 +9,6 @@ without types, and other callers omit the trailing arguments that equal it:
 * The default decoder panics.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence
 from copy import copy

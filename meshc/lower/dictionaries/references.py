@@ -1,7 +1,5 @@
 """Lowering of resolved names to Python values and calls."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Container, Iterable, Sequence
 from itertools import chain

@@ -5,8 +5,6 @@ determines the zero. A generic function receives it from its callers
 (`meshc.lower.dictionaries.parameters`).
 """
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.core import Lowerer

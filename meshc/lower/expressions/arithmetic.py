@@ -6,8 +6,6 @@ value of an expression with its interval. All other consumers receive the wrappe
 tests only the limits that the interval can exceed, and calls `wrap` on overflow.
 """
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.checks.overflow import strip_overflow_check

@@ -1,7 +1,5 @@
 """Lowering of blocks: `let`, `return`, nested functions and expression statements."""
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.core import (

@@ -10,8 +10,6 @@ When an inlined call produces an Option or Result, a `case` on it needs no alloc
 becomes `if (count := known.get(key, ABSENT)) is not ABSENT`.
 """
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.core import RETURN, Destination, Local, Lowerer, Statements

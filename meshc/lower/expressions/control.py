@@ -1,7 +1,5 @@
 """Lowering of control flow: `if`, `case`, loops, `break`, `continue` and `?`."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence
 

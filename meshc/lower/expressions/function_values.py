@@ -14,8 +14,6 @@ Local functions, library functions and constructors get factories too. A top-lev
 none, because it has a name. See `meshrt.process.core.function_references`.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Sequence
 

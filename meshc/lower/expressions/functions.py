@@ -5,8 +5,6 @@ functions and Python loops rebind their locals, but a Mesh closure captures by v
 these contexts therefore receive their captured variables as keyword-only defaults.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Lowering of literals, collections, names, field accesses and struct values."""
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.constants import atom_constant, module_constant

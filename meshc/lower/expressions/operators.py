@@ -5,8 +5,6 @@ of recursion. Python's parser and compiler recurse on such chains, so long chain
 temporaries.
 """
 
-from __future__ import annotations
-
 import ast
 from functools import partial
 

@@ -6,8 +6,6 @@ becomes `purse`), `elements` for a list, `pair` for a 2-tuple, or the kind of a 
 that every clause ignores is named `unused`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

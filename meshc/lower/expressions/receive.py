@@ -1,7 +1,5 @@
 """Lowering of `receive` to inline mailbox operations. See docs/internals/generated-code.md."""
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.core import Destination, Local, Lowerer, Statements

@@ -1,7 +1,5 @@
 """Names and entry points of the actors and functions that other nodes can start."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Container
 from typing import TypeGuard

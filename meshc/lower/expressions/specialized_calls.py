@@ -1,7 +1,5 @@
 """Specialization of generic standard library calls for types that Python handles natively."""
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.core import Lowerer

@@ -20,8 +20,6 @@ If the call must not block other processes, the call and the check move into a n
 two module-level functions, which the site names: `in_worker(me, site, (values,))`.
 """
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.constants import module_constant

@@ -1,7 +1,5 @@
 """Types of messages for Python actors. See `meshrt.process.core.message_types`."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator, Sequence
 

@@ -3,8 +3,6 @@
 Conversion code is assembled as Python source from these names and then parsed.
 """
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.constants import module_constant

@@ -11,8 +11,6 @@ This saves a call per element. The static types also show whether Python can com
 natively, which the runtime would otherwise have to determine on each call.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Sequence
 

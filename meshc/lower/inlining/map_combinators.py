@@ -9,8 +9,6 @@ becomes
         totals = totals.put(key, b if a is ABSENT else a + b)
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence
 

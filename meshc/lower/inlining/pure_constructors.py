@@ -1,7 +1,5 @@
 """Detection of pure constructions, which may be delayed or skipped without observable effect."""
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.core import Lowerer

@@ -9,8 +9,6 @@ xs.find(fn x -> x > 2 end).map(fn x -> x * 2 end)       found = NONE
                                                             …
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence
 

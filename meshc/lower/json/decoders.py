@@ -5,8 +5,6 @@ type parameter. A type that derives Row gets `Type_from_row(row)`. Both are modu
 so that other modules can import them.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Mapping
 

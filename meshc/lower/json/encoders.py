@@ -10,8 +10,6 @@ The generated expressions may evaluate their value more than once, so it must be
 attribute of a name, or a constant (`is_stable`).
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Mapping, Sequence
 

@@ -5,8 +5,6 @@ already changed. CPython then appends to a string in place, which it does only f
 the form `text = text + …`. The remaining variables get one tuple assignment.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence
 

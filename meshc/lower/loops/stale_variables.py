@@ -12,8 +12,6 @@ A variable that is still in scope keeps its value, even if nothing reads it agai
 debuggers show it, and it may own a resource such as a temporary directory.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence, Set
 

@@ -5,8 +5,6 @@ body in the loop and makes it readable: it drops each `continue` that only reach
 loop, and writes `n = n + 1` as `n += 1`.
 """
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.core import Statements

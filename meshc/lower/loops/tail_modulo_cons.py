@@ -10,8 +10,6 @@ A function that prepends to the result of its own recursive call also becomes a 
 It therefore runs in constant stack space for lists of any length.
 """
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.core import Lowerer, Statements

@@ -1,7 +1,5 @@
 """Dispatch to a match arm by an arm number stored in a local."""
 
-from __future__ import annotations
-
 from meshc.lower.core import Lowerer, Statements
 
 # Each `elif` adds a nesting level, and Python's compiler fails at a depth of about 1,000.

@@ -1,7 +1,5 @@
 """Python expressions that access the parts of a value and test for its constructor."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Mapping, Sequence
 

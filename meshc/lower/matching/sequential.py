@@ -4,8 +4,6 @@ Matching takes two steps: find the number of the branch, then run its body. `rec
 steps. The variables in a guard are aliases for parts of the subject.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ A decision tree is preferred. Rows are tried sequentially if the tree would be t
 nest too deeply for Python's compiler.
 """
 
-from __future__ import annotations
-
 import ast
 from collections import ChainMap
 from collections.abc import Sequence

@@ -3,8 +3,6 @@
 `let (count, rest) = …` becomes `count, rest = …`.
 """
 
-from __future__ import annotations
-
 from meshc.lower.core import Lowerer
 from meshc.lower.pyast.builder import Names
 from meshc.syntax import tree

@@ -3,8 +3,6 @@
 Nodes are treated as immutable, so the same node may appear several times in a tree.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Mapping, Sequence
 from typing import Any

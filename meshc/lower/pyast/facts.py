@@ -6,8 +6,6 @@ the node. The class survives copying, and passes match on it: `case Operation(it
 `compile()` and `ast.unparse` treat these nodes as their base classes.
 """
 
-from __future__ import annotations
-
 import ast
 from functools import cache
 from typing import ClassVar

@@ -10,8 +10,6 @@ in a loop copies what it captures. The `terminate` clause of an actor is the exc
 must not rewrite a function that has one.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence, Set
 

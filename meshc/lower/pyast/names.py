@@ -4,8 +4,6 @@ Every binding gets a unique name within its Python function, which preserves Mes
 `let x` that shadows another `x` becomes `x_2`. Locals never shadow the module's globals.
 """
 
-from __future__ import annotations
-
 import builtins
 import keyword
 from collections.abc import Iterable

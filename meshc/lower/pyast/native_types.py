@@ -3,8 +3,6 @@
 Function names in this module call such types *plain*.
 """
 
-from __future__ import annotations
-
 from meshc.effects import Effects
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.term import TCon, TTuple, Type

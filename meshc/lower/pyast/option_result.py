@@ -1,7 +1,5 @@
 """Option and Result in generated code. `Some` and `Ok` are successes, `NONE` and `Err` failures."""
 
-from __future__ import annotations
-
 import ast
 
 from meshc.types.environment.refs import VariantRef

@@ -7,8 +7,6 @@ Nested functions keep the name that `compile()` assigns. A merged loop
 odd:5`.
 """
 
-from __future__ import annotations
-
 from types import CodeType
 
 from meshc.lower.pyast.global_names import plan

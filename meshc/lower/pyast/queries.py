@@ -3,8 +3,6 @@
 The purity tests decide whether an expression may be delayed, duplicated or dropped.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable
 

@@ -4,8 +4,6 @@ Nodes are treated as immutable (`meshc.lower.pyast.builder`), so a rewrite copie
 changed node and shares the rest of the tree.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Iterable
 

@@ -4,8 +4,6 @@ The equivalents in `ast` take three times as long, because they inspect every fi
 `Load` and `Store`.
 """
 
-from __future__ import annotations
-
 import ast
 
 _WITHOUT_NODES = frozenset({"arg", "attr", "conversion", "ctx", "id", "name", "type_comment"})

@@ -4,8 +4,6 @@ Declarations are read only from the interfaces of modules, so an incremental bui
 as a dependency, however indirectly it is reached.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Construction of the control-flow graph of a generated function, in Python's evaluation order."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Sequence
 from itertools import count, permutations

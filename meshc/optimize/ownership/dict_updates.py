@@ -1,7 +1,5 @@
 """Updates of a map or set as statements on a Python dict."""
 
-from __future__ import annotations
-
 import ast
 
 from meshc.lower.core import Lowerer, Statements

@@ -1,7 +1,5 @@
 """Ownership semantics of the runtime functions and methods that generated code calls."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Collection, Iterator, Mapping
 from itertools import chain

@@ -14,8 +14,6 @@ If the next use of a map overwrites a key, the value for that key is dead while 
 stay live. A value that is looked up, updated and stored back therefore has a unique owner.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from enum import IntEnum
 

@@ -5,8 +5,6 @@ denotes the values of the map in a field of `bank`. Unnamed values are held in t
 place of a path means that the value is untracked, and it counts as shared.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable
 from dataclasses import dataclass, field

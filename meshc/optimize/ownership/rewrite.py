@@ -15,8 +15,6 @@ Native keys are looked up directly in a table's dict, which saves a call. An old
 has no dict, so a table that may be an old version is read as `(memo.entries or memo).get(n, 0)`.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Mapping, Sequence
 

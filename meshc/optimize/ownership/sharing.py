@@ -6,8 +6,6 @@ and a call's sharing is the union over all returns of the callee. The analysis s
 that nothing is shared and iterates to a fixed point.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 It includes the constraints for the collection methods and functions that generated code calls.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Hashable, Iterable, Sequence
 

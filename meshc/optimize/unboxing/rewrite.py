@@ -3,8 +3,6 @@
 A `List` becomes a Python list, a `Queue` becomes a deque, and a `Map` or `Set` becomes a dict.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence
 

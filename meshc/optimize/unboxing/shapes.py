@@ -4,8 +4,6 @@ A shape describes all values that may occupy a set of locations, and has a child
 their parts. None is the shape of a scalar. An unboxed collection is also called *bare*.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Hashable, Sequence
 from typing import Final, NamedTuple

@@ -4,8 +4,6 @@ By parametricity, a function that never inspects values of a type parameter can 
 of that type that it received (Wadler, "Theorems for free!", 1989).
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 
 from meshc.lower.core import ModuleContext

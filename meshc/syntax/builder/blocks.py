@@ -1,7 +1,5 @@
 """Builder rules for blocks, closures, `if`, `case`, `receive` and loops."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from parsimonious.nodes import Node

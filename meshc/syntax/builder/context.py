@@ -9,8 +9,6 @@ The grammar deliberately accepts some invalid programs. The rules reject them wi
 message.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Builder rules for decorators."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ The grammar parses operators and operands as a flat list. Dijkstra's shunting-ya
 folds the list by precedence. All binary operators except `::` are left-associative.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 
 from parsimonious.nodes import Node

@@ -1,7 +1,5 @@
 """Builder rules for type parameters and `where` clauses."""
 
-from __future__ import annotations
-
 from parsimonious.nodes import Node
 
 from meshc.syntax.builder.context import TreeBuilder

@@ -1,7 +1,5 @@
 """Builder rules for statements and definitions."""
 
-from __future__ import annotations
-
 from parsimonious.nodes import Node
 
 from meshc.syntax import literals

@@ -1,7 +1,5 @@
 """Builder rules for test blocks, setup blocks and `assert_receive`."""
 
-from __future__ import annotations
-
 from parsimonious.nodes import Node
 
 from meshc.syntax.builder.blocks import build_do_block, build_timeout

@@ -8,8 +8,6 @@ An inline module or a definition in a block (E0092) is missing from the AST too.
 on its types, variants or impls without naming it, so it suppresses all later errors of its file.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

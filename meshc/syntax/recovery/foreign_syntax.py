@@ -5,8 +5,6 @@ This pass runs before layout, and only on files that do not parse. It reports `e
 for `, do:` in place of `=`.
 """
 
-from __future__ import annotations
-
 import re
 
 from meshc.syntax.error_collector import SyntaxErrors

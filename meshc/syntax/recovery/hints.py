@@ -1,7 +1,5 @@
 """Hints for common syntax errors, chosen from the unexpected token and its context."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from meshc.diagnostics.other_language_names import STRING_PREFIX_HELP

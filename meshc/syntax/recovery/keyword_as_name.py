@@ -6,8 +6,6 @@ word, and reports the word once. It then reads the uses of that name as names to
 top-level item, or in the whole file for a function or another global name.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 
 from meshc.diagnostics.diagnostic import SyntaxCause

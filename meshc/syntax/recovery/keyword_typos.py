@@ -6,8 +6,6 @@ that is valid there, the pass reports it and treats it as that keyword, so that 
 parses.
 """
 
-from __future__ import annotations
-
 from meshc.diagnostics.other_language_names import keyword_for, misspelt_keyword
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan

@@ -5,8 +5,6 @@ expression. An unexpected token is deleted with the rest of its statement or arg
 repair works, `reparse` discards the whole statement.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

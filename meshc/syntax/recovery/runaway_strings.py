@@ -5,8 +5,6 @@ From there on, the lexer confuses code and string text. This pass runs only on f
 parse.
 """
 
-from __future__ import annotations
-
 import re
 
 from meshc.syntax.error_collector import MAX_ERRORS, SyntaxErrors

@@ -1,7 +1,5 @@
 """The base class of all AST nodes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from meshc.source import Span

@@ -1,7 +1,5 @@
 """AST nodes for patterns."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from meshc.source import Span

@@ -1,7 +1,5 @@
 """AST nodes for type annotations."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from meshc.syntax.tree.node import Node

@@ -5,8 +5,6 @@ read it from the store. The owner's own report takes precedence, because a claim
 during a failover or an outage of the store.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import Literal

@@ -3,8 +3,6 @@
 Each node has its own thread, so a hung node delays neither the other nodes nor the page.
 """
 
-from __future__ import annotations
-
 import json
 import threading
 import time

@@ -3,8 +3,6 @@
 Timeouts are in seconds. Each query raises `AdminRequestError`, also for a malformed reply.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager

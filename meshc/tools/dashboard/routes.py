@@ -4,8 +4,6 @@ Bucket counts can be added across polls and nodes, whereas percentiles cannot. T
 receives counts, and estimates the percentiles from them.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import deque
 from collections.abc import Iterable

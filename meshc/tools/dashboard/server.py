@@ -3,8 +3,6 @@
 Each access rule lists what is allowed. docs/SECURITY.md has the threat model.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import secrets

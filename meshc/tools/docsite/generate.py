@@ -1,7 +1,5 @@
 """Site generation: collects the pages and writes them to a directory."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections import Counter

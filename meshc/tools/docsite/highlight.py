@@ -1,7 +1,5 @@
 """Syntax highlighting of Mesh code as HTML, based on the compiler's lexer."""
 
-from __future__ import annotations
-
 import re
 from html import escape
 from typing import Final

@@ -1,7 +1,5 @@
 """Standard library pages: one for each module, with the content that `meshc doc` prints."""
 
-from __future__ import annotations
-
 from html import escape
 from typing import Final
 

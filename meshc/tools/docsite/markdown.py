@@ -1,7 +1,5 @@
 """Conversion of Markdown to HTML."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The page template and the search index."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Project pages: the items of each module that are public or have a `##` doc comment."""
 
-from __future__ import annotations
-
 from html import escape
 
 from meshc.tools.docsite.highlight import code_figure

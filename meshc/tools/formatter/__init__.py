@@ -17,8 +17,6 @@ equivalence   checks that formatting preserves the AST
 file          the entry points
 """
 
-from __future__ import annotations
-
 from meshc.tools.formatter import blocks, expressions, items
 from meshc.tools.formatter.file import Edit, FormatterBug, Style, edits, format_source
 

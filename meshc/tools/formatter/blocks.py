@@ -1,7 +1,5 @@
 """Layout of blocks: statements, arms, members, and the expressions that contain them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 
 from parsimonious.nodes import Node

@@ -4,8 +4,6 @@ A chain that is too wide breaks at all of its lowest-precedence operators, or be
 method calls. An operand or an argument list breaks only if it is still too wide after that.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 from typing import NamedTuple

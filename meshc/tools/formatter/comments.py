@@ -4,8 +4,6 @@ A trailing comment belongs to the token before it, and a comment on its own line
 token. Layout rules print each token together with its comments, so no comment is lost.
 """
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ registered with `@rule`. The formatter reads parse nodes because the AST drops t
 spelling. A choice in the grammar has no parse node of its own (see `meshc.syntax.grammar.match`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from parsimonious.nodes import Node

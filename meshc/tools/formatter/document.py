@@ -9,8 +9,6 @@ Comments are parts too. `row`, which concatenates parts, ensures that a line bre
 line comment.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

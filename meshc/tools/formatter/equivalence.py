@@ -1,7 +1,5 @@
 """AST equivalence, the safety check that formatting preserves a program."""
 
-from __future__ import annotations
-
 from dataclasses import fields
 from typing import Any
 

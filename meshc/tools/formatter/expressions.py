@@ -1,7 +1,5 @@
 """Layout of types, patterns, and expressions without blocks."""
 
-from __future__ import annotations
-
 from parsimonious.nodes import Node
 
 from meshc.syntax.token_kinds import CODE, kind_set

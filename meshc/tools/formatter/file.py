@@ -1,7 +1,5 @@
 """The formatter's entry points: format a file, or compute the edits that format it."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

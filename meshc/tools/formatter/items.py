@@ -1,7 +1,5 @@
 """Layout of definitions and whole files."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

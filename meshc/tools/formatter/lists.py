@@ -1,7 +1,5 @@
 """Layout of comma-separated lists in brackets."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import zip_longest
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """The document printer. It uses an explicit stack, so deep nesting costs no more than length."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from meshc.tools.formatter.document import (

@@ -1,7 +1,5 @@
 """The Pygments lexer, registered as `mesh`, for syntax highlighting in Sphinx and MkDocs."""
 
-from __future__ import annotations
-
 from pygments.lexer import RegexLexer, bygroups, include, words
 from pygments.token import (
     Comment,

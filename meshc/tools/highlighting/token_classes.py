@@ -1,7 +1,5 @@
 """The syntax highlighting classes of Mesh's keywords and built-in names."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from meshc.syntax.token_kinds import CONSTANT_KEYWORDS, CONTROL_KEYWORDS, FIELDS, KEYWORDS

@@ -4,8 +4,6 @@ A service handles one call at a time. If service A calls service B from a handle
 while handling that call, each blocks waiting for the other.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """The decorators of definitions, as editors and documents show them."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

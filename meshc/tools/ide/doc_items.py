@@ -1,7 +1,5 @@
 """Extraction of a module's documented definitions, with their headers and doc comments."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The views of entities, as editors and documents show them."""
 
-from __future__ import annotations
-
 from meshc.syntax import tree
 from meshc.tools.ide.token_index import TokenIndex
 from meshc.types.environment.declarations import EntityInfo

@@ -1,7 +1,5 @@
 """Member lookup for completion after a dot: module members, variants, fields and methods."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ receives `Request`. The type does not identify which one, so a message counts as
 the candidates handles it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

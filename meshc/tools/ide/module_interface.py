@@ -5,8 +5,6 @@ modules need not be rechecked. The rule for what they can observe is that of the
 (`meshc.build.fingerprints`). This module groups the parts by the modules that they affect.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import fields
 from itertools import count

@@ -5,8 +5,6 @@ this table. The type checker has already resolved top-level names and methods. T
 local names by following the same scopes.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The edits that keep the stored name of a definition when it is renamed."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 

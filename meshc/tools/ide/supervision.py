@@ -1,7 +1,5 @@
 """Text rendering of the static supervision tree."""
 
-from __future__ import annotations
-
 from meshc.syntax import tree
 from meshc.syntax.walk import descendants
 from meshc.tools.ide.symbols import Symbol

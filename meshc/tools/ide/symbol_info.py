@@ -1,7 +1,5 @@
 """Signatures and documentation of symbols, for hover, completion and signature help."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from meshc.syntax import tree

@@ -1,7 +1,5 @@
 """Resolution of the type checker's references, and of names in source code, to symbols."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
 from typing import Any

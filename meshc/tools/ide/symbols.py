@@ -1,7 +1,5 @@
 """Symbols, which identify definitions across all files of a project, and their occurrences."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from meshc.source import Span

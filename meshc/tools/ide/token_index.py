@@ -1,7 +1,5 @@
 """Token lookup by offset, for names whose spans the AST does not store."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 
 from meshc.source import Source, Span

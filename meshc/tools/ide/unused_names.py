@@ -4,8 +4,6 @@ These are hints rather than warnings, because the user may be about to write the
 display the names faded.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from meshc.diagnostics.diagnostic import Diagnostic

@@ -1,7 +1,5 @@
 """Dispatch of LSP requests to their handlers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cached_property
 from typing import Any

@@ -5,8 +5,6 @@ briefly for fresh data, and only if the previous query succeeded. Otherwise, the
 available to a later request.
 """
 
-from __future__ import annotations
-
 from threading import Condition, Thread
 from time import monotonic
 from typing import Final

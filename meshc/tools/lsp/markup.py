@@ -3,8 +3,6 @@
 The protocol does not require a client to sanitize Markdown, so the server does.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cache, lru_cache
 from typing import TYPE_CHECKING

@@ -3,8 +3,6 @@
 An LSP position is a zero-based line and a column in UTF-16 or UTF-8 code units.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from typing import Any
 

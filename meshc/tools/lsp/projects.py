@@ -1,7 +1,5 @@
 """The editor's open documents and the projects that they belong to."""
 
-from __future__ import annotations
-
 import os
 import sys
 from dataclasses import dataclass

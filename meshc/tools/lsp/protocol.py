@@ -1,7 +1,5 @@
 """Server capabilities and LSP error codes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from meshc import __version__

@@ -5,8 +5,6 @@ cancelled requests before starting them, and handles the other requests against 
 publishes diagnostics only when idle. This prevents a backlog of obsolete work.
 """
 
-from __future__ import annotations
-
 import gc
 import json
 import sys

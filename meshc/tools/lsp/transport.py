@@ -4,8 +4,6 @@ A dedicated thread reads the input, so the server can always see all pending mes
 uses `os.read`, because Python aborts at exit if a thread is blocked in `sys.stdin.buffer`.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from queue import Empty, SimpleQueue

@@ -1,7 +1,5 @@
 """Archive format of published packages: regular files in a gzip-compressed tar file."""
 
-from __future__ import annotations
-
 import gzip
 import io
 import tarfile

@@ -1,7 +1,5 @@
 """Contents of a fetched package: limits, installation and comparison with the installed copy."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Iterator, Mapping

@@ -6,8 +6,6 @@ created. It reads an installed package's objects, but never its configuration. G
 the working tree either, so hooks, filters and submodules have no effect.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 from contextlib import suppress

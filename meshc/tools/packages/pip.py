@@ -1,7 +1,5 @@
 """Installation of `[python] requires` into the environment that runs meshc."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Lookup of the external programs that fetch packages."""
 
-from __future__ import annotations
-
 import os
 
 

@@ -4,8 +4,6 @@ Each package has a directory with its name. It holds `VERSION.tar.gz` for every 
 checksums in `SHA256SUMS`, in the format of `sha256sum`.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 from base64 import b64encode

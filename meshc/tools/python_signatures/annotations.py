@@ -4,8 +4,6 @@ An annotation becomes a union of classes with type arguments. Anything that does
 class, such as `Any`, a type variable or an unresolvable name, becomes `object`.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import inspect
 import os

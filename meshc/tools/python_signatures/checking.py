@@ -3,8 +3,6 @@
 A certain mismatch is an error (E0090). Any other finding is a warning (W0006).
 """
 
-from __future__ import annotations
-
 import ast
 import os
 from collections.abc import Iterator

@@ -6,8 +6,6 @@ the arguments often decide which one occurs. The exception is `None`, which the 
 accept.
 """
 
-from __future__ import annotations
-
 import inspect
 from collections import abc
 from collections.abc import Iterator

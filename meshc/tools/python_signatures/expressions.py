@@ -1,7 +1,5 @@
 """Checking of one declaration, by following the annotations through its Python expression."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 from collections.abc import Mapping

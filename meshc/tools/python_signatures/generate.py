@@ -4,8 +4,6 @@ A function without annotations takes them from its package's `.pyi` files, or fr
 typeshed if mypy is installed.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import keyword

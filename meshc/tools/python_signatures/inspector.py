@@ -4,8 +4,6 @@ It reads its pickled arguments from standard input. It writes a line of JSON wit
 module that it starts to import, and a last line with an object that has a `response` or an `error`.
 """
 
-from __future__ import annotations
-
 import faulthandler
 import inspect
 import json

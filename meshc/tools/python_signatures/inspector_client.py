@@ -3,8 +3,6 @@
 A check without findings is cached until one of the Python files that it loaded changes.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import pickle

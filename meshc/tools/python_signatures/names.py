@@ -1,7 +1,5 @@
 """Resolution of dotted names, and of the names in string annotations and stub files."""
 
-from __future__ import annotations
-
 import ast
 import builtins
 import inspect

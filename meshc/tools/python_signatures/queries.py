@@ -3,8 +3,6 @@
 A `place` is an index into the compiler's list of source positions.
 """
 
-from __future__ import annotations
-
 import ast
 from dataclasses import dataclass, field
 from typing import NamedTuple

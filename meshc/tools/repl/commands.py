@@ -1,7 +1,5 @@
 """REPL commands, such as `:type` and `:load`."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import subprocess

@@ -1,7 +1,5 @@
 """Tab completion for the REPL."""
 
-from __future__ import annotations
-
 import re
 
 from meshc.discovery import module_name

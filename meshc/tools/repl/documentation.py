@@ -1,7 +1,5 @@
 """`:doc` for names defined in the session or its project."""
 
-from __future__ import annotations
-
 import re
 
 from meshc.syntax.token_kinds import DEFINITION_KEYWORDS

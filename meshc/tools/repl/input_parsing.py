@@ -1,7 +1,5 @@
 """Parsing of REPL inputs: completeness checks and splitting into statements."""
 
-from __future__ import annotations
-
 import re
 
 from meshc.diagnostics.diagnostic import Diagnostic, SyntaxCause

@@ -1,7 +1,5 @@
 """The read-eval-print loop."""
 
-from __future__ import annotations
-
 import traceback
 from collections.abc import Awaitable, Callable
 from typing import Protocol

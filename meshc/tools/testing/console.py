@@ -1,7 +1,5 @@
 """Standard output of `meshc test`, which is shared with the test processes."""
 
-from __future__ import annotations
-
 import os
 import sys
 

@@ -1,7 +1,5 @@
 """A coverage.py plug-in that reports line and branch coverage of Mesh modules."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ coverage.py records the executed lines in each child process and writes the repo
 saves its own data file in a temporary directory, which the runner removes.
 """
 
-from __future__ import annotations
-
 import os
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence

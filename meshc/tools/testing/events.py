@@ -4,8 +4,6 @@ The format follows `go test -json`. `action` applies to the `test`, or to the `f
 has no test. A test's output is included in its `pass` or `fail` event.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from tempfile import TemporaryFile

@@ -6,8 +6,6 @@ that did not finish has an extra test case, named after the file, whose `error` 
 compiler diagnostics.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from xml.etree.ElementTree import Element, SubElement, indent, tostring
 

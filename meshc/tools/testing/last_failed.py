@@ -1,7 +1,5 @@
 """Cache of the tests that failed in their last run, for `--failed` and `--watch`."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Sequence

@@ -3,8 +3,6 @@
 The output is printed in file order, so it looks the same as in a sequential run.
 """
 
-from __future__ import annotations
-
 import os
 import pickle
 import sys

@@ -1,7 +1,5 @@
 """The check of a project's `@python` declarations that `meshc test` runs before the tests."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from itertools import groupby

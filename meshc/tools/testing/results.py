@@ -1,7 +1,5 @@
 """Result types for tests and test files."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field

@@ -5,8 +5,6 @@ also sends it through a pipe, followed by the counts of passed and failed tests.
 without sending the counts has failed, regardless of its exit status.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys

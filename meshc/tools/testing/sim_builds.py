@@ -1,7 +1,5 @@
 """Compilation of the builds that a simulation names with `Sim.build`."""
 
-from __future__ import annotations
-
 import marshal
 import os
 from collections.abc import Mapping

@@ -4,8 +4,6 @@ It starts the simulator process (`meshrt.sim.search`), sends it each function, a
 verdict into the test's failures, its summary and the files in `target/sim`.
 """
 
-from __future__ import annotations
-
 import linecache
 import os
 import re

@@ -3,8 +3,6 @@
 A simulation knows only the calls that it reaches. The test runner compares them with the source.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator
 from typing import NamedTuple, TypeGuard

@@ -1,7 +1,5 @@
 """Test discovery, and the compiler inputs for each test file."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """`meshc test --watch`: find the tests that depend on changed files."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 

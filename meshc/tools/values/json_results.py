@@ -3,8 +3,6 @@
 A value without such a form, such as a pid or an infinite `Float`, becomes a string.
 """
 
-from __future__ import annotations
-
 from base64 import b64encode
 from collections.abc import Iterable, Sequence
 from math import isfinite

@@ -4,8 +4,6 @@ A type that can derive `Json` has the same form here. Unlike a program's decoder
 unknown members, because a person has typed the document.
 """
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode
 from collections.abc import Callable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The types of a project's signals, for the commands that send a signal."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

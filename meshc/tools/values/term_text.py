@@ -3,8 +3,6 @@
 `meshrt.cluster.terms.codec` describes the encoding. The data is untrusted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -5,8 +5,6 @@ the result of that member's check. Its own check then does not depend on the ord
 `check_cycle_signatures` ensures that these annotations determine the real types.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

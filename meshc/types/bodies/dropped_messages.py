@@ -5,8 +5,6 @@ message type therefore needs an arm. Atoms, numbers and strings cannot be enumer
 checked where the service sends them to itself.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from meshc.syntax import tree

@@ -5,8 +5,6 @@ and replies are stored, so the entity itself must determine their types, and the
 data.
 """
 
-from __future__ import annotations
-
 from meshc.syntax import tree
 from meshc.types.bodies.keyed_services import KeyedChecking
 from meshc.types.constraints.solver import Context

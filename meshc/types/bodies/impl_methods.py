@@ -6,8 +6,6 @@ A default method is generic over all types that implement the trait: `self` is a
 that trait bound, and calls to the trait's methods on it go through its dictionary.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from meshc.types.bodies.impl_signatures import ExpectedSignature

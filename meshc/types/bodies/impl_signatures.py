@@ -7,8 +7,6 @@ bounds to them (E0070). It may do both to the impl's type parameters, because ev
 is checked against those.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import chain, repeat
 

@@ -1,7 +1,5 @@
 """Type inference that entities and sharded services share: the key, and `upgrade`."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence
 

@@ -3,8 +3,6 @@
 The rules apply to the code that `meshc.types.declarations.reachable_code` can see.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final
 

@@ -5,8 +5,6 @@ that could choose types for an instance, so its own definition must determine th
 go to another node, and so may the state and the mailbox when a key moves.
 """
 
-from __future__ import annotations
-
 from meshc.syntax.tree import Span
 from meshc.types.bodies.keyed_services import KeyedChecking
 from meshc.types.constraints.solver import Context

@@ -4,8 +4,6 @@ Reports E0018 (start function does not return a pid), E0019 (unknown strategy or
 name), E0020 (invalid restart type) and E0021 (invalid shutdown or backoff value).
 """
 
-from __future__ import annotations
-
 from meshc.diagnostics.suggest import suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span

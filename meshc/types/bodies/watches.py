@@ -9,8 +9,6 @@ element type of `names`, for example if it only counts them. That type is theref
 and any `as:` in the module can determine it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Rules for workflows, steps and signals that are checked after type inference."""
 
-from __future__ import annotations
-
 from meshc.diagnostics.diagnostic import Label
 from meshc.modules.naming import stored_name_of
 from meshc.syntax import tree

@@ -3,8 +3,6 @@
 A String argument is treated as its UTF-8 encoding.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import partial
 

@@ -12,8 +12,6 @@ Conversions extend to the components of a type according to their variance. A fu
 Every function here tries unification first, so a program without conversions pays nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from meshc.diagnostics.diagnostic import Label

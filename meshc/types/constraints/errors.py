@@ -1,7 +1,5 @@
 """Labels and suggestions for type errors. `solver.Context` reports the errors."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Struct field types, and the constraint for field access on a type that is not yet known."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import dataclass
 

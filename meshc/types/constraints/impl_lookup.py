@@ -1,7 +1,5 @@
 """Lookup of traits by name and of impls by type."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from functools import partial
 

@@ -5,8 +5,6 @@ trait such as `Handles<Int>`. The type arguments and trait arguments select it, 
 known later than the constructor.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from meshc.diagnostics.diagnostic import Label

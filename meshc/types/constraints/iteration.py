@@ -5,8 +5,6 @@
 (`meshrt.values.collections.iter.cursor_of`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

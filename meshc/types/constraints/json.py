@@ -5,8 +5,6 @@ that is allowed in a `json { … }` literal can be encoded, and all of them exce
 decoded. Type arguments must be serializable too.
 """
 
-from __future__ import annotations
-
 from meshc.diagnostics.suggest import derive
 from meshc.types.constraints.errors import WATCH_HELP
 from meshc.types.constraints.solver import Context

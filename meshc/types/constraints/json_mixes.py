@@ -4,8 +4,6 @@ Encoding embeds a Json and quotes a String, and neither is right for a value tha
 becomes Json only where the type `Json` is written, or where it is valid by construction.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 

@@ -6,8 +6,6 @@ is generalized by then, so its type parameters must already have the bounds that
 If they do not, `meshc.types.infer` starts again with the trait bounds that it has learned.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 
 from meshc.diagnostics.diagnostic import Label

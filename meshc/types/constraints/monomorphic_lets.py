@@ -10,8 +10,6 @@ This module recognizes a mismatch in such a type. It cannot tell whether the use
 a generic value, so the error states only the two types, and its advice is conditional.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -6,8 +6,6 @@ Second, if the mismatched expression is a name, a call or a field access, its de
 searching the AST outwards from the expression.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Sequence
 

@@ -5,8 +5,6 @@ context requires, and is checked at run time (`meshrt.sql.row_decoding.loaded_co
 remains `Any` can only be printed and compared.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from meshc.syntax.tree import Span

@@ -9,8 +9,6 @@ the caller unifies afterwards. Two special hints describe how the value is used 
 (`meshc.types.expressions.unused_values`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

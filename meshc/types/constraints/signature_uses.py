@@ -6,8 +6,6 @@ is, and `complete_uses` copies the bounds that have appeared since, up to a fixe
 A. Mycroft, "Polymorphic type schemes and recursive definitions", 1984).
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable
 from functools import partial
 

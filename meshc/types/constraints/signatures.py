@@ -5,8 +5,6 @@ can require more of `Self`, an impl can add weak bounds to a method's own type v
 chooses the error type of `try_from` and the types that the interface omits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 from dataclasses import dataclass, replace
 from functools import partial

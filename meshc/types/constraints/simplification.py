@@ -7,8 +7,6 @@ before generalization, when their types are as well known as they will be (M. P.
 "Simplifying and improving qualified types", FPCA 1995).
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Hashable, Iterable, Sequence
 
 from meshc.syntax.tree import Span

@@ -5,8 +5,6 @@ String, or a collection of Strings, so an argument whose type is still unknown b
 A declared type parameter gets the bound `SqlValue` instead, whose dictionary converts it.
 """
 
-from __future__ import annotations
-
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import has_bound, require

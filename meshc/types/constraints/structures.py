@@ -1,7 +1,5 @@
 """Structures: the types whose built-in or derived impls apply the dictionaries of their parts."""
 
-from __future__ import annotations
-
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import StructInfo, SumInfo, field_types
 from meshc.types.terms.term import (

@@ -6,8 +6,6 @@ function or the library function is used as a value. In those cases the tuple's 
 so it represents one inferred tuple type.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 from dataclasses import dataclass
 

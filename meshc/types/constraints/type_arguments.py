@@ -6,8 +6,6 @@ be rebound to a type that covers each further pid, until a value that consumes t
 a value, for example a callback, may rely on the service.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from meshc.syntax.tree import Span

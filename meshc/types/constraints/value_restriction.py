@@ -10,8 +10,6 @@ state of a process. They carry the bound `Stateful`, as the imperative type vari
 function that spawns such a process, so it also reaches a closure that hides the pid.
 """
 
-from __future__ import annotations
-
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span

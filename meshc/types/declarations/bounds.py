@@ -1,7 +1,5 @@
 """Conversion of `where` clauses to bounds on type variables."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import partial
 

@@ -4,8 +4,6 @@ Both handle one request at a time, so a cycle can deadlock. Only sharded service
 an import cycle, so all members of a cycle of other services or of entities are in one module.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Mapping, Sequence
 

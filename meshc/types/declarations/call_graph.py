@@ -6,8 +6,6 @@ linear graph algorithms", SIAM Journal on Computing 1(2), 1972). Functions are m
 their group, so a local variable that shadows a declaration must not create a dependency.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Any
 

@@ -4,8 +4,6 @@ Other nodes look up such a function by name, so it must be public and must not b
 calls to it are ordinary calls.
 """
 
-from __future__ import annotations
-
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context

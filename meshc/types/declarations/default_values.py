@@ -1,7 +1,5 @@
 """Canonical forms of the default values of struct fields, which builds compare with each other."""
 
-from __future__ import annotations
-
 import json
 import operator
 

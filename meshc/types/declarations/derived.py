@@ -1,7 +1,5 @@
 """Validation of field types for `deriving(Json)` (E0038) and `deriving(Row)` (E0039)."""
 
-from __future__ import annotations
-
 from meshc.syntax.tree import Span
 from meshc.types.constraints.json import json_help
 from meshc.types.constraints.solver import Context

@@ -6,8 +6,6 @@ have their own namespace. Actors, supervisors and top-level `let` bindings share
 An explicitly imported name conflicts with any value of the same name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from meshc.diagnostics.diagnostic import Label

@@ -4,8 +4,6 @@ A default is a constant expression. Decoders evaluate it at any time, even befor
 `let`s are initialized, so it must not fail, suspend or read a variable.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from meshc.diagnostics.diagnostic import Label

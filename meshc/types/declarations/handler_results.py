@@ -5,8 +5,6 @@ finds the results for which that is evident. It is conservative. In particular, 
 evidence, because `(0, "empty")` may be the branch for the state 0.
 """
 
-from __future__ import annotations
-
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements, results_of

@@ -1,7 +1,5 @@
 """Errors for the definitions that an import cycle hides (E0054)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from meshc.modules.import_cycles import hidden_name_error

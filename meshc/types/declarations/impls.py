@@ -3,8 +3,6 @@
 This pass reports E0007, E0026, E0040, E0041 and E0095 before any body is checked.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import permutations
 

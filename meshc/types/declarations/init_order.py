@@ -9,8 +9,6 @@ dispatch, comparisons and string interpolation may call. Any case that it misses
 (`meshrt.system.crash.report`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Declaration of a module's interfaces, which precedes its impls and bodies."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from meshc.syntax import tree

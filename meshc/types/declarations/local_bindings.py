@@ -1,7 +1,5 @@
 """Use-definition chains for local names."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from meshc.syntax import tree

@@ -4,8 +4,6 @@ A field may omit its annotation or its type arguments, as in `items :: List`. Th
 must then determine the rest. Otherwise the first importer would choose the type for all others.
 """
 
-from __future__ import annotations
-
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.print import show

@@ -8,8 +8,6 @@ It reads no body of another module. Each module exports `Overload.is_pure` inste
 body affects the importers only if it changes that fact.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from functools import cache, cached_property
 from operator import attrgetter

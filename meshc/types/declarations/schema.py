@@ -1,7 +1,5 @@
 """Compile-time constants that `deriving(Schema)` generates for a struct."""
 
-from __future__ import annotations
-
 from meshc.types.declarations.derived import column_type
 from meshc.types.environment.declarations import StructInfo
 

@@ -1,7 +1,5 @@
 """The declaration of an entity's `view` function (E0086)."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from meshc.diagnostics.diagnostic import Label

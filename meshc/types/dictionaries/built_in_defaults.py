@@ -1,7 +1,5 @@
 """The library functions that dictionaries hold for built-in types, such as `default()`."""
 
-from __future__ import annotations
-
 from meshc.types.constraints.dynamic_dispatch import passed_function
 from meshc.types.constraints.stdlib_signatures import library_function
 from meshc.types.environment.refs import Dictionary, DynamicMethodRef, LibraryRef

@@ -7,8 +7,6 @@ refer to each other by their `Dictionary`, so they can form cycles, as default m
 Inference has checked all bounds, so the only error here is a type that stays unknown.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

@@ -4,8 +4,6 @@ An option is evaluated at compile time. Its value is a literal, integer arithmet
 `let` of the module that is bound to such a value.
 """
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Sequence
 from typing import NamedTuple

@@ -9,8 +9,6 @@ The analysis follows a name through `let` bindings and the parameters of functio
 any other name, such as the variable of a loop, can differ between attempts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
 

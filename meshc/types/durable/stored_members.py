@@ -1,7 +1,5 @@
 """Collisions between the stored names of the members of a type or service (E0084)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from meshc.diagnostics.diagnostic import Label

@@ -3,8 +3,6 @@
 The rules are those of the stricter database, so a view that compiles works on both stores.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

@@ -4,8 +4,6 @@ They are represented as interfaces, so user impls of them are checked like any o
 `meshc.types.constraints.traits` defines which built-in types implement them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from meshc.types.environment.traits import TraitInfo, TraitMethod

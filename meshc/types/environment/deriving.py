@@ -1,7 +1,5 @@
 """Default traits of structs and sum types, and advice on changing a `deriving` clause."""
 
-from __future__ import annotations
-
 from meshc.diagnostics.suggest import derive
 from meshc.syntax import tree
 from meshc.types.environment.declarations import StructInfo, SumInfo

@@ -1,7 +1,5 @@
 """Symbol table entries for functions and their overloads."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from meshc.source import Source

@@ -1,7 +1,5 @@
 """The global environment: this module's, other modules' and built-in declarations."""
 
-from __future__ import annotations
-
 from collections import ChainMap
 from collections.abc import Iterable, Mapping
 

@@ -6,8 +6,6 @@ methods and variants. All other library functions have the lowest priority, so a
 changes the meaning of an existing program.
 """
 
-from __future__ import annotations
-
 _FIRST: dict[str, str] = {
     "": "println print panic compare map filter reduce head tail",
     "Add": "add",

@@ -1,7 +1,5 @@
 """Resolved references, which record the target of each name for effect analysis and lowering."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from itertools import chain

@@ -8,8 +8,6 @@ If an interface omits an annotation, as in `fn scale(self, factor)`, each impl c
 This is modelled as an *implied* associated type, named after the method and the position.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from meshc.source import Source

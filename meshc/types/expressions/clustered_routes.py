@@ -5,8 +5,6 @@ program. The handler must therefore be a public top-level function, and the call
 argument of a route.
 """
 
-from __future__ import annotations
-
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span

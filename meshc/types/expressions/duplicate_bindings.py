@@ -3,8 +3,6 @@
 Without this check, one of the two values would be silently lost.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from meshc.diagnostics.diagnostic import Label

@@ -5,8 +5,6 @@ print, send messages, return from the function or leave a loop. Calls to user-de
 not checked.
 """
 
-from __future__ import annotations
-
 from typing import assert_never
 
 from meshc.syntax import tree

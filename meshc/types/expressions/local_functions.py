@@ -6,8 +6,6 @@ which allows mutual recursion. A run is inferred in dependency order, like the f
 module.
 """
 
-from __future__ import annotations
-
 from meshc.syntax import tree
 from meshc.types.constraints.signature_uses import complete_uses, is_declared
 from meshc.types.constraints.simplification import simplify_bounds

@@ -1,7 +1,5 @@
 """Typing rules for `while`, `for`, `break` and `continue`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

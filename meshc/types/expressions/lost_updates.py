@@ -10,8 +10,6 @@ The `let` is reported at once if its block never reads it. Otherwise it waits in
 until a later statement of an enclosing block reads the outer variable.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from meshc.diagnostics.diagnostic import Label

@@ -1,7 +1,5 @@
 """Typing rules for operators. Both operands share a type that implements the operator's trait."""
 
-from __future__ import annotations
-
 from meshc.diagnostics.suggest import change
 from meshc.syntax import tree
 from meshc.types.constraints.coercions import coerce, join

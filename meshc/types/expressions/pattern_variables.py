@@ -8,8 +8,6 @@
 The checks apply where a pattern selects code: in an arm, and in one of several clauses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Final
 

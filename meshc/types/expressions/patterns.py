@@ -4,8 +4,6 @@ A pattern is checked from the outside in against the type of the matched value, 
 reported at the innermost conflicting subpattern.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from types import NoneType
 from typing import assert_never

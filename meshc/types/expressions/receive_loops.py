@@ -7,8 +7,6 @@ unless all its blocks recurse. A branch on a message is a bound only if the call
 result, as a function does that collects replies.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

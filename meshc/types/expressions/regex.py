@@ -1,7 +1,5 @@
 """Compile-time validation of regex literals."""
 
-from __future__ import annotations
-
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context

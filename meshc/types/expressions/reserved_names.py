@@ -4,8 +4,6 @@
 programmer meant a name.
 """
 
-from __future__ import annotations
-
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import fits

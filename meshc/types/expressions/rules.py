@@ -1,7 +1,5 @@
 """The typing rule of each class of expression."""
 
-from __future__ import annotations
-
 from typing import assert_never
 
 from meshc.syntax import tree

@@ -1,7 +1,5 @@
 """Typing rules for struct literals, struct updates and field access."""
 
-from __future__ import annotations
-
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.types.constraints.coercions import expect_coercible

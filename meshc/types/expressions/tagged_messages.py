@@ -1,7 +1,5 @@
 """Help for messages that are tagged with atoms, as in Elixir, and so have different types."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

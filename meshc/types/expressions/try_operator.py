@@ -5,8 +5,6 @@ result an Option or a Result, which is determined only after the whole body is i
 the function's `Frame` collects the `?` operators and exit points.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 from meshc.syntax import tree

@@ -4,8 +4,6 @@ A declared type parameter is inferred as an ordinary variable, so that the body 
 to it. After inference it must still be a variable, and differ from the other type parameters.
 """
 
-from __future__ import annotations
-
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context

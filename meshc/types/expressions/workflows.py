@@ -4,8 +4,6 @@ The runtime identifies a workflow or a step by its definition, so these function
 not a function value. Their other parameters depend on that definition, as with `spawn`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

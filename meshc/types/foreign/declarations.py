@@ -1,7 +1,5 @@
 """Validation of `@python` functions, types and structs (E0052, E0053)."""
 
-from __future__ import annotations
-
 import ast
 from itertools import combinations
 

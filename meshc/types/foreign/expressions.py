@@ -1,7 +1,5 @@
 """Parsing of the dotted names and Python expressions in `@python` declarations."""
 
-from __future__ import annotations
-
 import ast
 import builtins
 

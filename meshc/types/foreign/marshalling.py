@@ -1,7 +1,5 @@
 """Rules for which types can be converted between Mesh and Python."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 

@@ -9,8 +9,6 @@ values. It does not distinguish the parts of a data structure. It skips every va
 that no function in it can take a function, which is nearly every value.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple

@@ -5,8 +5,6 @@ but not its message type. The messages are therefore checked after inference: th
 those of every function that takes such a pid as a `Pid<M>`, such as `Process.ask`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from meshc.diagnostics.diagnostic import Label

@@ -19,8 +19,6 @@ Optional memoization makes paths with the same remaining subproblem free, but re
 of only one of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Exhaustiveness (E0012) and redundancy (W0001) checks for `case` arms and function clauses."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 

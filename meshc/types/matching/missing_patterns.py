@@ -1,7 +1,5 @@
 """Counterexamples for a non-exhaustive match, derived from its decision tree's failures."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import islice
 

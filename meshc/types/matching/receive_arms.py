@@ -5,8 +5,6 @@ each type are therefore checked as a separate match. A catch-all is redundant on
 one, because an untyped pid can deliver a value of any type.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from meshc.syntax import tree

@@ -5,8 +5,6 @@ constrain the mailbox's message type. Any other pattern, except `_`, has the mes
 must not bind a system message unless that is a valid value of the type.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Final
 

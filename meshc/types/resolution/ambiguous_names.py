@@ -6,8 +6,6 @@ The module's own definitions and those that `from … import` lists have priorit
 services that an import brings implicitly. Variants are handled in `shared_variants`.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterator
 

@@ -5,8 +5,6 @@ type B. `TryFrom` provides `B.try_from(a)` and `a.try_into()`. Conversions from 
 from Int, Float and Bool to String, are built in.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from meshc.syntax import tree

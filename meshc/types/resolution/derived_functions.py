@@ -4,8 +4,6 @@ These are `Type.from_json(text)`, `Type.from_row(row)`, and schema functions suc
 `Type.__table__()`.
 """
 
-from __future__ import annotations
-
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import require

@@ -1,7 +1,5 @@
 """Warnings about duplicate keys in literals (W0010)."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable
 
 from meshc.diagnostics.diagnostic import Label

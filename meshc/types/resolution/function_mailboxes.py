@@ -13,8 +13,6 @@ Within a recursive group, a reference can precede the body that uses the mailbox
 *open*, and `settle_references` links the references to it once the bodies are inferred.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cache

@@ -5,8 +5,6 @@ choose between String and Json instead, so that a call that mixes them compiles 
 result is used as text.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from meshc.syntax import tree

@@ -5,8 +5,6 @@ is unknown, resolution is deferred. If it stays unknown, the method is resolved 
 because only one trait or standard library type defines it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -3,8 +3,6 @@
 The type of the first argument selects the impl. For a static function, the result type selects it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from meshc.syntax import tree

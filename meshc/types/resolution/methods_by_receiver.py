@@ -5,8 +5,6 @@ implements, and a function in the standard library module for the type, with the
 first argument. A type parameter has the methods of its bounds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from meshc.diagnostics.other_language_methods import help_for_contents, help_for_member, listing

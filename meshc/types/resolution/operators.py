@@ -6,8 +6,6 @@ program has a different `Output`. In that case the result is the `Output` of the
 operands.
 """
 
-from __future__ import annotations
-
 from meshc.syntax import tree
 from meshc.types.constraints.impl_lookup import (
     associated_type,

@@ -1,7 +1,5 @@
 """The check of a constant cron expression and its zone (E0077)."""
 
-from __future__ import annotations
-
 from meshc.diagnostics.suggest import did_you_mean
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context

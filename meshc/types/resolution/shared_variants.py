@@ -5,8 +5,6 @@ name refers to the module's own variant, or else to an imported one, and last to
 imported variants make it ambiguous (E0071).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from meshc.syntax import tree

@@ -1,7 +1,5 @@
 """The rule for the types that entities and workflows store: they are known, and plain data."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from meshc.syntax.tree import Span

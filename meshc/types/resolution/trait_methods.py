@@ -4,8 +4,6 @@ On a known type, a method resolves to a direct call of one impl's function. On a
 parameter gets a bound, and the method comes from a dictionary (`TraitRef`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Diagnostics and suggestions for undefined names (E0004)."""
 
-from __future__ import annotations
-
 import re
 
 from meshc.diagnostics.other_language_methods import help_for_member, help_for_module, listing

@@ -1,7 +1,5 @@
 """Rules for the `@python` functions that can run in a worker process (E0089)."""
 
-from __future__ import annotations
-
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
 from meshc.types.foreign.expressions import free_names, imported_part

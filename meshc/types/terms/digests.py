@@ -1,7 +1,5 @@
 """Digests of field types, with which builds detect different types of the same name."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 from collections.abc import Mapping

@@ -5,8 +5,6 @@ with it. An expression that can only produce `Never` can nevertheless be used at
 therefore gets a fresh variable in those positions.
 """
 
-from __future__ import annotations
-
 from meshc.types.terms.term import (
     NEVER,
     UNINHABITED,

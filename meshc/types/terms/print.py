@@ -6,8 +6,6 @@ qualified (`Main.Rgb`). A service's pid prints as `Pid<Till>`, except in signatu
 Those signatures, and all other canonical forms, contain the stored names of types.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 
 from meshc.types.terms.term import (

@@ -1,7 +1,5 @@
 """Generalization of types to type schemes, and instantiation of schemes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from meshc.source import Source

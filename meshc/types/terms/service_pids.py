@@ -7,8 +7,6 @@ The pid of a generic service also records its instance. If the service declares 
 all pids that lose this record have one *shared instance*, which is inferred for the whole program.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ Every Json is a String, and every Iter, Query, Expr and Changeset is a Ptr. Unif
 types apart. `meshc.types.constraints.coercions` converts between them.
 """
 
-from __future__ import annotations
-
 from meshc.source import Source
 from meshc.syntax.tree import Span
 from meshc.types.terms.term import JSON, TCon, TVar, Type, children, prune, rebuilt

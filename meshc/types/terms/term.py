@@ -12,8 +12,6 @@ variable is bound (`meshc.types.constraints.solver`). Bounds that remain at gene
 part of the scheme.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import count

@@ -13,8 +13,6 @@ The traversal uses an explicit stack, so deep types cannot overflow the Python s
 both sides share are recognized by identity and skipped.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any, Literal
 

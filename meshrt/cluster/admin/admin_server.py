@@ -7,8 +7,6 @@ A tool that can reach only one port asks that node to relay its queries. The nod
 tool itself, so the peer authenticates the connection and applies its own `MESH_REPL` as usual.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any, Final, Protocol
 

@@ -1,7 +1,5 @@
 """The metrics of the cluster and of the connections to other nodes and to clients."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

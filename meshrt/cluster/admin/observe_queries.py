@@ -3,8 +3,6 @@
 The cluster protocol reference lists the queries and their replies.
 """
 
-from __future__ import annotations
-
 import json
 import mmap
 import re

@@ -8,8 +8,6 @@ The node name is `MESH_NODE_NAME` if that is set. Otherwise it is built from Fly
 variables, if present, or from the host name, with `MESH_NODE_HOST` as the advertised address.
 """
 
-from __future__ import annotations
-
 import errno
 import socket
 from dataclasses import dataclass, field

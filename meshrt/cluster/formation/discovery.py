@@ -10,8 +10,6 @@ An address that rejects the dial as already connected is skipped until a session
 may be half-open.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 SKIP_LOOKUPS = 10

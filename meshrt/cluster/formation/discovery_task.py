@@ -1,7 +1,5 @@
 """The Trio task that runs DNS discovery while the node is started. See `discovery`."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Callable, Collection
 from functools import partial

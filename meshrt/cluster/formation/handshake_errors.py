@@ -1,7 +1,5 @@
 """Conversion of rejection reasons between the state machine and the handshake."""
 
-from __future__ import annotations
-
 from meshrt.cluster.clients.gateway.server import ClientServer
 from meshrt.cluster.state.session import Outcome
 from meshrt.cluster.state.session import Rejection as Decision

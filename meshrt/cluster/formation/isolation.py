@@ -10,8 +10,6 @@ For a limited time, so is a DNS answer that lacks the node itself, because it ma
 A node whose packets are all dropped cannot be distinguished from a first node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass
 from math import inf

@@ -3,8 +3,6 @@
 `Cluster.join` dials the peers. This module validates the list, and explains why a peer is missing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from math import inf
 

@@ -5,8 +5,6 @@ server therefore reads only the request line, and closes each connection after o
 never blocks, and its clients are untrusted.
 """
 
-from __future__ import annotations
-
 import math
 import re
 import socket

@@ -1,7 +1,5 @@
 """The set-up of a forked child of the launcher as a node."""
 
-from __future__ import annotations
-
 import faulthandler
 import os
 import signal

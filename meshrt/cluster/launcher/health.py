@@ -1,7 +1,5 @@
 """The health and the metrics of all nodes, combined into one response. It performs no I/O."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """A node across its restarts, as the launcher sees it."""
 
-from __future__ import annotations
-
 import math
 import mmap
 import os

@@ -1,7 +1,5 @@
 """The output of the nodes: whole lines, each marked with the name of its node."""
 
-from __future__ import annotations
-
 import json
 import mmap
 import os

@@ -6,8 +6,6 @@ the `phase` and the `join_status` of `meshrt.process.observe.health`. The reply 
 could not compute it.
 """
 
-from __future__ import annotations
-
 import json
 import socket
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The restart policy: exponential backoff, and the rule for giving up. It performs no I/O."""
 
-from __future__ import annotations
-
 import math
 import signal
 from collections.abc import Iterable

@@ -8,8 +8,6 @@ If a new node fails, the restart stops and leaves that node running, because it 
 copy of some states. The next restart replaces it first, so that no other node hands keys to it.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from typing import Final

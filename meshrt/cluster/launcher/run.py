@@ -1,7 +1,5 @@
 """One run of a node as the launcher sees it: an OS process, its reports and its termination."""
 
-from __future__ import annotations
-
 import json
 import math
 import os

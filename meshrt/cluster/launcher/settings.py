@@ -1,7 +1,5 @@
 """The settings of a local cluster: the number of nodes, and the configuration of each."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import secrets

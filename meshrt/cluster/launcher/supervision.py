@@ -1,7 +1,5 @@
 """The supervision of the nodes: their exits, stuck nodes, rolling restarts and the shutdown."""
 
-from __future__ import annotations
-
 import math
 import os
 import signal

@@ -4,8 +4,6 @@ The launcher has loaded the program but never runs it, so every fork starts from
 even after the program's sources have changed. Only a rolling restart loads the program again.
 """
 
-from __future__ import annotations
-
 import math
 import os
 import resource

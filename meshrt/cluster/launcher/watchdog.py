@@ -4,8 +4,6 @@ As with systemd's `WatchdogSec` and Erlang's `heart`, a node sends heartbeats, a
 process kills it if they stop. Only the time in which the node could have sent one counts.
 """
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 INTERVAL = 1.0

@@ -4,8 +4,6 @@ The program's `Node` is created on first use and stops with the program. It then
 messages and sends `Goodbye` to its peers.
 """
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Callable, Generator
 from typing import Any

@@ -10,8 +10,6 @@ Related modules are `sending` (outgoing messages and backpressure), `receiving` 
 nodes).
 """
 
-from __future__ import annotations
-
 import math
 import secrets
 import time

@@ -5,8 +5,6 @@ other. It returns only once the two have exchanged their global names, and from 
 vote in the other's registrations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 import trio

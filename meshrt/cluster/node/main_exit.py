@@ -3,8 +3,6 @@
 A node outlives `main`, so it is easy to assume that the names and subscriptions of `main` do too.
 """
 
-from __future__ import annotations
-
 from typing import Final, Protocol
 
 from meshrt.cluster.state.cluster import Cluster

@@ -8,8 +8,6 @@ A slot exits when no item is left for its node. Whenever that happens or the clu
 the caller starts the slots that are missing.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Generator
 from itertools import chain

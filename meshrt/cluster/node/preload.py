@@ -9,8 +9,6 @@ every node are listed here. A module that only some programs load lists its own 
 `__mesh_preload__`. `tests/structure/test_node_imports.py` checks that the lists are complete.
 """
 
-from __future__ import annotations
-
 import dis
 import sys
 from collections.abc import Iterable

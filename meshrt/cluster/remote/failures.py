@@ -1,7 +1,5 @@
 """Conversion between the reason of a failed call and its `CallReply`."""
 
-from __future__ import annotations
-
 from meshrt.cluster.remote.remote_pid import text_to_wire
 from meshrt.cluster.wire.messages import CallReply, CallStatus
 from meshrt.process.behaviours.call_failure import BlockedRefusal, Refusal, with_crash_site

@@ -8,8 +8,6 @@ that it has reported leave. OTP's `pg` works in the same way, but replicates all
 nodes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import partial

@@ -1,7 +1,5 @@
 """The interface of the node for this package, which is a lower layer."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Protocol
 
 if TYPE_CHECKING:

@@ -1,7 +1,5 @@
 """The events of a node, in the style of `trio.abc.Instrument`."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
 if TYPE_CHECKING:

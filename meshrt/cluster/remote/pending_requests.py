@@ -8,8 +8,6 @@ Calls are frequent, so they are sent directly, like messages. They execute no ef
 node's alarm only if they are due before it.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Generator
 from dataclasses import replace

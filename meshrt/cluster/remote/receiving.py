@@ -3,8 +3,6 @@
 The real node, the simulation and the tests all use this module.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Protocol
 

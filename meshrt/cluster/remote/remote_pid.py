@@ -5,8 +5,6 @@ forwarded to third nodes and sent back. On the node and incarnation that created
 the local process. A pid from an earlier incarnation of this node behaves like a dead process.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, Protocol, cast
 

@@ -5,8 +5,6 @@ uses this faster check to stop waiting for one of them. The peer stays connected
 stay queued, so a false alarm loses nothing.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Final
 from weakref import WeakKeyDictionary
 

@@ -8,8 +8,6 @@ The reply of a service is not, because the service has other callers. Each reply
 from the peer, so the replies to a hung peer cannot accumulate indefinitely.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from types import GeneratorType
 from typing import TYPE_CHECKING, Any, Final, Protocol

@@ -12,8 +12,6 @@ connection's reader never waits for buffer space either. Two nodes whose process
 on sending to each other therefore continue to read, and cannot deadlock.
 """
 
-from __future__ import annotations
-
 from math import inf
 from time import monotonic
 from typing import TYPE_CHECKING, Any

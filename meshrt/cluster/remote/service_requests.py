@@ -5,8 +5,6 @@ ordinary cast, a delivery returns only when the message is in the receiver's mai
 next request thus cannot overtake it, even through another gateway, and a flood meets backpressure.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from math import ceil, inf
 from time import monotonic

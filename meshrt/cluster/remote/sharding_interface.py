@@ -3,8 +3,6 @@
 `meshrt.cluster.sharding` registers itself when it is imported, so other programs do not load it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any, Final, Protocol
 

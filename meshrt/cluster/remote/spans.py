@@ -3,8 +3,6 @@
 Only peers with the flag `TRACING` get a context.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from dataclasses import fields
 from functools import partial

@@ -5,8 +5,6 @@ links. An exit signal aborts the current input but does not terminate the proces
 arrives between inputs is only reported.
 """
 
-from __future__ import annotations
-
 import sys
 import types
 from collections import deque

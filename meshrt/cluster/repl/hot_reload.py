@@ -6,8 +6,6 @@ top-level `let` values, so existing values stay valid. A module whose source has
 `renewed` and retains nothing. Running actors continue with their original code.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Collection, Mapping
 from types import CodeType, FunctionType, ModuleType

@@ -1,7 +1,5 @@
 """The runtime side of the REPL's process commands, such as `:ps`, `:inbox` and `:kill`."""
 
-from __future__ import annotations
-
 from meshrt.cluster.admin.observe_queries import find_process
 from meshrt.cluster.node.api import program_node
 from meshrt.cluster.repl.tracing import Tracer

@@ -4,8 +4,6 @@ Messages may contain sensitive data. A node therefore exposes them only if it al
 and logs the start of each recording to standard error.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any, Final
 

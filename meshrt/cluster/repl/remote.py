@@ -9,8 +9,6 @@ No connection stays open, so the node detects a lost client by its silence. The 
 result while an input runs, and sends a heartbeat otherwise.
 """
 
-from __future__ import annotations
-
 import marshal
 import sys
 import zlib

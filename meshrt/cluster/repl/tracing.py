@@ -1,7 +1,5 @@
 """Live tracing of the messages that a process receives, for `:trace`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from meshrt.process.behaviours.service import Request

@@ -8,8 +8,6 @@ A peer without a marker has no sharded service, or is new as well and is about t
 peer has a marker, the node therefore sends its own, and waits a moment before it starts any key.
 """
 
-from __future__ import annotations
-
 from math import inf
 from time import monotonic
 from typing import TYPE_CHECKING, Final

@@ -1,7 +1,5 @@
 """The processes and timers on this node that still work for keys, during a graceful stop."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Container, Iterator
 from operator import attrgetter

@@ -4,8 +4,6 @@ A caller may be on any node, and its request may have passed through others. A r
 open is in the node's `OpenCalls`, so that a `Cancel` or the loss of the caller's node closes it.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

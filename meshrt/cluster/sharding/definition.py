@@ -8,8 +8,6 @@ The client function of a cast takes its options by keyword. A call with options 
 `call_within` or `request_key`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Mapping
 from dataclasses import dataclass
 from functools import partial

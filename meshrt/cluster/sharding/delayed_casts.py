@@ -10,8 +10,6 @@ In a test, a cast has a second timer, which `Entity.advance` fires. Only that on
 test's clock is stopped.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterator
 from functools import partial
 from math import ceil

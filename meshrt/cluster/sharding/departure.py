@@ -5,8 +5,6 @@ releases all remaining shards at once, and interrupts the handlers that delay a 
 it also waits for the processes that its keys have started, whose results follow the keys.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from math import inf

@@ -4,8 +4,6 @@ A program has one driver, from its first request or from the start of its node. 
 the agreement has no peers, and all shards are open.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from math import inf

@@ -4,8 +4,6 @@ The size of the states determines the number of keys in a step, whose calls wait
 serialize them determines whether a graceful stop would finish in time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 from itertools import chain, islice

@@ -5,8 +5,6 @@ resource is a tuple that starts with a tag. Timers and monitors keep their refer
 state may contain them.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from time import monotonic, time_ns
 from typing import Any, Final

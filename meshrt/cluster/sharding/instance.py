@@ -4,8 +4,6 @@ A *dormant* key has arrived while it was idle. It gets its process at its first 
 *blocked* key has a state that this build cannot read, and only keeps the bytes.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Protocol
 
 from meshrt.cluster.sharding.callers import OpenMonitor

@@ -1,7 +1,5 @@
 """The keys of one service on this node: their start and exit, and the effect of each entry."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 from contextlib import suppress

@@ -5,8 +5,6 @@ call, and gets the exit reason as its reply. If a node that may have had the req
 monitor sends it again. The reply is then `noproc`, unless the key still runs with that ID.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from meshrt.cluster.sharding.protocol.entries import Monitor, Start

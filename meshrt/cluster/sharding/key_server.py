@@ -7,8 +7,6 @@ A move and a run of `resume` are *control requests* at the front of the mailbox,
 between two handlers. However the process exits, it returns its mailbox to the region.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Generator
 from time import monotonic

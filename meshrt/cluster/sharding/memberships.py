@@ -5,8 +5,6 @@ node lists a key for two more rounds after it has sent it. By then every node ha
 new one, so a subscriber sees no event, and `Group.members` never misses the key.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import NamedTuple

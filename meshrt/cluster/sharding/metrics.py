@@ -1,7 +1,5 @@
 """The metrics of sharded services, from which the dashboard also draws its view."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import get_args
 

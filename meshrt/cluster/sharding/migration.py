@@ -1,7 +1,5 @@
 """Migration of a key's resources: their removal from one process, and their creation in another."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterable, Mapping, Sequence
 from functools import partial
 from math import inf

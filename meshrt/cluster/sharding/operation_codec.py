@@ -1,7 +1,5 @@
 """The form of operations between nodes: the name of their kind, and the tuple of their fields."""
 
-from __future__ import annotations
-
 from dataclasses import fields
 from math import inf
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The operations on the pids of keys. Each becomes an entry, for which no key starts."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Mapping
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """The linked processes of a key, and the backoff between its runs of `resume`."""
 
-from __future__ import annotations
-
 from math import inf
 from time import monotonic
 from typing import Final

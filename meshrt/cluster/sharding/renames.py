@@ -5,8 +5,6 @@ from `init`, and the old states would be lost with their last host. A cluster ma
 different programs, so a service that a build lacks is not evidence of a rename by itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 

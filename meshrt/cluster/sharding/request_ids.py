@@ -10,8 +10,6 @@ therefore gets an address of the key itself: a `KeyPid` with an ID of its own. T
 reply, and passes it on to the address of each caller.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterator
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The options `id:` and `after:` of a request, which take effect when the key reaches it."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from time import monotonic
 from typing import Any, Final

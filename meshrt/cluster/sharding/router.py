@@ -8,8 +8,6 @@ The reply address of a call is on the caller's node, so it does not depend on th
 number follows from that of the request, and the router creates it only when it is first used.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from functools import partial
 from math import inf

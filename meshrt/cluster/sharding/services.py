@@ -1,7 +1,5 @@
 """The sharded services that the program defines."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Mapping
 from dataclasses import dataclass
 from typing import Any, Final

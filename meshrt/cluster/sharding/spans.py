@@ -3,8 +3,6 @@
 A call has a CLIENT span even if its key is local, because it may wait for a move.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from typing import Any
 

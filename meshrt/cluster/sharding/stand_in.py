@@ -5,8 +5,6 @@ may still record its `id:` or cancel its timer. Only such a request gets a stand
 loop needs no check of its own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from typing import Any
 

@@ -8,8 +8,6 @@ A node queues only a little of a move on a connection at a time. Otherwise the r
 keys, and the markers of the next round, would wait behind all of it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final

@@ -10,8 +10,6 @@ If a service has few keys, a node's share may be empty. Each peer therefore also
 one state, which it must be able to read too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from math import inf

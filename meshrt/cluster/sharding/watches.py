@@ -5,8 +5,6 @@ watches. That request goes to the end of the mailbox, so a busy key evaluates th
 changes. Parked polls do not move. They fail when the process exits, and their feeds send new ones.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterable
 from functools import partial
 from math import inf

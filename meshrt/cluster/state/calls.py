@@ -19,8 +19,6 @@ request and records it with `expect`, and `meshrt.cluster.remote.receiving` pass
 `finish`. The key of a call is also its request number on the wire.
 """
 
-from __future__ import annotations
-
 from heapq import heapify, heappop, heappush
 from math import inf
 from typing import Final

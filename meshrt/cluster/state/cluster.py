@@ -9,8 +9,6 @@ When a session closes, all observers see the same order of events. First, the pe
 names disappear. Then exit signals and DOWN messages are delivered, and finally `(:nodedown, …)`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 

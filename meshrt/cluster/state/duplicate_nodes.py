@@ -11,8 +11,6 @@ cluster. This is detected and logged only when one of them dials a member that i
 other.
 """
 
-from __future__ import annotations
-
 from meshrt.cluster.state.effects import Emit, Report, Transmit
 from meshrt.cluster.state.session import Rejection, Session
 from meshrt.cluster.wire.messages import Ping

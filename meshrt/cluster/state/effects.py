@@ -5,8 +5,6 @@ from the program and time) and append effects to one list, in execution order. `
 effects on Trio, and the tests execute them on a simulated network.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal

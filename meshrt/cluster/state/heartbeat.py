@@ -14,8 +14,6 @@ its sockets and must not blame its peers. When a tick is late, the timeouts ther
 that buffered data is read first.
 """
 
-from __future__ import annotations
-
 from meshrt.cluster.state.session import Session
 
 TICKS = 4

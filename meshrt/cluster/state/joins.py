@@ -13,8 +13,6 @@ A failed dial does not end the wait, because the other node may succeed in the o
 The wait for a node ends when the peer loses that node as well, or after a timeout.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from math import inf

@@ -5,8 +5,6 @@ session. If the target's node is not connected, or is a different incarnation, t
 DOWN message is generated locally and immediately.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Protocol
 

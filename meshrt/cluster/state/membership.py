@@ -26,8 +26,6 @@ groups. Neither side of a drop connects to the other on their word, because that
 groups overlap again.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable
 from dataclasses import dataclass

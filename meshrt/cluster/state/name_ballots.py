@@ -1,7 +1,5 @@
 """Ballots: this node's pending registrations and removals of global names."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from enum import Enum, auto

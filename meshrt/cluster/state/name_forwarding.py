@@ -1,7 +1,5 @@
 """Requests to register or unregister a remote process, which are forwarded to its home node."""
 
-from __future__ import annotations
-
 from meshrt.cluster.state.effects import Emit, Resolve
 from meshrt.cluster.state.session import Session
 from meshrt.cluster.state.timeouts import Timeouts

@@ -4,8 +4,6 @@ A lock is held by one attempt, identified by (node, ballot). An attempt that is 
 queued until the lock is free. Attempts beyond the size limits are denied and retry later.
 """
 
-from __future__ import annotations
-
 MAX_LOCKS = 65_536
 """The maximum number of locked names."""
 MAX_WAITING = 4096

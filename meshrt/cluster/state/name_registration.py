@@ -24,8 +24,6 @@ Requests for a remote process are forwarded to its home node. When a partition h
 the two sides can conflict without any vote. `GlobalNames.merge_entry` resolves that.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from itertools import count

@@ -13,8 +13,6 @@ Replicated Data Types" (2011): the table is a function of the homes' entries, so
 connected to the same homes agree.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from itertools import islice

@@ -3,8 +3,6 @@
 A subscription lasts until the process cancels it or exits. Subscribing is idempotent.
 """
 
-from __future__ import annotations
-
 from meshrt.cluster.state.effects import Emit, Notify
 
 

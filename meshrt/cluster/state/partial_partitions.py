@@ -24,8 +24,6 @@ If several dropped peers have returned, the groups are *unstable*: witnesses wit
 histories undo each other's choices. Each then decides all breaks at once, and by name alone.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -19,8 +19,6 @@ once it has passed the barrier of `joins`. Only then does the peer appear in `No
 `Node.connect` return.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from enum import Enum

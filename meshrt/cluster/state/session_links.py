@@ -20,8 +20,6 @@ acknowledgement.
     Exit arrives        neither, signal     -                   -
 """
 
-from __future__ import annotations
-
 
 class SessionLinks:
     """The link and monitor tables of one session.

@@ -4,8 +4,6 @@
 considered lost.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from meshrt.system.settings import JOIN_TIMEOUT_MS, NET_TICKTIME_MS, NODE_ROLES

@@ -5,8 +5,6 @@ killed. If the requester of a linked spawn exits while it waits, the process rec
 that the link would have delivered. An unlinked process continues to run if the reply is lost.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any

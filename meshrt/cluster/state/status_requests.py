@@ -4,8 +4,6 @@ Each request pings all peers, so that the reply contains current round-trip time
 not respond quickly has no measurement.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 

@@ -6,8 +6,6 @@ peer that has sent nothing since the last check is pinged. If it has still sent 
 check, it is suspected until data arrives.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from meshrt.cluster.state.effects import Emit, Transmit

@@ -5,8 +5,6 @@ slow even though the peer is healthy. A request's timeout therefore restarts whe
 replies to any request. Only the oldest request to each peer needs to be checked.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict
 
 from meshrt.cluster.state.session import Session

@@ -49,8 +49,6 @@ supports but Mesh does not. A byte search rules them out for almost every frame.
 frames, and most long messages, are decoded with hooks that check every item.
 """
 
-from __future__ import annotations
-
 import ast
 import itertools
 import re

@@ -12,8 +12,6 @@ therefore follows. If the layouts differ, only the first hash can be compared, s
 can add a hash for each optional field.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 from hashlib import blake2b

@@ -4,8 +4,6 @@ See `meshrt.process.core.function_references`. Only the codec between nodes has 
 codecs of clients and of the store, a function is unsendable and its term is malformed.
 """
 
-from __future__ import annotations
-
 from types import FunctionType
 from typing import Any
 

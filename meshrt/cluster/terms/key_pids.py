@@ -1,7 +1,5 @@
 """Terms for the pids of keys: `{-14: [service, key, ID]}`. The codec of the store has none."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from meshrt.cluster.terms.codec import KEY_PID, TermCodec

@@ -1,7 +1,5 @@
 """The primitive types that terms share with the messages of the wire protocol."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Annotated, dataclass_transform
 

@@ -4,8 +4,6 @@ Strings and bytes take about as much memory as their encoding. An element of a c
 one byte, and over 50 once it is decoded. Bytes and elements therefore have separate limits.
 """
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 import msgpack

@@ -4,8 +4,6 @@ The format is the term encoding of the cluster protocol (`meshrt.cluster.terms.c
 pids.
 """
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 import msgpack

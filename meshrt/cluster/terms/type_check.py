@@ -9,8 +9,6 @@ name or a run would let the sender direct the receiver to something that the sen
 itself.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Generator, Iterable, Mapping
 from itertools import cycle, repeat

@@ -5,8 +5,6 @@ watches share a value, so they are charged once. The key's node frees a value on
 so its charge outlasts the last subscription.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Generator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Subscriptions in a client. Each has a stream of its own, which starts again on a new gateway."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from concurrent.futures import Future
 from math import inf

@@ -5,8 +5,6 @@ page = Board_page("red", 1, presence=("ann",))     # Board.page("red", 1, as: "a
 value = yield from page.get(me)
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Generator, Iterable
 from dataclasses import dataclass

@@ -8,8 +8,6 @@ A new watcher never gets the cached value at once, because it may have seen a ne
 It waits for a poll that has started after it, and that the key does not park.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from math import inf
 from typing import Any, Final

@@ -3,8 +3,6 @@
 A subscription is an ordinary watcher of the gateway, so it shares a feed with the others there.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final

@@ -1,7 +1,5 @@
 """The metrics of watches, from which the dashboard also draws its view."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from meshrt.cluster.watches.definition import DEFINITIONS

@@ -4,8 +4,6 @@ Both travel as plain tuples. The values of the program are serialized separately
 that cannot decode one can still answer or ask again.
 """
 
-from __future__ import annotations
-
 from typing import Any, Final, NamedTuple
 
 MAX_VALUE: Final = 4 << 20

@@ -8,8 +8,6 @@ also list the rosters of its last reply, and the key waits for those. Subscriber
 see the other nodes disappear and return.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterable
 from dataclasses import dataclass
 from functools import partial

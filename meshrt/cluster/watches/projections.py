@@ -8,8 +8,6 @@ gets the whole value. A projection that an earlier visit of the key has left is 
 each poll brings it up to date with the state.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from functools import partial
 from itertools import islice

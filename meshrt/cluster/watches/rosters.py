@@ -4,8 +4,6 @@ Any feed of that watch and key announces the roster with a poll. The key monitor
 process, which does nothing else.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from typing import Any, Final, Protocol
 

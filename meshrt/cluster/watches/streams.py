@@ -9,8 +9,6 @@ sender drops them, and the next event is the whole value again.
     str               the reason why the stream waits for another build
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from time import monotonic
 from typing import Any, Final

@@ -8,8 +8,6 @@ The subscription of a key moves with a digest of the value that the key has read
 node it sends the current value only if that differs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from itertools import repeat
 from operator import is_

@@ -14,8 +14,6 @@ Two resources are shared fairly between source addresses:
   little from changing addresses within a network, and one address cannot exhaust a network's rate.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from dataclasses import dataclass
 from enum import Enum, auto

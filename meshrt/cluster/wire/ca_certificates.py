@@ -9,8 +9,6 @@ proof. Names in certificates are not checked, because the cookie handshake estab
 identity.
 """
 
-from __future__ import annotations
-
 import os
 import ssl
 from collections.abc import Callable, Iterator

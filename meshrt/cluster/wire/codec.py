@@ -10,8 +10,6 @@ Sends, calls and replies are almost all of the traffic, so they have handwritten
 message that fails the checks of a fast path takes the general path, which reports the error.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import types
 import typing

@@ -4,8 +4,6 @@
 and at most once. No message arrives after `closed`.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Protocol
 

@@ -1,7 +1,5 @@
 """The cookie watcher, which applies changes of the cookie files to open connections."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Final
 

@@ -9,8 +9,6 @@ containers can reach that volume.
 Windows has no file modes. There it must be in the user's profile, which is private by default.
 """
 
-from __future__ import annotations
-
 import os
 import stat
 import sys

@@ -4,8 +4,6 @@ On both sides, one deadline covers the TCP connection, TLS and the cookie proof.
 handshakes concurrently, within the limits of `admission`.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import socket

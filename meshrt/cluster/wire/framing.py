@@ -26,8 +26,6 @@ A receiver buffers at most one frame, plus the fragments that have actually arri
 `MAX_MESSAGE`. It rejects a frame longer than 64 KiB as soon as it reads the header.
 """
 
-from __future__ import annotations
-
 import struct
 from collections import deque
 from collections.abc import Callable

@@ -50,8 +50,6 @@ date when the PROOF arrives, for example if another connection with the same pee
 can therefore decide again in `confirm`.
 """
 
-from __future__ import annotations
-
 import enum
 import hashlib
 import hmac

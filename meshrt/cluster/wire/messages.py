@@ -23,8 +23,6 @@ Tags are part of the protocol and must never be reused. An unknown tag is a prot
 version and flags in the handshake determine which messages a peer may send.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from enum import Enum

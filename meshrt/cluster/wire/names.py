@@ -4,8 +4,6 @@ The string is the node's identity. It is compared byte for byte and never normal
 `app@localhost` and `app@localhost:9000` are different nodes even though they have the same address.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from dataclasses import dataclass

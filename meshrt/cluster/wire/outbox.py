@@ -10,8 +10,6 @@ when the connection closes. An open outbox is thus always the tail of a queue th
 written, so appending needs no further bookkeeping.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, Final, NamedTuple
 

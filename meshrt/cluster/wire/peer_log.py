@@ -6,8 +6,6 @@ lines are also suppressed for a while, because a program that waits for another 
 retries constantly.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from math import inf

@@ -13,8 +13,6 @@ Each message replaces the previous one, and the receiver keeps it. The two sides
 learn a cookie in either order.
 """
 
-from __future__ import annotations
-
 import hmac
 import re
 from collections.abc import Sequence

@@ -10,8 +10,6 @@ Only TLS 1.3 is allowed. Session tickets are disabled, so every connection perfo
 handshake.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import ssl

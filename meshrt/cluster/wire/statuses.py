@@ -1,7 +1,5 @@
 """The statuses of replies to entity requests and to clients. The numbers are used on the wire."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from meshrt.values.panic import CallPanic

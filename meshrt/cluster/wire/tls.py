@@ -6,8 +6,6 @@ OpenSSL works on the socket itself and Trio only waits for readiness. One task m
 another sends.
 """
 
-from __future__ import annotations
-
 import select
 import socket
 import ssl

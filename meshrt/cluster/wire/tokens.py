@@ -9,8 +9,6 @@ not reveal the cookie. This is the root of a macaroon (Birgisson et al., "Macaro
 Contextual Caveats for Decentralized Authorization in the Cloud", 2014).
 """
 
-from __future__ import annotations
-
 import base64
 import hmac
 import json

@@ -20,8 +20,6 @@ connection is closing. If the deadline passes because this program or its machin
 timeout restarts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from time import monotonic
 from typing import Final

@@ -1,7 +1,5 @@
 """The versions of the structs and sum types in a printed type, and their comparison."""
 
-from __future__ import annotations
-
 import re
 
 from meshrt.values.adt import TYPES, wire_name

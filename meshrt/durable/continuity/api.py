@@ -1,7 +1,5 @@
 """The implementation of `Continuity`, of startup functions, and of `meshc cluster continuity`."""
 
-from __future__ import annotations
-
 import json
 import secrets
 from collections.abc import Callable, Generator

@@ -4,8 +4,6 @@ A record's state is the tuple of its fields, or `()` if the key is unknown. A ca
 call whose outcome it does not know. A repeated `begin` counts as a further attempt.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from functools import partial
 from math import inf

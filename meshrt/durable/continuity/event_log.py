@@ -1,7 +1,5 @@
 """A ring buffer of this node's recent clustered-work events, for `meshc cluster diagnostics`."""
 
-from __future__ import annotations
-
 import json
 from collections import deque
 from itertools import islice

@@ -1,7 +1,5 @@
 """The keys of `Continuity.submit`, which are released if the process that holds them fails."""
 
-from __future__ import annotations
-
 from math import inf
 from time import monotonic
 from typing import Any

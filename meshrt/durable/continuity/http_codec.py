@@ -1,7 +1,5 @@
 """Serialization of HTTP requests and responses for clustered routes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from itertools import chain
 from types import GeneratorType, SimpleNamespace

@@ -9,8 +9,6 @@ member of the store. After an eviction, its record stays `LOST` for one lease ti
 A rule returns its argument if it changes nothing. Times are in milliseconds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container
 from typing import Final, NamedTuple
 

@@ -5,8 +5,6 @@ store is involved. Middleware runs on the node that received the request. So doe
 other node offers it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from itertools import count as numbers
 from time import monotonic

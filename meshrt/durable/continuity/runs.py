@@ -5,8 +5,6 @@ parent is the record of the key. The step tells it of each attempt, and takes th
 The last turn of the run casts the outcome to it, and deletes the run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from functools import partial
 from math import inf

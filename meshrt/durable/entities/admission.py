@@ -6,8 +6,6 @@ loads further definitions. The writer runs one round of a step at a time between
 operations, so the member keeps committing during a long step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from math import inf
 from typing import Final, NamedTuple

@@ -4,8 +4,6 @@ A census reads many rows, so it runs only when the metrics are read. It takes a 
 between the other operations of the writer, and rests for a multiple of the time that it took.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator
 from math import inf

@@ -4,8 +4,6 @@ The members' schemas come from the store, once for each new member. The result f
 call schema is cached, so a further call costs one lookup per member.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Generator
 from functools import partial

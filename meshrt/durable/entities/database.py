@@ -4,8 +4,6 @@ Its connections are separate from the writer's, so a slow query delays no commit
 creates a store nor joins one. Only a program that hosts entity types may first start its runtime.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.durable.entities import runtime

@@ -11,8 +11,6 @@ Handlers have the same form as those of a service, but must not modify the state
 place. A failed call raises `EntityCallFailed`.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Generator, Mapping
 from typing import TYPE_CHECKING, Any, Final

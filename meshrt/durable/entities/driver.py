@@ -4,8 +4,6 @@ It has one Trio task, which steps the writer. All other events come from process
 timers. Each is handled synchronously and ends with `_drive`, so the state needs no locks.
 """
 
-from __future__ import annotations
-
 import secrets
 import time
 from collections.abc import Awaitable, Callable, Generator, Mapping, Sequence

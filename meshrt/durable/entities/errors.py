@@ -1,7 +1,5 @@
 """Failed entity calls, and their conversion to `EntityError`."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from meshrt.cluster.wire.statuses import FORBIDDEN, INCOMPATIBLE, UNAUTHENTICATED

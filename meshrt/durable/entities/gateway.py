@@ -4,8 +4,6 @@ The node makes each call like one of its own, but under the client's identity. T
 reply stay serialized, so the node's build need not have their types.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Generator, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Final

@@ -4,8 +4,6 @@ Killing a body does not stop a call that it has made in a thread. A body therefo
 until it is quiescent (`meshrt.process.core.quiescence`).
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Generator, Iterator
 from functools import partial

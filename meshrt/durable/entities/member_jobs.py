@@ -3,8 +3,6 @@
 `rules.standing` has the rules. The jobs of `lease_driver` stop earlier.
 """
 
-from __future__ import annotations
-
 import time
 from typing import Any, Final, NamedTuple
 

@@ -4,8 +4,6 @@ The stored size of each state is known. It selects the largest entities, which a
 one, and it scales a sample of the others (a ratio estimator; Cochran, "Sampling Techniques", 1977).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from heapq import nlargest
 from operator import attrgetter, itemgetter

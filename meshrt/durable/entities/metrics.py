@@ -1,7 +1,5 @@
 """The metrics of entities that are not counted where the event happens."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from typing import Final

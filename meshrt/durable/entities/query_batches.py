@@ -4,8 +4,6 @@ A member runs one store operation at a time, so a round trip for each process wo
 of all its work. Like a commit, a batch never waits for further items.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 from itertools import islice

@@ -9,8 +9,6 @@ still become a client starts it only with a call, and only if `MESH_STORE` is se
 `MESH_CONNECT`, only a node uses the default store.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress

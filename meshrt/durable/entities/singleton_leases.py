@@ -1,7 +1,5 @@
 """The leases under which singletons run."""
 
-from __future__ import annotations
-
 from meshrt.cluster.singleton import Leases
 from meshrt.system.settings import STORE
 

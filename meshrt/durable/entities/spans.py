@@ -9,8 +9,6 @@ forever. The count is the entry `mesh` of the `tracestate`, so it also survives 
 through calls, jobs or other systems.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """`Entity.advance` and `Entity.restart`, which control the entities and keys of a test."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Generator
 from itertools import chain, repeat

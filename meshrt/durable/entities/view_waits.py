@@ -3,8 +3,6 @@
 The catalogue is read through connections of its own, so that no waiting query delays a commit.
 """
 
-from __future__ import annotations
-
 import re
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final

@@ -3,8 +3,6 @@
 The reply passes the read gate like that of any call, so a watcher sees only committed states.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterable
 from typing import Any
 

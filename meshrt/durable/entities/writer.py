@@ -8,8 +8,6 @@ The writer awaits nothing but the store, and its clock and its source of ids are
 simulation can therefore step it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass

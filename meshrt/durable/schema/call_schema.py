@@ -4,8 +4,6 @@ A client and a node can each be the newer one. They are therefore compatible if 
 either to the other is not breaking.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase

@@ -4,8 +4,6 @@ A build without a field keeps it, and can store the struct in a type that no sch
 that field. If a later build declares the field again, it reads the values there too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

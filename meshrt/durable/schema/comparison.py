@@ -14,8 +14,6 @@ Replies and the results of workflows are also stored as outcomes, with their ent
 The arguments of calls and steps are stored only as digests.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import permutations
 

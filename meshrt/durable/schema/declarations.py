@@ -1,7 +1,5 @@
 """Comparison of the structs and sum types that two builds exchange."""
 
-from __future__ import annotations
-
 from meshrt.durable.schema.defaults import default_to_write, is_same_default, show_default
 from meshrt.durable.schema.evidence import VARIANT, WITH_KEY, WITHOUT_KEY, Evidence
 from meshrt.durable.schema.model import Field, Struct, Sum

@@ -1,7 +1,5 @@
 """The comparison and the display of default values."""
 
-from __future__ import annotations
-
 from meshrt.durable.schema.model import Constant, Schema, Struct
 
 _MAX_LENGTH = 60

@@ -1,7 +1,5 @@
 """A difference between the schemas of two builds."""
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 from meshrt.durable.schema.evidence import Evidence

@@ -3,8 +3,6 @@
 A schema shows what a build may have written. A change is harmful only if the store has such data.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from dataclasses import dataclass

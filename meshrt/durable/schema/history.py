@@ -3,8 +3,6 @@
 Data can outlive any number of builds, so the build must be able to read the data of each record.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Conversion between dataclasses and JSON data, directed by the annotations of their fields."""
 
-from __future__ import annotations
-
 from dataclasses import MISSING, Field, fields, is_dataclass
 from functools import cache
 from types import NoneType, UnionType

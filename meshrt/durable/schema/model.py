@@ -7,8 +7,6 @@ No code modifies a definition. The classes are nevertheless not frozen, because 
 an entity imports them, and each generated method slows that down.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """The heuristic that recognizes a field that was moved into or out of a nested struct."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

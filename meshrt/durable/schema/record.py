@@ -1,7 +1,5 @@
 """A schema that a store has recorded, and the marks that its admissions have left."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from meshrt.durable.schema.evidence import Evidence

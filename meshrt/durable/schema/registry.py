@@ -3,8 +3,6 @@
 Generated code registers a JSON string, which is parsed only if the program opens a store.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import TYPE_CHECKING
 

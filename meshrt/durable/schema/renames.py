@@ -4,8 +4,6 @@ A rename looks like a removal and an addition. Unrelated builds can share a stor
 or a workflow must have more in common with its successor than a signature of built-in types.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from difflib import SequenceMatcher

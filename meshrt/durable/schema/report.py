@@ -1,7 +1,5 @@
 """The state of one comparison: the differences so far, and the uses of each type."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple

@@ -7,8 +7,6 @@ A build can read a key if all of these hold:
 * The build has each struct and variant that the values contain.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from meshrt.durable.schema.model import Endpoint, Sharding

@@ -1,7 +1,5 @@
 """Source names of entity types and handlers, for messages. All other code uses stored names."""
 
-from __future__ import annotations
-
 from typing import Final
 
 SOURCE_NAMES: Final[dict[tuple[str, str], str]] = {}

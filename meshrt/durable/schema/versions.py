@@ -1,7 +1,5 @@
 """Versions of a workflow's body, and the order in which a store has admitted them."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Sequence

@@ -7,8 +7,6 @@ row, and the locks on the tables conflict only with an import.
 Each function takes a `Query` on the application's connection, and passes on its exceptions.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Generator
 from typing import Any, Final, NamedTuple, Protocol

@@ -12,8 +12,6 @@ A write that returns is *durable*, and so is everything that it has seen: it sur
 a failover to a synchronous replica. A plain read can show a write that is not durable yet.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from types import MappingProxyType
 from typing import Any, Final, NamedTuple, Protocol

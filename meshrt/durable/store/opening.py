@@ -1,7 +1,5 @@
 """Selection of the store by the environment variable `MESH_STORE`."""
 
-from __future__ import annotations
-
 import os
 import socket
 import sqlite3

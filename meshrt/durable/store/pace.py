@@ -3,8 +3,6 @@
 Nodes wait only briefly for a lock, so a large operation is a series of short statements.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Read-only pools on the database of a store, for a program's own queries of views."""
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 

@@ -9,8 +9,6 @@ Everything about views is derived from the states, and a copy of the data leaves
 in the same transaction, as an import does.
 """
 
-from __future__ import annotations
-
 import secrets
 from typing import Final
 

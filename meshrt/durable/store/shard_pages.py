@@ -4,8 +4,6 @@ A member thus reads none of the rows of other members. Each shard has its own po
 share of a page, so no result depends on the order in which a database visits the shards.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from itertools import islice

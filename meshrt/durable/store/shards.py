@@ -1,7 +1,5 @@
 """Shards: the groups of entities that one claim covers."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Final
 from zlib import crc32

@@ -1,7 +1,5 @@
 """Statements, their parameters and their untyped rows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Any
 

@@ -5,8 +5,6 @@ columns of one version. The table's columns have prefixes, so that none collides
 `address`.
 """
 
-from __future__ import annotations
-
 import json
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable, Mapping, Sequence

@@ -4,8 +4,6 @@ A record is addressed by name, so the caller's build need not have the workflow.
 the term of its `Request` as its only argument.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Generator
 from functools import partial
 from math import inf

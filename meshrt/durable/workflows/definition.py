@@ -6,8 +6,6 @@ checkout = define_workflow("Main.checkout", checkout_body, "(String, Int)", "Boo
 receipt = yield from charge(me, 1200)
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import Any
 

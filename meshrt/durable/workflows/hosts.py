@@ -4,8 +4,6 @@ A workflow is *absent* once it has had no host for so long that the steps of an 
 stopped. That time also covers a new host that this node has not seen yet.
 """
 
-from __future__ import annotations
-
 from math import inf
 from time import monotonic
 from typing import Final

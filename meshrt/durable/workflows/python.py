@@ -7,8 +7,6 @@
 The bindings of a project create the handles. All of them can be used from any thread.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Callable, Iterator
 from dataclasses import astuple, dataclass, field
 from datetime import datetime, timedelta

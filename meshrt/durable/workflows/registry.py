@@ -1,7 +1,5 @@
 """The workflows and steps of the program."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final, NamedTuple, get_args
 

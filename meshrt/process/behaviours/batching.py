@@ -7,8 +7,6 @@ arrive at 0, 30 and 70 ms become one batch at 50 ms and another at 120 ms.
 The two processes share the buffer and exchange no messages, so the consumer's mailbox is untouched.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator
 from contextlib import suppress
 from time import monotonic

@@ -10,8 +10,6 @@ The same class counts the unread frames of sockets (`flow_control`). A socket li
 so a full mailbox never drops them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from math import inf
 from time import monotonic

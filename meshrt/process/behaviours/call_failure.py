@@ -16,8 +16,6 @@ of the other failures. The last two, and any other reason such as a signature mi
 classified as `exit`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """Call workers: processes that run a single function while the caller waits for the result."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 
 from meshrt.process.core.pid import Pid

@@ -1,7 +1,5 @@
 """Definitions: the name of the actor, service, supervisor or function that a process runs."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from types import CodeType, FrameType, GeneratorType

@@ -1,7 +1,5 @@
 """Delayed and periodic messages, which implement the timers of `Timer`."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from time import monotonic
 from typing import Any, Final

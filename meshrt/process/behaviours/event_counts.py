@@ -1,7 +1,5 @@
 """The counts of rare events in this run, by qualified definition. They become metrics."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Final
 

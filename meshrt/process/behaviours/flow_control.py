@@ -5,8 +5,6 @@ frames are ordinary messages, which the owner's mailbox recognizes by their iden
 `receive` takes a message before it knows whether it matches, so a skipped one is counted again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

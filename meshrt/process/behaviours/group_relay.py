@@ -1,7 +1,5 @@
 """The process that represents a subscriber in a group: a client, or Python code."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import Any, Final
 

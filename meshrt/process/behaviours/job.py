@@ -5,8 +5,6 @@ message. If a job crashes, its owner gets an `Err` and no other process is affec
 exits, its jobs are killed.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Generator, Iterable, Iterator
 from itertools import islice

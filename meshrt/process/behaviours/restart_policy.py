@@ -15,8 +15,6 @@ it restarts. A restart that fails is another failure. Three rules go beyond OTP:
   that a supervisor survives then does not depend on the number of its children.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict, deque
 from collections.abc import Callable, Iterable
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """The step of a workflow that a process executes, for the layers below `meshrt.durable`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Sequence
 from contextvars import Context
 from math import ceil, inf

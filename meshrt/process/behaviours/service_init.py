@@ -4,8 +4,6 @@ The service owns the monitors, links, timers and Python objects that `init` crea
 that starts the service waits for `init` to finish, and panics if `init` panics.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import Any
 

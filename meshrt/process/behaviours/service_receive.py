@@ -1,7 +1,5 @@
 """Services with a `receive` block, which handle ordinary messages as well as requests."""
 
-from __future__ import annotations
-
 from meshrt.process.behaviours.service import Service
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.reason import Reason

@@ -6,8 +6,6 @@ stop before services, and newer roots before older ones. A root that another roo
 before all roots, and together.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Mapping
 from heapq import heapify, heappop, heappush
 from itertools import chain

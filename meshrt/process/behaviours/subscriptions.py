@@ -11,8 +11,6 @@ The subscription of a key moves with the members that the key knows. On the next
 only the difference.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterable, Iterator
 from itertools import repeat
 from typing import Any, Final, NamedTuple

@@ -21,8 +21,6 @@ timeout. This leaves a nested supervisor time to stop its own children. The node
 child does the same on the supervisor's behalf.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterable
 from time import monotonic
 from typing import Any, Final

@@ -6,8 +6,6 @@ name and the decoded size to the arguments. The receiver's node charges that siz
 holds the arguments, and refuses further requests at a limit. The gateway then tries again.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -23,8 +23,6 @@ therefore has an upper bound on Trio, and tests/structure/test_private_apis.py c
 that this module relies on.
 """
 
-from __future__ import annotations
-
 import types
 from collections.abc import Generator
 from time import monotonic

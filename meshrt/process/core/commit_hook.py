@@ -3,8 +3,6 @@
 Process groups use it, and the entity runtime sets it, so neither imports the other.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The program's node, for the modules that must not load `meshrt.cluster.node.driver`."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from meshrt.process.core.run_state import RunLocal

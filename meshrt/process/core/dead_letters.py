@@ -3,8 +3,6 @@
 A message to a process that has exited is not a dead letter, because no sender can avoid that race.
 """
 
-from __future__ import annotations
-
 import sys
 from collections import Counter
 from math import inf

@@ -1,7 +1,5 @@
 """Process entry points: the adapter for non-suspending functions, and code lookup."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from types import CodeType
 from typing import Any

@@ -4,8 +4,6 @@ Notifying a remote process takes up to 0.1 ms. A process with very many links or
 sends its signals in batches from the background queue, so that other processes can run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from time import monotonic
 from typing import TYPE_CHECKING, Final

@@ -12,8 +12,6 @@ receiver looks the identity up in its own build.
 The compiler's side is `meshc.lower.expressions.function_values`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any, Final
 

@@ -5,8 +5,6 @@ greenlet 3.5.6 frees the deferred objects a second time if a greenlet is suspend
 that state, which crashes the interpreter.
 """
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 # CPython defers deallocation within 50 calls of the limit, and catches up once 100 calls are

@@ -1,7 +1,5 @@
 """The events of processes, in the style of `trio.abc.Instrument`."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from typing import Any, Final, Protocol

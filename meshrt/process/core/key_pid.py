@@ -4,8 +4,6 @@ It consists of the service, the key, and the ID that the key got in `init`. It n
 is valid on every node and in every build. Each operation on it goes to the `KeyRouter`.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from meshrt.process.core.dead_letters import record_dead_letter

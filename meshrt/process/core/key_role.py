@@ -4,8 +4,6 @@ A key outlives its process when it moves. Links, timers, groups, subscriptions a
 tell the role about themselves, so that it can take them along or close them.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from meshrt.process.core.run_state import per_run

@@ -4,8 +4,6 @@ The rules follow Erlang (Erlang Reference Manual, "Processes"), with one differe
 reason `shutdown` does not propagate to linked processes.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import TYPE_CHECKING
 

@@ -9,8 +9,6 @@ A selective receive pops messages until one matches, and then restores the other
 not scan the deque in place, because indexing into a deque takes linear time.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from typing import Any, Final
 

@@ -6,8 +6,6 @@ its type (`meshrt.python.conversion.marshalling`). The descriptor travels to the
 receiver. Mesh code never receives such a message.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, Final
 

@@ -4,8 +4,6 @@ Monitor references are positive and unique within a node. A remote watcher suppl
 its own node, so a monitor is identified by the pair (watcher, reference).
 """
 
-from __future__ import annotations
-
 from itertools import count
 from typing import TYPE_CHECKING
 

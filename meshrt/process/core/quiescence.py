@@ -8,8 +8,6 @@ quiescence instead of the exit.
 A process without jobs and threads never reaches this module.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from contextlib import suppress
 from functools import partial

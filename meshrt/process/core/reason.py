@@ -6,8 +6,6 @@ the program) and `noconnection` (the process's node was lost). Programs see a re
 For `linked`, this is the string of the original crash.
 """
 
-from __future__ import annotations
-
 from typing import Final, Literal
 
 Kind = Literal["normal", "error", "killed", "linked", "shutdown", "custom", "noconnection"]

@@ -4,8 +4,6 @@ A name refers to one process, and a process can have any number of names. Regist
 fails, even for the process that holds it. Names are released when their process exits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 

@@ -8,8 +8,6 @@ It exits with the reason `normal` when it gets the reply, and with `shutdown` wh
 waiting. Neither reason crashes a linked process.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from meshrt.process.core.dead_letters import record_dead_letter

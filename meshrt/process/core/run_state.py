@@ -9,8 +9,6 @@ Do not register state that code may create outside of a run and use in the next 
 docs/reference/python.md lists the process-wide state.
 """
 
-from __future__ import annotations
-
 from typing import Final, Protocol
 
 

@@ -10,8 +10,6 @@ Only the modules that need Trio import it (`carrier`, `dispatcher`, `trio_call`,
 compiler can therefore read the standard library's signatures without loading Trio.
 """
 
-from __future__ import annotations
-
 import threading
 from collections import OrderedDict, deque
 from collections.abc import Awaitable, Callable, Iterator

@@ -6,8 +6,6 @@ items have the same type) and a bounded number of values in total. An iterator t
 check is detected when two processes advance it concurrently.
 """
 
-from __future__ import annotations
-
 from itertools import islice
 from typing import Any
 

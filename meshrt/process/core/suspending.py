@@ -1,7 +1,5 @@
 """Function values that may suspend."""
 
-from __future__ import annotations
-
 import types
 from collections.abc import Callable, Generator
 from typing import Any, Final

@@ -5,8 +5,6 @@ the class `SystemMessage`, so that a `receive` can tell it from a program's own 
 matches its patterns against the `content`, so the class never reaches a Mesh variable.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from typing import Any, Final
 

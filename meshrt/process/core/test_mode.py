@@ -1,7 +1,5 @@
 """The test mode, which `meshc test`, the pytest plugin and the simulator switch on."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any, Final, Protocol
 

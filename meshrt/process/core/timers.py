@@ -8,8 +8,6 @@ After `main` has returned, a timer keeps the program alive if an actor is waitin
 delivers a message to a live process. The timers of a receiver are cancelled when it exits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from heapq import heapify, heappop, heappush
 from itertools import count

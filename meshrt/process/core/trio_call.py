@@ -6,8 +6,6 @@ and returns afterwards. The process thus has its own `current_task()`, cancel sc
 variables.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from contextvars import copy_context
 from typing import TYPE_CHECKING, Any

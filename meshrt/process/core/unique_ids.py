@@ -4,8 +4,6 @@ An `Int` can be sent to another node, or stored and read after a restart. Each r
 from a random start, so that such an ID is unknown there instead of naming an unrelated resource.
 """
 
-from __future__ import annotations
-
 import os
 from itertools import count
 from typing import Final

@@ -4,8 +4,6 @@ The cost of a function is known only after it has run. The first jobs therefore 
 their CPU time is recorded for the function's code object.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from time import thread_time
 from types import CodeType

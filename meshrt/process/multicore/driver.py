@@ -4,8 +4,6 @@ If a worker dies, for example because it is killed or runs out of memory, its ba
 no work is lost. A worker that is computing a cancelled batch is killed and replaced.
 """
 
-from __future__ import annotations
-
 import sys
 from collections import deque
 from math import inf

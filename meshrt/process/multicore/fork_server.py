@@ -7,8 +7,6 @@ Each child has a request socket and a lifeline socket. When the parent closes th
 for any reason, the kernel terminates the child.
 """
 
-from __future__ import annotations
-
 import marshal
 import os
 import re

@@ -6,8 +6,6 @@ the worker's requests. The second is its lifeline: when the program's end closes
 the group, even if the worker is busy.
 """
 
-from __future__ import annotations
-
 import faulthandler
 import fcntl
 import gc

@@ -4,8 +4,6 @@ Offloading is transparent. A job is still a local process, which waits for its w
 job stops the worker, and a panic in the worker is reported locally.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from time import thread_time
 from typing import Any, Final

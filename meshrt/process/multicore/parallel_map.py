@@ -4,8 +4,6 @@ The first items run locally, one job each. If enough work remains, it is offload
 calls are sent individually, and short calls in batches.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterable
 from functools import partial
 from time import monotonic, thread_time

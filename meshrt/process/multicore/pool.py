@@ -6,8 +6,6 @@ available, and when no worker has taken or finished a batch for `STALL_TIMEOUT` 
 other jobs are very long. Each time the length of the stall doubles, one more batch may run locally.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterable
 from itertools import count

@@ -1,7 +1,5 @@
 """Run-time lookup of the functions that the compiler has marked as portable to a worker."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from types import CodeType, FunctionType
 from typing import Any, Final

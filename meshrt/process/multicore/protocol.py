@@ -14,8 +14,6 @@ A worker's lifeline carries lines of text to the program: the worker's pid, the 
 `faulthandler` after a fatal signal, and `exit CODE` from the fork server.
 """
 
-from __future__ import annotations
-
 import marshal
 from socket import socket
 from typing import Any, Final

@@ -6,8 +6,6 @@ such as pids, connections and iterators, are rejected. So are values that take t
 serialize, because serialization blocks the scheduler.
 """
 
-from __future__ import annotations
-
 import marshal
 import pickle
 import sys

@@ -3,8 +3,6 @@
 It runs no scheduler, because portable functions never wait.
 """
 
-from __future__ import annotations
-
 import os
 import socket
 from collections import OrderedDict

@@ -1,7 +1,5 @@
 """Metrics collection: one scrape of all metrics, and the figures of processes and the scheduler."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterator
 from time import monotonic, thread_time
 from typing import Any, Final

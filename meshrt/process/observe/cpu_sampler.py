@@ -5,8 +5,6 @@ the program is idle or is not being observed. Sampling needs Python's main threa
 the signals, and is not available on Windows.
 """
 
-from __future__ import annotations
-
 import atexit
 import signal
 import threading

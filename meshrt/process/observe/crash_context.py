@@ -4,8 +4,6 @@ Nothing is recorded before a crash. The message and the state are local variable
 the traceback, and the compiler lists their names (docs/internals/generated-code.md).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from types import TracebackType

@@ -5,8 +5,6 @@ timer or hold left. Only code outside the scheduler can then wake a process. If 
 exist, there is no warning, because a false alarm would be worse than a missing one.
 """
 
-from __future__ import annotations
-
 from meshrt.process.core.carrier import TASK_NAME
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler

@@ -1,7 +1,5 @@
 """Loading of the modules that need the optional packages of the extra `observe`."""
 
-from __future__ import annotations
-
 from importlib import import_module
 from types import ModuleType
 

@@ -4,8 +4,6 @@ Checks run only when a client asks. All clients share one run of a check and its
 the request rate does not determine the load on a database.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from dataclasses import dataclass
 from functools import partial

@@ -6,8 +6,6 @@ of messages, and `message_trace` sees them before delivery. Both turn off the fa
 decides for each seed whether the fast paths stay on.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, Final
 

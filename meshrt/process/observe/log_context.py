@@ -1,7 +1,5 @@
 """The fields `pid`, `process` and `process_key` of log records."""
 
-from __future__ import annotations
-
 from threading import get_ident
 from typing import Final
 

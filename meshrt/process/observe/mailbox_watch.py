@@ -4,8 +4,6 @@ With `MESH_MAILBOX_WARN=n`, a warning is logged once for each process whose mail
 messages. This replaces `Process.send` for the duration of the run, so it is free when disabled.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from typing import Any, Final
 

@@ -5,8 +5,6 @@ is weighted by the inverse of its chance to be found (Horvitz and Thompson, "A g
 sampling without replacement from a finite universe", 1952).
 """
 
-from __future__ import annotations
-
 import gc
 import sys
 from collections import deque

@@ -4,8 +4,6 @@ Tracing slows down sending for all processes, because it replaces `Process.send`
 fast paths.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from itertools import chain, islice

@@ -6,8 +6,6 @@ preemptible, so they need no lock. The runtime's own metrics are declared in `ru
 Source: https://prometheus.io/docs/concepts/data_model/
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections.abc import Mapping

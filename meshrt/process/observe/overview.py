@@ -5,8 +5,6 @@ trees, and statistics for each definition. Processes are scanned in batches, so 
 very many of them stays responsive.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Callable, Container
 from heapq import nlargest
 from itertools import chain

@@ -1,7 +1,5 @@
 """Process introspection: the status and source location of a process."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from math import inf

@@ -5,8 +5,6 @@ That package also provides `process_*`, `python_*` and the metrics of Python lib
 Source: https://prometheus.io/docs/instrumenting/exposition_formats/
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from copy import copy
 from itertools import chain

@@ -1,7 +1,5 @@
 """The providers of data about entities, leases and workflows, which belong to higher layers."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any, Final
 

@@ -1,7 +1,5 @@
 """Waits for readiness, which report what they wait for."""
 
-from __future__ import annotations
-
 from typing import Final
 
 import trio

@@ -5,8 +5,6 @@ collector that reads it at each scrape. HTTP and database names follow the OpenT
 conventions, in Prometheus spelling.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterator
 from typing import Final
 

@@ -4,8 +4,6 @@ While timing is on, a timer measures the scheduler's lag and utilization, and HT
 their requests. The timer does not keep the program alive.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import inf
 from time import monotonic, thread_time

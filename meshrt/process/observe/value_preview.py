@@ -4,8 +4,6 @@ A preview stops reading its value at the limit, so its cost does not depend on t
 type's own `Debug` or `Display` takes precedence, because it may hide fields.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The usage of the OS processes that a node has started: workers, fork servers and commands."""
 
-from __future__ import annotations
-
 import os
 from math import inf
 from time import monotonic

@@ -19,8 +19,6 @@ A server must not wait for its reader, so `server_output` diverts its writes. Be
 Code in this module is not preemptible.
 """
 
-from __future__ import annotations
-
 import io
 import select
 import sys

@@ -13,8 +13,6 @@ While the dispatcher sleeps, a Trio task may directly step the processes that it
 incoming message.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from time import monotonic

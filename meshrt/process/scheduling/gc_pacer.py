@@ -9,8 +9,6 @@ free-threaded build of Python: its collector has no generations, so each step wo
 heap.
 """
 
-from __future__ import annotations
-
 import gc
 import sys
 from bisect import bisect_left

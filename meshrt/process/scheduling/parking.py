@@ -8,8 +8,6 @@ parked.
 Code in this module is not preemptible.
 """
 
-from __future__ import annotations
-
 import sys
 import threading
 from typing import TYPE_CHECKING

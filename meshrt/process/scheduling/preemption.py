@@ -24,8 +24,6 @@ Only Python's main thread receives signals, and Windows has no interval timer. W
 CPU-bound actor holds the CPU until `thread_preemption` is started.
 """
 
-from __future__ import annotations
-
 import signal
 import threading
 from collections.abc import Callable, Iterator

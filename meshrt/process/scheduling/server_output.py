@@ -10,8 +10,6 @@ references to the stream.
 Code in this module is not preemptible.
 """
 
-from __future__ import annotations
-
 import io
 import os
 import sys

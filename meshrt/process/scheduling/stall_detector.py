@@ -8,8 +8,6 @@ signal.
 Code in this module is not preemptible.
 """
 
-from __future__ import annotations
-
 from time import monotonic
 from types import CodeType, FrameType
 

@@ -4,8 +4,6 @@ If the process cannot be parked (see `parking`), the call runs inline. A process
 during the call does not wait for the thread, but is not quiescent until the thread has returned.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import Any, Final
 

@@ -11,8 +11,6 @@ An embedded runtime does not use the hook until Python code cancels a call or st
 which would otherwise wait for a computation.
 """
 
-from __future__ import annotations
-
 import sys
 import threading
 from time import sleep

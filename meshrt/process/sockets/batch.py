@@ -6,8 +6,6 @@ writes each connection once, in short time slices. Ten publications to 10,000 so
 encodings and 10,000 system calls. Each connection has a single queue, which keeps the order.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from time import monotonic

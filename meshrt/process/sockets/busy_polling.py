@@ -11,8 +11,6 @@ distant, busy or descheduled, polling is suspended with exponential backoff. An 
 spends no CPU time on it, and a node with slow peers very little.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 LONGEST: Final = 0.0002

@@ -5,8 +5,6 @@ send ahead. Output that the socket does not accept immediately is buffered until
 writable again. The buffer refers to large data instead of copying it, so connections can share it.
 """
 
-from __future__ import annotations
-
 import socket
 import struct
 import sys

@@ -1,7 +1,5 @@
 """Listening sockets and the accept loop."""
 
-from __future__ import annotations
-
 import errno
 import os
 import socket

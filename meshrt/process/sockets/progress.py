@@ -5,8 +5,6 @@ until a ping reaches the peer. A timeout therefore asks the kernel whether data 
 Linux reveals this. Elsewhere, only the reads and writes of the connection show progress.
 """
 
-from __future__ import annotations
-
 import socket
 import struct
 import sys

@@ -8,8 +8,6 @@ registered once and are level-triggered.
 On systems without `epoll`, each socket has its own Trio task. This is slower but behaves the same.
 """
 
-from __future__ import annotations
-
 import select
 from collections.abc import Awaitable, Callable, Collection, Iterable
 from math import inf

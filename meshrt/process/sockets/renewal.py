@@ -6,8 +6,6 @@ only if all of its files are valid together, because a tool such as cert-manager
 halfway through writing them.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re

@@ -4,8 +4,6 @@ The kernel gives a connection to the first node that asks. A node that is awake 
 a whole burst before the others have woken up, and persistent connections would stay on one core.
 """
 
-from __future__ import annotations
-
 import mmap
 from typing import Final
 

@@ -23,8 +23,6 @@ An owner that has unread frames, or that can still reply to a half-closed peer, 
 It is stopped only after `PATIENCE` seconds without reading or sending, with a warning and a reset.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Generator
 from sys import getsizeof

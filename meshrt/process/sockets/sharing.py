@@ -8,8 +8,6 @@ A request is the JSON array `[is_open, port, address, ordinal]`. The ordinal dis
 servers on port 0. The reply to an open request is a descriptor or an error number.
 """
 
-from __future__ import annotations
-
 import errno
 import json
 import os

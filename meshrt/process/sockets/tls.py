@@ -4,8 +4,6 @@ The handshake is non-blocking, so a stalled client does not delay other clients.
 see decrypted data that is buffered inside OpenSSL, so each read drains that buffer.
 """
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """`send` and `receive` for async Python functions that run as Mesh processes."""
 
-from __future__ import annotations
-
 from contextvars import ContextVar
 from typing import Any, Final
 

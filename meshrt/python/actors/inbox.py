@@ -1,7 +1,5 @@
 """Mailboxes that Python code reads, and processes that run async Python functions."""
 
-from __future__ import annotations
-
 import threading
 import weakref
 from collections import deque

@@ -1,7 +1,5 @@
 """Calls to Trio-based Python libraries, awaited in the process's own Trio task."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Generator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Calls with the option `:asyncio`, which run on the asyncio loop and need no thread."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Generator
 from contextlib import suppress

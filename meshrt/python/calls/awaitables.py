@@ -4,8 +4,6 @@ Only the value shows whether a call is async, because an ordinary function can r
 A program imports asyncio when it meets the first such value.
 """
 
-from __future__ import annotations
-
 import sys
 
 TYPE_CHECKING = False

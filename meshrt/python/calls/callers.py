@@ -1,7 +1,5 @@
 """The process and the step for which Python code runs, in any thread, task or worker."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar

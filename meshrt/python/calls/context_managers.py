@@ -6,8 +6,6 @@ A panic propagates even if the manager suppresses the exception, because the cal
 return.
 """
 
-from __future__ import annotations
-
 from meshrt.python.calls.awaitables import to_manager
 from meshrt.python.exception_mapping import own_panic
 from meshrt.values.preemption_marks import preemptible_in_callback

@@ -3,8 +3,6 @@
 Django is not a dependency. Only a program whose manifest or Python code names it imports it.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys

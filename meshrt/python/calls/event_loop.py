@@ -4,8 +4,6 @@ All async Python code shares one loop in a dedicated thread. State that a librar
 calls, such as connections, therefore stays usable.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 import threading

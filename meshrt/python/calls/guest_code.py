@@ -4,8 +4,6 @@ A Python application may be both a client of a cluster and a library of its node
 that make it a client, such as those in Django's settings, must have no effect on a node.
 """
 
-from __future__ import annotations
-
 import sys
 from traceback import walk_stack
 

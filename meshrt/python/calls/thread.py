@@ -12,8 +12,6 @@ Mesh code runs only in the dispatcher's thread. When Python code calls a Mesh ca
 worker thread, the waiting process runs the callback.
 """
 
-from __future__ import annotations
-
 import sys
 import threading
 from collections import deque

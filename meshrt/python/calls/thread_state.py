@@ -1,7 +1,5 @@
 """The state of a thread that runs Python code for a process."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Sequence
 from contextvars import ContextVar

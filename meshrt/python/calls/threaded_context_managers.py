@@ -3,8 +3,6 @@
 `__enter__` and `__exit__` run in the process's pinned thread, and the body runs in the process.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from contextlib import AbstractContextManager
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """Python clients for Mesh services and entities."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import timedelta
 from functools import partial

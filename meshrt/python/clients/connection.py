@@ -1,7 +1,5 @@
 """The connection of a Python program to a cluster, as a client."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from time import monotonic
 

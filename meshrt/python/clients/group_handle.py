@@ -1,7 +1,5 @@
 """Typed groups for Python code."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from dataclasses import dataclass, field
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Typed names for Python code."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any

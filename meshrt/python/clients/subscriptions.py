@@ -1,7 +1,5 @@
 """Subscriptions of Python code to groups, in a client or in a program that runs processes."""
 
-from __future__ import annotations
-
 import os
 import threading
 import weakref

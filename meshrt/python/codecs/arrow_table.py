@@ -1,7 +1,5 @@
 """The codec of `pyarrow.Table`: an Arrow IPC stream."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from typing import Any
 

@@ -5,8 +5,6 @@ announced sizes are therefore checked first. See "Serialization and Interprocess
 the Arrow columnar format, and its `Message.fbs` for the positions of the fields.
 """
 
-from __future__ import annotations
-
 import re
 
 from meshrt.python.codecs.expansion import Expansion

@@ -7,8 +7,6 @@ with its expanded size. This module computes an upper bound of it, without an Ar
 The numbers of types and fields are those of `Schema.fbs` and `Message.fbs` in the Arrow format.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from operator import sub
 from typing import Final, NamedTuple

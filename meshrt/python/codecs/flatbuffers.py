@@ -3,8 +3,6 @@
 Source: https://flatbuffers.dev/internals/
 """
 
-from __future__ import annotations
-
 from struct import unpack_from
 
 

@@ -1,7 +1,5 @@
 """The codec of `numpy.ndarray`: version 1.0 of NPY, which `numpy.save` also writes."""
 
-from __future__ import annotations
-
 from ast import literal_eval
 from io import BytesIO
 from math import prod

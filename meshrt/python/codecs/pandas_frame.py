@@ -1,7 +1,5 @@
 """The codec of `pandas.DataFrame`: an Arrow IPC stream with pandas' metadata."""
 
-from __future__ import annotations
-
 import json
 import math
 import re

@@ -1,7 +1,5 @@
 """The codec of `polars.DataFrame`: an Arrow IPC stream."""
 
-from __future__ import annotations
-
 import polars as pl
 
 from meshrt.python.codecs.checks import check_class, check_stream

@@ -5,8 +5,6 @@ converts the values of the fields. Reflection is imported on first use, because 
 no class.
 """
 
-from __future__ import annotations
-
 import sys
 
 from meshrt.python.conversion.convert import wrong

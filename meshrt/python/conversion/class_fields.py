@@ -1,7 +1,5 @@
 """Reflection on dataclasses, pydantic models, `TypedDict`s and named tuples."""
 
-from __future__ import annotations
-
 import dataclasses
 import sys
 from contextlib import suppress

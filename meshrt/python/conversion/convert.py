@@ -5,8 +5,6 @@ The compiler selects a converter by the declared type and inlines the check for 
 does not fit the type.
 """
 
-from __future__ import annotations
-
 import sys
 from array import array
 from collections import deque

@@ -6,8 +6,6 @@ has no syntax for such a descriptor, so this module calls CPython's stable ABI. 
 through the aliases of `meshrt.values.slots`.
 """
 
-from __future__ import annotations
-
 from ctypes import (
     POINTER,
     PYFUNCTYPE,

@@ -4,8 +4,6 @@ A copy of a bound struct cannot be told from a new instance. If a call receives 
 fields, it may therefore return only those values of the struct that it has received.
 """
 
-from __future__ import annotations
-
 from meshrt.python.errors import Mismatch
 from meshrt.values.containers import container_of
 from meshrt.values.unknown_fields import EXTENDED_CLASSES

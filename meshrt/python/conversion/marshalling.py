@@ -15,8 +15,6 @@ compiler therefore describes each type as a constant (`meshc.lower.foreign.descr
     PYTHON_MESSAGE                     the same between Python code, which keeps a `datetime`
 """
 
-from __future__ import annotations
-
 from collections import deque
 from functools import partial
 

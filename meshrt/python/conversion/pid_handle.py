@@ -1,7 +1,5 @@
 """Thread-safe pid handles for Python code."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 from contextlib import suppress

@@ -4,8 +4,6 @@ The format matches Mesh's JSON encoding: a struct is an object, and a variant is
 "tag": "Several"}`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Set
 from contextvars import ContextVar
 from typing import Any, get_args, get_origin, get_type_hints

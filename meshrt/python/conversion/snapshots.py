@@ -1,7 +1,5 @@
 """Detection of the changes that Python code makes to the converted fields of a record."""
 
-from __future__ import annotations
-
 from collections import deque
 from operator import is_
 

@@ -1,7 +1,5 @@
 """Timeouts and delays from Python code, which are milliseconds or a `timedelta`."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any
 

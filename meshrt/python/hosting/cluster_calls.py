@@ -4,8 +4,6 @@ In a client, the calling thread or task drives the Mesh client function itself, 
 nor the scheduler is needed. In any other program, the call runs in a process.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from concurrent.futures import Future
 from contextlib import closing

@@ -4,8 +4,6 @@ With `run(function)` they run in the main thread, where a timer signal preempts 
 run in a background thread, and are preempted only after `enable_preemption`.
 """
 
-from __future__ import annotations
-
 import atexit
 import threading
 from collections.abc import Awaitable, Callable, Iterator

@@ -4,8 +4,6 @@ Each call runs in a new process. That process also converts the result, because 
 thread may read shared Mesh values. The call of a step is a job of that step, and stops with it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from concurrent.futures import Future, InvalidStateError
 from contextlib import suppress

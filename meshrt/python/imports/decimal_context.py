@@ -4,8 +4,6 @@ A context belongs to one thread or task, but steps run in others. Those start wi
 `decimal.DefaultContext`.
 """
 
-from __future__ import annotations
-
 import sys
 
 TYPE_CHECKING = False

@@ -1,7 +1,5 @@
 """Import of a project's own Python modules."""
 
-from __future__ import annotations
-
 import os
 import sys
 from importlib.machinery import FileFinder, ModuleSpec, SourceFileLoader

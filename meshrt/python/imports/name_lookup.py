@@ -4,8 +4,6 @@ The project's own modules are found too. Its directory is on the module path aft
 library and before installed packages, so a file called `random.py` shadows nothing.
 """
 
-from __future__ import annotations
-
 import builtins
 import os
 import sys

@@ -5,8 +5,6 @@ Where they are missing or cannot work, a module that imports the package must st
 name then exists, and only a call fails.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """The running step of a workflow, for the Python code that it calls."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Generator, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field

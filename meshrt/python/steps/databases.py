@@ -5,8 +5,6 @@ library. The methods are generators that serve blocking and async connections al
 only what an awaitable of the connection yields. `finish` and `finish_async` drive them.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from abc import ABC, abstractmethod

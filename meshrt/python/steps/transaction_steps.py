@@ -1,7 +1,5 @@
 """Transaction steps in Python code. `meshrt.sql.step_results` has the protocol."""
 
-from __future__ import annotations
-
 import pickle
 from base64 import b64decode, b64encode
 from collections.abc import Callable, Collection, Sequence

@@ -1,7 +1,5 @@
 """Python calls that can run in a worker, and the choice between a worker and a thread."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from typing import Any
 

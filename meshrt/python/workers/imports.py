@@ -4,8 +4,6 @@ The node imports the packages that it calls. A short-lived child runs the set-up
 others, so that a faulty deployment fails at its start and not in a step.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import socket

@@ -1,7 +1,5 @@
 """The node's sockets to one Python worker. The reactor serves them, and no operation blocks."""
 
-from __future__ import annotations
-
 import marshal
 import socket
 from collections import deque

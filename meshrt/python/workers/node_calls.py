@@ -4,8 +4,6 @@ The node runs them like the calls of its own threads (`meshrt.python.hosting.inb
 the same program, so a function crosses the socket as its name.
 """
 
-from __future__ import annotations
-
 import os
 import pickle
 import sys

@@ -4,8 +4,6 @@ Lines travel on the same socket as results, so they stay whole and in order, and
 C code and child processes write to the inherited descriptors instead.
 """
 
-from __future__ import annotations
-
 import atexit
 import io
 import logging

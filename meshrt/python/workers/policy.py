@@ -3,8 +3,6 @@
 docs/internals/python-workers.md explains the rules. All times are in seconds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from dataclasses import dataclass, field
 from math import inf

@@ -3,8 +3,6 @@
 `meshrt.process.multicore.protocol` frames them. Mesh values are bytes from `serialization.encode`.
 """
 
-from __future__ import annotations
-
 from typing import Any, Final, NamedTuple
 
 # From the node to the worker. The end of the stream asks the worker to stop.

@@ -1,7 +1,5 @@
 """The native resources of a Python worker: the thread pools of libraries, and unused memory."""
 
-from __future__ import annotations
-
 import ctypes
 import gc
 import os

@@ -4,8 +4,6 @@ Cancellation stops neither a thread nor a subprocess, and a failed `asyncio.gath
 tasks running. A retry must not run beside such work.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The result of `Sim.build`, which a test can create before its simulation starts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -4,8 +4,6 @@ The test's own build has the test file in place of `main.mpl`. `Sim.build` names
 Their Mesh modules have the same Python names, and so may the Python files of their projects.
 """
 
-from __future__ import annotations
-
 import marshal
 import os
 import sys

@@ -5,8 +5,6 @@ It is also valid in another OS process that has the same program. Importing this
 nothing.
 """
 
-from __future__ import annotations
-
 import io
 import pickle
 import sys

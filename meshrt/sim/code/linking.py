@@ -9,8 +9,6 @@ cluster. Any other difference fails the run.
 A test module is the test file, or a module that controls a simulation through `Sim`.
 """
 
-from __future__ import annotations
-
 import dis
 import io
 import marshal

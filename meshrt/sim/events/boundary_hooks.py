@@ -4,8 +4,6 @@ Those around commits, steps, SQL statements, notes and HTTP requests are announc
 that also record them in the trace.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 from typing import TYPE_CHECKING, Any, Final

@@ -8,8 +8,6 @@ A process shows what it waits for only once it has suspended, so the new edges a
 machines wait. That code runs in any isolate, and must not import or print anything.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any, Final, NamedTuple
 

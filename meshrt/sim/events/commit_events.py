@@ -1,7 +1,5 @@
 """Trace events and boundaries for the commits of entities and workflows."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import TYPE_CHECKING, Final

@@ -3,8 +3,6 @@
 A report shows a call as one event, its commit. The request and the reply are details.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, Any, Final
 

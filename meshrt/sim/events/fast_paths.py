@@ -5,8 +5,6 @@ The fast paths bypass `Process.send`. This module therefore watches their effect
 their code, to keep the trace complete and to let time pass.
 """
 
-from __future__ import annotations
-
 import sys
 from collections import deque
 from collections.abc import Callable

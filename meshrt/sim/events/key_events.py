@@ -3,8 +3,6 @@
 `node_events` records their moves, and `message_events` the messages that reach their processes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 from typing import Any, Final

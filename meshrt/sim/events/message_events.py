@@ -5,8 +5,6 @@ followed by a space and a pid or an entity if that is known. A message from anot
 name its sender, and a message from the runtime, such as a timer's, has none.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Generator
 from importlib import import_module

@@ -4,8 +4,6 @@ The runtime drops a message silently, as Erlang does. To notice that, this modul
 that are in flight on each connection.
 """
 
-from __future__ import annotations
-
 import sys
 from collections import defaultdict, deque
 from collections.abc import Container, Iterable

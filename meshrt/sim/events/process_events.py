@@ -1,7 +1,5 @@
 """Trace events for the processes of a machine: failed calls, timeouts, and work that is lost."""
 
-from __future__ import annotations
-
 import sys
 from typing import TYPE_CHECKING, Final
 

@@ -1,7 +1,5 @@
 """Helpers for the modules that record trace events: values as text, and the context of an event."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Trace events and boundaries for the SQL statements of the program."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import cache

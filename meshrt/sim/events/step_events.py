@@ -1,7 +1,5 @@
 """Trace events, boundaries and `Sim.repeat` for steps, and trace events for runs that move."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Final
 
 from meshrt.sim import patches

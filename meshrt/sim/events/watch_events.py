@@ -4,8 +4,6 @@ Both travel as plain tuples through the hooks of ordinary calls, and the hook of
 not know the handler. They are therefore recognized by their fields.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 

@@ -3,8 +3,6 @@
 The functions import the running machine's copy of the runtime.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Final
 

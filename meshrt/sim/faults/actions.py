@@ -3,8 +3,6 @@
 Each function has the name and the arguments of its function in `Sim`, which has validated them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import inf
 from typing import Final

@@ -4,8 +4,6 @@ The whole plan is drawn first and depends only on the seed and the machines, so 
 does not change the plans of the others. `Options.anchors` also fixes the events where they strike.
 """
 
-from __future__ import annotations
-
 import itertools
 import sys
 from collections import Counter

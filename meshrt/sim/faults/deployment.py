@@ -1,7 +1,5 @@
 """`Sim.deploy`: the replacement of a machine's program, as an orchestrator performs it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any, Final
 

@@ -4,8 +4,6 @@ Each plan uses a random subset of the kinds, because faults that are always mixe
 (Groce et al., "Swarm Testing", 2012).
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 from typing import Any, Final, NamedTuple

@@ -7,8 +7,6 @@ as an eviction would, which moves its keys back to the old build. They do not if
 different state types, because an `upgrade` is one-way by design.
 """
 
-from __future__ import annotations
-
 import itertools
 import sys
 from collections.abc import Callable, Generator, Sequence

@@ -1,7 +1,5 @@
 """The faults that a test injects itself, and those of a suggested regression test."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Generator, Sequence
 from dataclasses import dataclass

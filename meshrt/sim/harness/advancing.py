@@ -5,8 +5,6 @@ day. Instead, the wall clocks of all machines and of the store jump from one sto
 next. The monotonic clocks do not jump, so no lease expires and no call times out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 from functools import partial

@@ -3,8 +3,6 @@
 The intervals of heartbeats and all timeouts are those of production.
 """
 
-from __future__ import annotations
-
 from math import inf
 from typing import TYPE_CHECKING, Final
 

@@ -3,8 +3,6 @@
 A shutdown therefore finishes it or refuses it, as a server would, and its response can be lost.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Final
 
 import trio

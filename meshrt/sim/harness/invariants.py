@@ -1,7 +1,5 @@
 """Notes, and the conditions of `Sim.always`, `Sim.eventually` and `Sim.sometimes`."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Callable, Generator

@@ -1,7 +1,5 @@
 """The fakes of `Test.stub`, which apply to all machines until the end of the run."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Final

@@ -4,8 +4,6 @@ A diagram has a lifeline for each machine. If the program runs on one machine, i
 each process instead. The text of an event comes from the program, so it is untrusted.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import accumulate

@@ -3,8 +3,6 @@
 Every sentence states a fact of the trace. None of them guesses at the cause.
 """
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Callable, Iterator, Sequence
 from typing import Final

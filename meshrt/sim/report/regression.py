@@ -3,8 +3,6 @@
 The runner suggests statements only after it has seen them fail in place of `Sim.chaos`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The report of a failed run, and its trace as text. All functions are pure."""
 
-from __future__ import annotations
-
 import shlex
 import textwrap
 from collections.abc import Callable, Sequence

@@ -6,8 +6,6 @@ events: the same machine, the same *shape* (the text without its data), and a sh
 entity or run, or a value that few events mention).
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections import Counter, defaultdict

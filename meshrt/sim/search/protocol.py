@@ -4,8 +4,6 @@ The test process first sends the test's `CompiledBuild`, and then one `Request` 
 The simulator answers with any number of progress strings, followed by a `Verdict`.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import NamedTuple
 

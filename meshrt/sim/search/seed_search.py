@@ -1,7 +1,5 @@
 """The search for a failing seed: reproducibility checks, shrinking and regression tests."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing

@@ -4,8 +4,6 @@ Removing a fault changes the timing of everything after it. The remaining faults
 anchored to the events at which they struck.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from meshrt.sim.results import TIMEOUTS_FAULT, Fault, Options, Result, event_digest

@@ -4,8 +4,6 @@ It applies the patches and copies the modules once, and then forks for each run.
 session, so it outlives a signal to the test's process group for long enough to clean up.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 from contextlib import suppress

@@ -9,8 +9,6 @@ truncates the run. The run fails only if it uses the limit's CPU time without an
 verdict does not depend on what it happens to be doing at the limit.
 """
 
-from __future__ import annotations
-
 import os
 import resource
 import shutil

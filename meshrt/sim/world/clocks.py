@@ -4,8 +4,6 @@ The simulator itself still gets the real values. A module that is being imported
 do not depend on the seed.
 """
 
-from __future__ import annotations
-
 import ctypes
 import gc
 import os

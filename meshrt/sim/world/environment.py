@@ -1,7 +1,5 @@
 """The environment variables, the host name, the OS process ID and the DNS of each machine."""
 
-from __future__ import annotations
-
 import os
 import platform
 import socket

@@ -1,7 +1,5 @@
 """External machines, which represent other systems. See `Sim.external`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any, Final

@@ -7,8 +7,6 @@
 A machine can read the regular files outside of this tree, but cannot change them.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import tempfile

@@ -4,8 +4,6 @@ An audit hook (PEP 578) covers the runtime and Python code alike. Functions that
 event, such as those of libpq, are replaced instead. `seccomp` covers other C code.
 """
 
-from __future__ import annotations
-
 import _thread
 import os
 import resource

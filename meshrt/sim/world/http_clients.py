@@ -4,8 +4,6 @@ Only the stream below `httpcore2` and `websockets` is replaced, so pools, redire
 the wire format are the real ones.
 """
 
-from __future__ import annotations
-
 import socket
 import ssl
 import sys

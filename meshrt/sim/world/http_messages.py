@@ -4,8 +4,6 @@ A message is recorded when its receiver has read all of it, or the head of a str
 is recorded as lost when that can no longer happen.
 """
 
-from __future__ import annotations
-
 import re
 import ssl
 from typing import Any, Final

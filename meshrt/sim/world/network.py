@@ -5,8 +5,6 @@ listener, the handshake, the framing, the codec, the transport and HTTP. TLS is 
 trip. Bytes are never reordered or duplicated, and only a reset loses any.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import socket

@@ -6,8 +6,6 @@ processes that this thread starts. Without seccomp, these calls are not detected
 summary of the test says so.
 """
 
-from __future__ import annotations
-
 import errno
 import grp
 import os

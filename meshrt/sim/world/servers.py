@@ -1,7 +1,5 @@
 """HTTP, WebSocket and TCP servers on the in-memory network."""
 
-from __future__ import annotations
-
 import sys
 from types import SimpleNamespace
 from typing import Any, cast

@@ -1,7 +1,5 @@
 """Signals: SIGTERM reaches one machine, and `scheduling` takes the place of the timer signal."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext

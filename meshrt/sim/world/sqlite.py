@@ -6,8 +6,6 @@ connections, which rolls back their transactions. So does an outage, which can a
 answer of a request that has run with an error.
 """
 
-from __future__ import annotations
-
 import sqlite3
 import sys
 from collections import deque

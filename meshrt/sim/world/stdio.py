@@ -1,7 +1,5 @@
 """The standard streams and `os._exit`. Output goes into the trace, and input is empty."""
 
-from __future__ import annotations
-
 import io
 import os
 import sys

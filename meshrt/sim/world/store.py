@@ -1,7 +1,5 @@
 """The I/O of the store: a request queue of `sqlite` takes the place of the child process."""
 
-from __future__ import annotations
-
 import os
 import sqlite3
 from math import inf

@@ -1,7 +1,5 @@
 """Work for threads and other cores, which runs in place after a virtual delay."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from functools import partial
 from types import FunctionType, SimpleNamespace

@@ -4,8 +4,6 @@ Each incarnation calls `trio.run` in its own greenlet. Where the loop would wait
 switches to the event loop of the simulation, so it needs no file descriptor and no system call.
 """
 
-from __future__ import annotations
-
 from importlib import import_module
 from typing import Any, Final, NoReturn
 

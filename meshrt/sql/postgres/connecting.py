@@ -6,8 +6,6 @@ non-blocking interface leaves two things to the caller: name resolution, which w
 interface cannot be used, because psycopg holds the GIL while it runs.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import re

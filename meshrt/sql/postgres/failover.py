@@ -1,7 +1,5 @@
 """The rules by which a connection follows the primary server through a failover."""
 
-from __future__ import annotations
-
 import random
 import re
 from collections import deque

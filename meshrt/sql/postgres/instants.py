@@ -6,8 +6,6 @@ This module covers the cases in which that changes the result: a `date` drops th
 placeholder has the type of its first use, and parameters without any context are text.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Final

@@ -1,7 +1,5 @@
 """Opening of PostgreSQL sessions. psycopg is imported on first use."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import sys

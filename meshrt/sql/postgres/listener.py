@@ -1,7 +1,5 @@
 """LISTEN and NOTIFY as messages. Each listener is a process with a dedicated connection."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Generator, Sequence
 from typing import TYPE_CHECKING, Any, Final

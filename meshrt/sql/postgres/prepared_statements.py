@@ -9,8 +9,6 @@ parse a value exactly or reject it. A rejected query is retried unprepared. An e
 transaction, so prepared statements are not used inside transactions.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable

@@ -5,8 +5,6 @@ would pass it to other clients. Each statement therefore gets its own transactio
 back. The additional statements share its round trip, in libpq's pipeline mode.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from math import ceil
 from typing import TYPE_CHECKING, Any, Final

@@ -1,7 +1,5 @@
 """Conversion of PostgreSQL results to rows, row counts and error messages."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from functools import lru_cache
 from typing import Final

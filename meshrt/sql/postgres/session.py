@@ -8,8 +8,6 @@ is killed during that time, the statement is cancelled, and the rest of the resp
 before another process gets the connection.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Sequence
 from contextlib import suppress
 from time import monotonic

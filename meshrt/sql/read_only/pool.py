@@ -1,7 +1,5 @@
 """A pool of read-only connections. A query has no effect, so the pool can repeat it."""
 
-from __future__ import annotations
-
 from math import ceil
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final

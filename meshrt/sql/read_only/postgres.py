@@ -1,7 +1,5 @@
 """Read-only connections to the primary PostgreSQL server. A standby may lack recent commits."""
 
-from __future__ import annotations
-
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 

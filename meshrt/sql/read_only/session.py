@@ -4,8 +4,6 @@ No transaction is ever committed, and each has a deadline, because its snapshot 
 from reusing space.
 """
 
-from __future__ import annotations
-
 import re
 from math import inf
 from time import monotonic

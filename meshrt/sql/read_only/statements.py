@@ -4,8 +4,6 @@ The database itself rejects a query that writes. These rules reject the other st
 which it would accept although they take locks, create files or change settings.
 """
 
-from __future__ import annotations
-
 import re
 from enum import Enum, auto
 from functools import lru_cache

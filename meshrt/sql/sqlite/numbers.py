@@ -11,8 +11,6 @@ report which column a parameter belongs to. So for a Float, a Decimal and the fe
 the conversion would change, this module searches the statement for the column.
 """
 
-from __future__ import annotations
-
 import re
 import sqlite3
 from decimal import Decimal

@@ -17,8 +17,6 @@ or unused when it counts, so the choice depends on their declared types. If thos
 the statement is rejected.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from enum import Enum, auto

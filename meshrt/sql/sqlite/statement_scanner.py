@@ -9,8 +9,6 @@ condition true for all rows. In strict mode, identifiers are rewritten with back
 denote strings.
 """
 
-from __future__ import annotations
-
 import re
 import sqlite3
 from dataclasses import dataclass

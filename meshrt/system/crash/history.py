@@ -1,7 +1,5 @@
 """The crash history of a run: its most recent reports, and the rate limit for new ones."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from typing import Any, Final

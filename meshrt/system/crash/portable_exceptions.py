@@ -5,8 +5,6 @@ record has no frames of the runtime, no variables and no credentials. The traceb
 tblib (https://github.com/ionelmc/python-tblib).
 """
 
-from __future__ import annotations
-
 import builtins
 import re
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The traceback of an exception from Python code, as text that is safe to store and to print."""
 
-from __future__ import annotations
-
 import os
 import re
 from itertools import dropwhile

@@ -12,8 +12,6 @@ The reported line is that of the `?`, or otherwise that of the process's entry f
 the report is `Error: e`.
 """
 
-from __future__ import annotations
-
 import sys
 import time
 from contextlib import suppress

@@ -7,8 +7,6 @@ them from memory. A built program contains ordinary `.pyc` files, which it reads
 Every program imports this module, so it imports only modules that are already loaded.
 """
 
-from __future__ import annotations
-
 import marshal
 import os
 import sys

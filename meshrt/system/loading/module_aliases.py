@@ -6,8 +6,6 @@ cycle, and would then overwrite the global `cart` of that module. Generated code
 the flat names, and `mesh.shop.cart` is an alias for Python code.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Collection
 from types import CodeType, ModuleType

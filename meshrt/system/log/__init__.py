@@ -7,8 +7,6 @@ Lines are formatted here and not in the handler, because a process cannot be pre
 `logging`, and a line can be long. Programs without processes import this package on first use.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """The text format and the JSON format of log lines. Both escape control characters."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Mapping

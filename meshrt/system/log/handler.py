@@ -6,8 +6,6 @@ a Python host, the runtime adds no handler, and writes only the records that no 
 This module is not preemptible, so no process sees a partial configuration.
 """
 
-from __future__ import annotations
-
 import logging
 import sys
 import threading

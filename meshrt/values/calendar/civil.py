@@ -4,8 +4,6 @@ Day 0 is 1970-01-01. Internally, years start in March (H. Hinnant, "chrono-Compa
 Algorithms", 2013).
 """
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from meshrt.values.calendar.precise_instant import PreciseInstant

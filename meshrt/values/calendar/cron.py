@@ -10,8 +10,6 @@ If the clocks change by half an hour, the library can skip a slot of such an exp
 hours, so `check` rejects that.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime
 

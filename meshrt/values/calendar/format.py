@@ -1,7 +1,5 @@
 """Formatting of instants with `strftime`-style patterns."""
 
-from __future__ import annotations
-
 from meshrt.values.calendar.civil import year_text
 from meshrt.values.calendar.format_codes import MONTHS, NUMBERS, WEEKDAYS, pieces
 from meshrt.values.calendar.local_time import Moment

@@ -1,7 +1,5 @@
 """Tokenizer for date patterns such as `%d.%m.%Y %H:%M`, shared by formatting and parsing."""
 
-from __future__ import annotations
-
 __mesh_preemptible__ = True
 
 NUMBERS = {

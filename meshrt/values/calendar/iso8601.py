@@ -1,7 +1,5 @@
 """Timestamps in the format of RFC 3339, with the expanded years of ISO 8601."""
 
-from __future__ import annotations
-
 from meshrt.values.calendar.civil import (
     DAY,
     civil_from_days,

@@ -1,7 +1,5 @@
 """Broken-down local time."""
 
-from __future__ import annotations
-
 from meshrt.values.calendar.civil import DAY, civil_from_days, days_from_civil, to_microseconds
 
 TYPE_CHECKING = False

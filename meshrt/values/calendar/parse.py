@@ -4,8 +4,6 @@ Leading zeros are optional, and names are case-insensitive. Missing fields defau
 1970-01-01T00:00:00.
 """
 
-from __future__ import annotations
-
 from meshrt.values.calendar.civil import DAY, days_from_civil, from_microseconds, in_range, is_date
 from meshrt.values.calendar.format_codes import MONTHS, NUMBERS, WEEKDAYS, pieces
 

@@ -1,7 +1,5 @@
 """The representation of a DateTime that lies between two whole milliseconds."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 
 

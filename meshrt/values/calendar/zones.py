@@ -1,7 +1,5 @@
 """Time zones, from the system's database or from the package `tzdata`."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo, available_timezones
 

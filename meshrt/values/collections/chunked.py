@@ -4,8 +4,6 @@ No other process can run during a call into C code, and sorting two million Ints
 input of up to two chunks is processed in a single call.
 """
 
-from __future__ import annotations
-
 from itertools import islice
 
 TYPE_CHECKING = False

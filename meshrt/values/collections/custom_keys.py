@@ -11,8 +11,6 @@ use or reroot the dict during the first or last step.
 Most programs have no computed keys, so this module is imported on first use.
 """
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any

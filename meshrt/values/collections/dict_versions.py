@@ -22,8 +22,6 @@ that safe, and none of them blocks:
    away. The link restores the version both before and after the write.
 """
 
-from __future__ import annotations
-
 from sys import getrefcount
 from time import sleep
 

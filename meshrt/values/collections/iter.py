@@ -8,8 +8,6 @@ Python's `iter` works on every Mesh iterable, including user types, for which `i
 `__iter__`. Maps are the exception: `iter` yields their keys, whereas `cursor_of` yields pairs.
 """
 
-from __future__ import annotations
-
 from meshrt.values.adt import CURSORS
 from meshrt.values.panic import Panic
 

@@ -13,8 +13,6 @@ consecutive writes to nearby slots take O(1). Other reads and writes take O(log 
 The base is always a Python list, so overlays never form chains.
 """
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """`Map`: an immutable map that preserves insertion order."""
 
-from __future__ import annotations
-
 from meshrt.values.adt import CURSORS
 from meshrt.values.collections.chunked import CHUNK_SIZE, build_dict
 from meshrt.values.collections.persistent_dict import PersistentDict

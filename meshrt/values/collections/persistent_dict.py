@@ -24,8 +24,6 @@ as in Python's dict: a lookup of `(nan, 1)` finds an entry with the same NaN obj
 is false. Checking every match for NaN would make `get` 2.2 times slower for tuple keys.
 """
 
-from __future__ import annotations
-
 from itertools import chain, filterfalse, islice
 from sys import getrefcount
 

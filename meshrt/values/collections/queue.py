@@ -1,7 +1,5 @@
 """`Queue`: a persistent first-in, first-out queue, implemented as a `List`."""
 
-from __future__ import annotations
-
 from meshrt.values.collections.list import EMPTY_LIST, List
 from meshrt.values.to_string import separated_tokens
 

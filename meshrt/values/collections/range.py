@@ -1,7 +1,5 @@
 """`Range`: the Ints from `start` up to, but not including, `stop`."""
 
-from __future__ import annotations
-
 from meshrt.values.collections.list import List
 
 TYPE_CHECKING = False

@@ -3,8 +3,6 @@
 This module is preemptible, because all shared state belongs to `PersistentDict`, which protects it.
 """
 
-from __future__ import annotations
-
 from meshrt.values.adt import CURSORS
 from meshrt.values.collections.chunked import CHUNK_SIZE, dict_from_keys
 from meshrt.values.collections.persistent_dict import PersistentDict

@@ -5,8 +5,6 @@ possible, each value is therefore converted to a key once. A struct or tuple bec
 its fields, and a variant becomes its tag followed by its payload.
 """
 
-from __future__ import annotations
-
 from _operator import attrgetter, itemgetter
 from math import isnan
 

@@ -3,8 +3,6 @@
 A sort puts NaN after every number. A minimum or maximum prefers every number to NaN.
 """
 
-from __future__ import annotations
-
 # `functools` itself takes two milliseconds to load.
 from _functools import cmp_to_key, partial  # type: ignore[import-not-found]
 

@@ -5,8 +5,6 @@ Generated code calls them for operations that do not fit in an inline expression
 the only owner.
 """
 
-from __future__ import annotations
-
 from meshrt.values.collections.chunked import CHUNK_SIZE, update_dict
 from meshrt.values.panic import Panic
 

@@ -4,8 +4,6 @@ A *change* consists of a key, its new value or `ABSENT` to delete it, and its fo
 `UndoLog.places` or None.
 """
 
-from __future__ import annotations
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Final

@@ -1,7 +1,5 @@
 """Serialization of parsed documents as canonical JSON."""
 
-from __future__ import annotations
-
 from meshrt.values.collections.chunked import CHUNK_SIZE, join_values, sorted_in_chunks
 from meshrt.values.json.encode import json_float, json_string
 from meshrt.values.json.numerals import Numeral, canonical_numeral

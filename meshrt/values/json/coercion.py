@@ -15,8 +15,6 @@ needs no check has the plan None.
 Only the last two create a new value, and they never occur inside a container.
 """
 
-from __future__ import annotations
-
 from itertools import repeat
 
 from meshrt.values import Panic

@@ -1,7 +1,5 @@
 """The JSON encoder and decoder for `DateTime`, which is a string in the format of RFC 3339."""
 
-from __future__ import annotations
-
 from meshrt.values.calendar.iso8601 import format_instant, parse_instant
 from meshrt.values.json.decode import JsonMismatch
 

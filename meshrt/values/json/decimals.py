@@ -1,7 +1,5 @@
 """The JSON decoder for `Decimal`."""
 
-from __future__ import annotations
-
 from meshrt.values.decimal import MAX_PARSED_LENGTH, Decimal, decimal_of
 from meshrt.values.json.decode import OUT_OF_RANGE, JsonMismatch
 from meshrt.values.json.numerals import Numeral, written_exponent

@@ -9,8 +9,6 @@ Programs can observe the error messages, so they must stay stable. An error in a
 prefixed with its path: `$.items[2].price: expected Float`.
 """
 
-from __future__ import annotations
-
 from meshrt.values import NONE, Err, List, Map, Ok, Panic, Some, Variant
 from meshrt.values.json.canonical import canonical
 from meshrt.values.json.encode import json_string

@@ -7,8 +7,6 @@ value's class instead.
 No function here recurses through C code, so only the call depth limits the nesting of a value.
 """
 
-from __future__ import annotations
-
 from types import NoneType
 
 from meshrt.values import List, Map, NoneVariant, Panic, Some, float_text

@@ -4,8 +4,6 @@ The parser turns a number into an `int` if it is written as an integer and fits 
 other number stays a numeral until a decoder knows which type the program expects.
 """
 
-from __future__ import annotations
-
 from meshrt.values import INT_MAX, INT_MIN
 from meshrt.values.json.encode import json_float
 

@@ -5,8 +5,6 @@ preempted. It therefore gets only short, checked chunks of the input. `strict_pa
 the rest and reports all errors.
 """
 
-from __future__ import annotations
-
 from itertools import accumulate
 
 from meshrt.values.json.numerals import integer_or_numeral

@@ -1,7 +1,5 @@
 """JSON Pointer (RFC 6901) lookups."""
 
-from __future__ import annotations
-
 from meshrt.values import NONE, Panic, Some, Variant
 from meshrt.values.json.decode import JsonMismatch
 from meshrt.values.json.parse import parse

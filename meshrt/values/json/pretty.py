@@ -1,7 +1,5 @@
 """The JSON pretty-printer."""
 
-from __future__ import annotations
-
 import re
 
 from meshrt.values.collections.chunked import join

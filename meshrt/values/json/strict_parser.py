@@ -5,8 +5,6 @@ accept invalid JSON. Messages and positions match Rust's serde_json, in which th
 number of bytes consumed on the line.
 """
 
-from __future__ import annotations
-
 from meshrt.values.json.numerals import integer_or_numeral
 
 TYPE_CHECKING = False

@@ -1,7 +1,5 @@
 """Validation of text that becomes a `Json` value."""
 
-from __future__ import annotations
-
 from meshrt.values import Panic
 from meshrt.values.json.parse import parse
 from meshrt.values.json.strict_parser import JsonSyntaxError

@@ -1,7 +1,5 @@
 """`BootstrapStatus`: the result of `Node.start_from_env`."""
 
-from __future__ import annotations
-
 from meshrt.values.adt import Struct
 
 

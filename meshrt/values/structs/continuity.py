@@ -1,7 +1,5 @@
 """The structs that the `Continuity` functions return."""
 
-from __future__ import annotations
-
 from meshrt.values.adt import Struct
 from meshrt.values.slots import alias_of
 

@@ -1,7 +1,5 @@
 """`FormPart`: a field or a file of an HTML form."""
 
-from __future__ import annotations
-
 from meshrt.values.adt import Struct, Variant
 
 

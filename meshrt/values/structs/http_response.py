@@ -1,7 +1,5 @@
 """`HttpResponse` and `HttpBytesResponse`: the responses of the HTTP client."""
 
-from __future__ import annotations
-
 from meshrt.values.adt import Struct
 
 TYPE_CHECKING = False

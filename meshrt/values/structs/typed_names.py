@@ -1,7 +1,5 @@
 """`Name<T>` and `Group<T>`: a string together with the printed message type."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from meshrt.values.adt import Struct

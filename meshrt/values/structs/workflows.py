@@ -1,7 +1,5 @@
 """`Run<T>`, `Signal<T>`, `Stream<T>` and `RunStatus`: the structs of the `Workflow` functions."""
 
-from __future__ import annotations
-
 from meshrt.values.adt import Struct, Variant
 from meshrt.values.structs.typed_names import show_typed_name
 from meshrt.values.to_string import inspect

@@ -5,8 +5,6 @@ executes a Trio checkpoint while processing it. Without checkpoints, other proce
 timeouts do not fire.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from io import BytesIO
 from time import monotonic

@@ -1,7 +1,5 @@
 """Strict decoding of response bodies in the charset that `Content-Type` names."""
 
-from __future__ import annotations
-
 import codecs
 import re
 from typing import Final

@@ -4,8 +4,6 @@ The decoders of `httpx2` accept a truncated deflate stream, and they can run for
 returning. These work in short steps, so that the caller can let other processes run.
 """
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Iterator
 from typing import Final

@@ -4,8 +4,6 @@ A message may start with a category: `TIMEOUT: `, `DNS_FAILURE: ` or `TLS_ERROR:
 derived from the type of the underlying exception rather than from its message.
 """
 
-from __future__ import annotations
-
 import socket
 import ssl
 from collections.abc import Iterator

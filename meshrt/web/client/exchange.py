@@ -1,7 +1,5 @@
 """A single HTTP request and its response, with timeouts and size limits."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from contextlib import aclosing
 from functools import cache

@@ -6,8 +6,6 @@ It has no option for either, so `install` replaces two private names. The change
 whole OS process. It rejects no valid message, except one with more than `MAX_HEADER_LINES` lines.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from functools import cache

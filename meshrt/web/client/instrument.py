@@ -1,7 +1,5 @@
 """The events of the HTTP client, in the style of `trio.abc.Instrument`."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Final, Protocol
 

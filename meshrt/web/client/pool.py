@@ -1,7 +1,5 @@
 """Connection pools and TLS."""
 
-from __future__ import annotations
-
 import re
 import ssl
 from base64 import b64encode

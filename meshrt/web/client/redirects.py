@@ -1,7 +1,5 @@
 """Rules for following redirects (RFC 9110, section 15.4), without I/O."""
 
-from __future__ import annotations
-
 from typing import Final
 
 import httpx2

@@ -4,8 +4,6 @@ A program may send a request any number of times and never frees its handle. To 
 requests that have been sent are evicted in least-recently-used order.
 """
 
-from __future__ import annotations
-
 from itertools import count
 from typing import Final
 from urllib.parse import quote

@@ -1,7 +1,5 @@
 """The spans of outgoing requests, by OpenTelemetry's semantic conventions for HTTP clients."""
 
-from __future__ import annotations
-
 from copy import copy
 from http import HTTPMethod
 

@@ -5,8 +5,6 @@ panic in the callback therefore affects only that stream, and a slow callback ap
 to the server.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Generator
 from contextlib import aclosing
 from functools import partial

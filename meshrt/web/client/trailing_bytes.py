@@ -5,8 +5,6 @@ the response are already in the parser's buffer, and would be parsed as the resp
 request. No public API exposes that parser.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from operator import attrgetter
 from typing import Final

@@ -1,7 +1,5 @@
 """The admin routes `/metrics`, `/healthz` and `/readyz`, and the port that `MESH_ADMIN` opens."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Generator
 from functools import partial

@@ -1,7 +1,5 @@
 """Incremental parsers for request bodies (RFC 9112, sections 6 and 7)."""
 
-from __future__ import annotations
-
 from functools import partial
 from types import SimpleNamespace
 from typing import Final, NoReturn

@@ -7,8 +7,6 @@ Each handler has its own message type. After one has used `self()`, a late messa
 next handler, so the process exits and the next request starts another.
 """
 
-from __future__ import annotations
-
 import types
 from collections.abc import Callable, Generator
 from time import monotonic

@@ -1,7 +1,5 @@
 """Cookies (RFC 6265 and draft-ietf-httpbis-rfc6265bis). Values are percent-encoded."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from datetime import UTC, datetime

@@ -8,8 +8,6 @@ Envoy's drain time and nginx's `keepalive_min_timeout` have the same purpose. Go
 closes idle connections at once, and relies on clients that retry.
 """
 
-from __future__ import annotations
-
 import signal
 from time import monotonic
 from typing import TYPE_CHECKING, Final

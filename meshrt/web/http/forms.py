@@ -1,7 +1,5 @@
 """HTML forms: `multipart/form-data` (RFC 7578) and URL-encoded bodies (WHATWG URL, section 5)."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Generator
 from io import BytesIO

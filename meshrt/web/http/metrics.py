@@ -4,8 +4,6 @@ Timing replaces a server's parser with one whose routes have measuring handlers.
 pay nothing while it is off.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import partial
 from http import HTTPMethod

@@ -1,7 +1,5 @@
 """Built-in middleware: gzip compression and the access log."""
 
-from __future__ import annotations
-
 import gzip
 from collections.abc import Callable, Generator
 from time import monotonic

@@ -11,8 +11,6 @@ A Python callback for each field costs three times as much as llhttp's own work.
 first only validates the fields, and runs again with callbacks when the program reads a header.
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from functools import lru_cache

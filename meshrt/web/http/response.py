@@ -3,8 +3,6 @@
 This module has few imports, so that a program that only creates responses does not load the server.
 """
 
-from __future__ import annotations
-
 from meshrt.values import Panic
 
 TYPE_CHECKING = False

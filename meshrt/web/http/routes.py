@@ -4,8 +4,6 @@ Exact patterns take precedence over patterns with parameters, and those over pat
 `/*`, regardless of the order of registration. Paths are matched without percent-decoding.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Generator, Mapping
 from typing import TYPE_CHECKING, Any, Final, NamedTuple

@@ -1,7 +1,5 @@
 """An HTTP server."""
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Generator
 from contextlib import ExitStack

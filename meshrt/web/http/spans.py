@@ -1,7 +1,5 @@
 """The spans of HTTP requests, by OpenTelemetry's semantic conventions for HTTP servers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from functools import partial
 from http import HTTPMethod

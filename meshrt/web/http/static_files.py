@@ -4,8 +4,6 @@ See RFC 9110, sections 13 and 14. Files are read in threads, so a slow disk dela
 that needs the file.
 """
 
-from __future__ import annotations
-
 import gzip
 import mimetypes
 import os

@@ -4,8 +4,6 @@ The program's callback runs in the connection's process and receives a `write` f
 blocks while the client is reading too slowly. The process exits if the client disconnects.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any, Final
 

@@ -1,7 +1,5 @@
 """An in-process HTTP client for testing routes without a socket."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, Protocol
 

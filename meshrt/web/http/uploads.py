@@ -1,7 +1,5 @@
 """Uploads: request bodies that are streamed to a temporary file instead of into memory."""
 
-from __future__ import annotations
-
 import os
 import tempfile
 from collections.abc import Callable, Generator

@@ -4,8 +4,6 @@ These steps run in the caller's Trio task, so an exit signal cancels them. The r
 over the socket.
 """
 
-from __future__ import annotations
-
 import socket
 import ssl
 from collections.abc import Callable, Generator

@@ -7,8 +7,6 @@ The two directions close separately. EOF, a bad line and a shutdown close only t
 the owner can still reply. The output closes when the socket's process exits, after a flush.
 """
 
-from __future__ import annotations
-
 import socket
 import ssl
 from collections.abc import Callable, Generator, Iterator

@@ -1,7 +1,5 @@
 """Line splitting for byte streams, without I/O."""
 
-from __future__ import annotations
-
 from typing import Final
 
 MAX_LINE: Final = 1 << 20

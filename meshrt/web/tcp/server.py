@@ -1,7 +1,5 @@
 """The TCP server: its listener and its graceful shutdown."""
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any, Final

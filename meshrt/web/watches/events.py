@@ -1,7 +1,5 @@
 """A watch as server-sent events, with one JSON Patch in the `data` of each event."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from contextlib import closing
 from time import monotonic

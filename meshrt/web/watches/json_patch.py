@@ -3,8 +3,6 @@
 Each operation encodes only the part that has changed, with the encoder of that part's static type.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any, Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """The messages for a client of `HTTP.watch`, which all clients of a watch on this node share."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from functools import partial
 from typing import TYPE_CHECKING, Any

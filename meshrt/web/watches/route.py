@@ -1,7 +1,5 @@
 """The response of `HTTP.watch`: the choice of a transport."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from meshrt.web.watches.events import WatchEvents

@@ -1,7 +1,5 @@
 """The response of `HTTP.watch_script`."""
 
-from __future__ import annotations
-
 from functools import cache
 from hashlib import sha256
 from importlib.resources import files

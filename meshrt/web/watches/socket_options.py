@@ -1,7 +1,5 @@
 """The TCP options of a connection that serves a watch."""
 
-from __future__ import annotations
-
 import socket
 import sys
 from contextlib import suppress

@@ -4,8 +4,6 @@ The process of the HTTP connection sends the patches. It takes the next value on
 patch has left the buffer, so a slow client skips values.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from contextlib import closing
 from functools import partial

@@ -6,8 +6,6 @@ the sender is parked until the buffer is flushed. A sender that cannot be parked
 hard limit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from typing import TYPE_CHECKING, Any, Final, Protocol
 

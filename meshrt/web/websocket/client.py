@@ -4,8 +4,6 @@ The `websockets` package implements the protocol, with one Trio task for reading
 writing. `meshrt.process.sockets.session` has the rules for the owner. This module is its transport.
 """
 
-from __future__ import annotations
-
 import logging
 import ssl
 import struct

@@ -1,7 +1,5 @@
 """WebSocket connection IDs. An ID is never reused, and is valid in every process of the node."""
 
-from __future__ import annotations
-
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.unique_ids import new_id
 from meshrt.values import Panic

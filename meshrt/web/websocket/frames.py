@@ -1,7 +1,5 @@
 """WebSocket frame encoding and strict parsing (RFC 6455, section 5)."""
 
-from __future__ import annotations
-
 from codecs import IncrementalDecoder, getincrementaldecoder
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """The server's side of the WebSocket opening handshake (RFC 6455, section 4.2)."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64encode
 from hashlib import sha1

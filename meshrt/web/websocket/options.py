@@ -1,7 +1,5 @@
 """`WsOptions`: the options of WebSocket servers, routes and clients."""
 
-from __future__ import annotations
-
 from copy import copy
 from typing import Any, Final
 

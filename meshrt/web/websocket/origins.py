@@ -4,8 +4,6 @@ A browser lets any page open a WebSocket to any server, and sends the user's coo
 handshake. Only the `Origin` header identifies the site that the page belongs to.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

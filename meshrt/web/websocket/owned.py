@@ -3,8 +3,6 @@
 `meshrt.process.sockets.session` has the rules for the owner. This module is its transport.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from functools import partial
 from time import monotonic

@@ -5,8 +5,6 @@ the cluster, and a client that falls too far behind is dropped, so a slow client
 others.
 """
 
-from __future__ import annotations
-
 import sys
 from collections import deque
 from collections.abc import Generator, Iterator

@@ -1,7 +1,5 @@
 """The standalone WebSocket server."""
 
-from __future__ import annotations
-
 import ssl
 from typing import TYPE_CHECKING, Any, Final
 

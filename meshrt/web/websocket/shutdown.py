@@ -10,8 +10,6 @@ closes in three steps (RFC 6455, section 7.1.2):
 All of this must fit in the 10 seconds of `before_shutdown`, so each step has a deadline.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final

@@ -1,7 +1,5 @@
 """The spans of received WebSocket messages."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -11,8 +11,6 @@ their indexes between two vacuums. Neither a vacuum nor a checkpoint runs during
 Measuring CPU time needs Linux.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import time

@@ -8,8 +8,6 @@ Mesh over HTTP and Restate are both called through aiohttp. `./scripts/bench wor
 the stores, and how to install Restate.
 """
 
-from __future__ import annotations
-
 import sys
 from contextlib import ExitStack
 from statistics import median

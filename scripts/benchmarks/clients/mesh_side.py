@@ -3,8 +3,6 @@
 It starts one node on the store in `MESH_STORE`, and calls it as a client or over HTTP.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from importlib import import_module

@@ -1,7 +1,5 @@
 """The workload on Restate: python -m scripts.benchmarks.clients.restate_side FOLDER"""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 

@@ -5,8 +5,6 @@ workers). The speedup is compared with that of `concurrent.futures.ProcessPoolEx
 over a sequential Python loop. All times are wall-clock times, so the machine should be idle.
 """
 
-from __future__ import annotations
-
 import os
 import statistics
 import subprocess

@@ -5,8 +5,6 @@
 Prints the time for the whole batch in microseconds.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable

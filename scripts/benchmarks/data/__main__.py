@@ -5,8 +5,6 @@ parameters and values, a map per row and a pool of ten connections. The baseline
 the same with Python types. PostgreSQL is the test suite's server, on the same machine.
 """
 
-from __future__ import annotations
-
 import os
 import sqlite3
 import statistics

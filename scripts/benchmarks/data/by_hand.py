@@ -4,8 +4,6 @@ asyncpg uses its own pool, configured not to reset released connections. psycopg
 queue of connections. Both run on uvloop. `sqlite3` is synchronous and needs no tasks.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import sqlite3

@@ -11,8 +11,6 @@ signature of a function that they call. The benchmark also measures requests sen
 keystroke, the server's startup time and its memory growth.
 """
 
-from __future__ import annotations
-
 import argparse
 import platform
 import statistics

@@ -1,7 +1,5 @@
 """A minimal LSP client that times the responses of `meshc lsp`."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -9,8 +9,6 @@ disk. PostgreSQL runs on the same machine with its default durability.
 The CPU time is that of all OS processes, including the store's. Measuring it needs Linux.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import subprocess

@@ -11,8 +11,6 @@ to improve the compiler, move it to `tests/programs/everyday`, and have a person
 the compiler write a replacement.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator, Mapping
 from functools import partial

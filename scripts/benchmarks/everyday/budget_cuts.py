@@ -1,7 +1,5 @@
 """Distribute a cut over a city's budget tree, sparing mandatory items, and list the worst hit."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from dataclasses import dataclass

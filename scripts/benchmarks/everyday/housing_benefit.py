@@ -1,7 +1,5 @@
 """Interpret housing benefit formulas for a set of households, before and after a reform."""
 
-from __future__ import annotations
-
 import sys
 from dataclasses import dataclass
 

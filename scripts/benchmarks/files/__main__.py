@@ -3,8 +3,6 @@
 ./scripts/bench files [--quick] [--rounds N] [--markdown]
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import tempfile

@@ -7,8 +7,6 @@ The workloads (`growth.mpl`) are compiled as by `meshc run` and run in separate 
 Single-node workloads use CPU time, and two-node workloads use wall-clock time.
 """
 
-from __future__ import annotations
-
 import json
 import statistics
 import sys

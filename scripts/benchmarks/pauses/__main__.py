@@ -5,8 +5,6 @@ pause is the time between two of its wake-ups, whatever the cause. Some workload
 documents of up to 2 MB, which in Mesh are Python objects with reference cycles. It needs Linux.
 """
 
-from __future__ import annotations
-
 import json
 import statistics
 import sys

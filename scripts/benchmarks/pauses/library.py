@@ -1,7 +1,5 @@
 """A stand-in for a Python library whose objects have reference cycles."""
 
-from __future__ import annotations
-
 
 class Document:
     """A buffer of `size` bytes that only the cycle collector can free."""

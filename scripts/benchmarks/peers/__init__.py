@@ -6,8 +6,6 @@ result of `scripts.benchmarks.workloads.distribution`. The implementations are i
 for speed.
 """
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from collections.abc import Mapping

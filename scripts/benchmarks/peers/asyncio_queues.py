@@ -1,7 +1,5 @@
 """Actor workloads in asyncio. Each actor is a task with a queue, and sends use `put_nowait`."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 from time import process_time, process_time_ns

@@ -5,8 +5,6 @@ form. It has no pids, links, monitors, timers, failure handling or preemption. A
 long as its mailbox has messages.
 """
 
-from __future__ import annotations
-
 import gc
 from collections import deque
 from collections.abc import Callable, Generator

@@ -1,7 +1,5 @@
 """Runner for the actor workloads in Elixir (`beam.exs`), on one scheduler."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Actor workloads in pykka. Each actor is a thread. Sends use `tell`, and calls use `ask`."""
 
-from __future__ import annotations
-
 import threading
 from time import process_time, process_time_ns
 from typing import Any

@@ -4,8 +4,6 @@ They use `simpleSystemBase`, which runs all actors in one thread. The other syst
 process per actor and are much slower.
 """
 
-from __future__ import annotations
-
 from time import process_time
 from typing import Any
 

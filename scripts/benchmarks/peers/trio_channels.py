@@ -4,8 +4,6 @@ Each actor is a task with an unbounded memory channel. Sends use `send_nowait`, 
 option.
 """
 
-from __future__ import annotations
-
 import gc
 import math
 from time import process_time, process_time_ns

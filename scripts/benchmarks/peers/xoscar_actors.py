@@ -1,7 +1,5 @@
 """Actor workloads in xoscar, using one in-process pool, where calls are cheapest."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 from time import process_time, process_time_ns

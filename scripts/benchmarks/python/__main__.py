@@ -7,8 +7,6 @@
 calls delay other actors.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Mapping, Sequence

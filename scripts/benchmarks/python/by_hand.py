@@ -1,7 +1,5 @@
 """Python baselines for `calls.mpl` and `called.mpl`, and the data that those programs use."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import threading

@@ -5,8 +5,6 @@
 Prints each measurement's name and its nanoseconds per call.
 """
 
-from __future__ import annotations
-
 import importlib
 import sys
 from collections.abc import Callable

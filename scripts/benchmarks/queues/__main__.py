@@ -9,8 +9,6 @@ over, and replies with the number of jobs and the microseconds that they took. M
 a limit of 2 for each of 50 tenants, and otherwise selects one limit of 64.
 """
 
-from __future__ import annotations
-
 import sys
 from contextlib import ExitStack
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The workloads on DBOS: python -m scripts.benchmarks.queues.dbos_side POSTGRES_URL"""
 
-from __future__ import annotations
-
 import sys
 import time
 

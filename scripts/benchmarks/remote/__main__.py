@@ -8,8 +8,6 @@ Ray has no build for Python 3.15 yet. It is included if MESH_BENCH_RAY_PYTHON is
 an environment with Python 3.14 that has it.
 """
 
-from __future__ import annotations
-
 import json
 import statistics
 import sys

@@ -4,8 +4,6 @@ The arguments after SIZE are passed to `nodes.mpl`. Each recorded result is prin
 JSON.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

@@ -6,8 +6,6 @@ A service is an actor, and a function call is a task. Concurrent callers are asy
 which waits for one result at a time.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

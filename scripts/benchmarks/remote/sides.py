@@ -1,7 +1,5 @@
 """The systems that `bench remote` compares, with their launch commands and versions."""
 
-from __future__ import annotations
-
 import datetime
 import os
 import subprocess

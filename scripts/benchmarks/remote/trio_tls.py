@@ -4,8 +4,6 @@ python -m scripts.benchmarks.remote.trio_tls server PORT CERTIFICATE KEY
 python -m scripts.benchmarks.remote.trio_tls client PORT CERTIFICATE KEY WORKLOAD SIZE
 """
 
-from __future__ import annotations
-
 import json
 import ssl
 import sys

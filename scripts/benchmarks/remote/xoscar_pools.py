@@ -4,8 +4,6 @@ python -m scripts.benchmarks.remote.xoscar_pools server PORT
 python -m scripts.benchmarks.remote.xoscar_pools client PORT WORKLOAD SIZE
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import sys

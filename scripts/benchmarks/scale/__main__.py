@@ -8,8 +8,6 @@ commit is a node's write, including heartbeats. Failover is the time from `kill 
 node has written to each shard of the killed one. Measuring CPU time needs Linux.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import time

@@ -14,8 +14,6 @@ run once, and the moves at most three times.
 Ray is included if `bench remote` would include it.
 """
 
-from __future__ import annotations
-
 import sys
 from dataclasses import dataclass
 from statistics import median

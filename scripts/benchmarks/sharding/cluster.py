@@ -1,7 +1,5 @@
 """The OS processes of `bench sharding`, which take commands on their standard input."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """The counters that a node of `bench sharding` reads from its runtime."""
 
-from __future__ import annotations
-
 from meshrt.cluster.remote.sharding_interface import SHARDING
 from meshrt.cluster.sharding.driver import Driver
 from meshrt.process.core.process import PROCESSES

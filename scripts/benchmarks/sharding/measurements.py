@@ -1,7 +1,5 @@
 """The measurements of `bench sharding`. Each starts its own nodes, and raises `Failed`."""
 
-from __future__ import annotations
-
 import statistics
 import time
 from collections.abc import Callable, Sequence

@@ -6,8 +6,6 @@
 `memory` prints the private memory of each actor's OS process in bytes.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -8,8 +8,6 @@ Install `dbos` and `celery[redis]` in a virtual environment, and set MESH_BENCH_
 its interpreter.
 """
 
-from __future__ import annotations
-
 import sys
 from contextlib import ExitStack
 from pathlib import Path

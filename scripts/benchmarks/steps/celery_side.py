@@ -4,8 +4,6 @@ A run is a chain of tasks in the default prefork pool. A task is acknowledged wh
 so that a crash repeats it, as in the other systems.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import sys

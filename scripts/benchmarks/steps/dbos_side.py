@@ -3,8 +3,6 @@
 A caller runs the workflow in its own thread, which avoids polling for the result.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from concurrent.futures import ThreadPoolExecutor

@@ -6,8 +6,6 @@ the reader and PostgreSQL. The method and the installation of DBOS are those of 
 workflows`.
 """
 
-from __future__ import annotations
-
 import sys
 from contextlib import ExitStack
 from statistics import median

@@ -1,7 +1,5 @@
 """The workload on DBOS: python -m scripts.benchmarks.streams.dbos_side POSTGRES_URL"""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 

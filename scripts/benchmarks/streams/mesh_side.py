@@ -1,7 +1,5 @@
 """The workload on Mesh, in a Python host: python -m scripts.benchmarks.streams.mesh_side"""
 
-from __future__ import annotations
-
 import asyncio
 from importlib import import_module
 from pathlib import Path

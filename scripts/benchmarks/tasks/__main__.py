@@ -5,8 +5,6 @@ driver's Python code until all results are there, and the results are checked af
 per second of wall-clock time, so the machine should be idle.
 """
 
-from __future__ import annotations
-
 import json
 import statistics
 import sys

@@ -5,8 +5,6 @@
 All tasks are submitted before the first result is awaited. Prints the rates as a JSON array.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys

@@ -1,7 +1,5 @@
 """The tasks, the inputs and the clock that all systems in `bench tasks` share."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from time import perf_counter, thread_time
 from typing import Any

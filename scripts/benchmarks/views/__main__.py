@@ -9,8 +9,6 @@ The cost of a commit is measured on 1,000 orders, with calls that change the vie
 The CPU time is that of all OS processes, including the store's. Measuring it needs Linux.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

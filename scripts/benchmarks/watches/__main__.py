@@ -7,8 +7,6 @@ are POST requests, and watchers are WebSockets without compression that appear i
 The CPU time and the memory are those of the server and its store. Measuring them needs Linux.
 """
 
-from __future__ import annotations
-
 import resource
 import sys
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """The users of a board: random cards and edits, and watchers that check what they receive."""
 
-from __future__ import annotations
-
 import json
 import selectors
 import socket

@@ -1,7 +1,5 @@
 """The servers of the board, and the measurement of edits and of idle watchers. Needs Linux."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

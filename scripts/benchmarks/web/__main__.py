@@ -5,8 +5,6 @@ Each server runs in one OS process and implements the same routes. The handlers 
 different CPUs if the platform supports it.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The ASGI application that uvicorn and granian serve in `bench web`."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

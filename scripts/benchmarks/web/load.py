@@ -6,8 +6,6 @@ Prints the number of responses, the duration in seconds, and the median and 99th
 in microseconds.
 """
 
-from __future__ import annotations
-
 import select
 import socket
 import sys

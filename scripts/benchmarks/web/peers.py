@@ -3,8 +3,6 @@
 python -m scripts.benchmarks.web.peers NAME PORT
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import select

@@ -17,8 +17,6 @@ interpreter. Put `temporal` and `restate-server` on the PATH. These servers run 
 namespace without outside access, which needs `unshare` and `ip`.
 """
 
-from __future__ import annotations
-
 import sys
 from contextlib import ExitStack
 from statistics import median

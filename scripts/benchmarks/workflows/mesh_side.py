@@ -3,8 +3,6 @@
 It starts one node on the store in `MESH_STORE`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import secrets

@@ -4,8 +4,6 @@ It starts the server, and Granian to serve `app` over HTTP/2. The ports are fixe
 program has a network namespace of its own.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import sys

@@ -1,7 +1,5 @@
 """The systems of the workflow benchmark: finding, starting and measuring them."""
 
-from __future__ import annotations
-
 import os
 import select
 import shutil

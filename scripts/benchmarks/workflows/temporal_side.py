@@ -7,8 +7,6 @@ sandbox, which saves CPU time. An eager start would need the callers in the work
 The ports are fixed, because the program has a network namespace of its own.
 """
 
-from __future__ import annotations
-
 import asyncio
 import multiprocessing
 import sys

@@ -6,8 +6,6 @@ runs and the microseconds that they took. MODE is `direct`, or `queue` for one s
 With `threads`, each caller has a thread of its own, and may block it.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 import time

@@ -3,8 +3,6 @@
 With the flag `no-deduplication`, the entity runs a repetition like a new call.
 """
 
-from __future__ import annotations
-
 import os
 
 from meshrt.durable.entities.rules.protocol import Request

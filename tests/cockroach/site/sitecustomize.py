@@ -3,8 +3,6 @@
 It appends lines of the form `TIME CLIENT EVENT` to the file `STORE_EVENTS`. The time is monotonic.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from typing import Any

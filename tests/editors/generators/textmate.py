@@ -1,7 +1,5 @@
 """The TextMate grammar, which VS Code, Sublime Text, IntelliJ and websites read."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from meshc.syntax.builder.decorators import DECORATORS

@@ -1,7 +1,5 @@
 """Tree-sitter support: the grammar's token tables and the highlighting query."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from meshc.syntax.token_kinds import DEFINITION_KEYWORDS, KEYWORDS, OPERATORS

@@ -1,7 +1,5 @@
 """Generation of the syntax file for Vim and Neovim."""
 
-from __future__ import annotations
-
 from meshc.tools.highlighting import token_classes
 
 LINKS = {

@@ -10,8 +10,6 @@ A test switches a fault on by setting the flag of its name:
 `CLOCK_OFFSET` moves the node's wall clock by that many seconds.
 """
 
-from __future__ import annotations
-
 import gc
 import json
 import os

@@ -1,7 +1,5 @@
 """The probes of the bank, and the flag `hold-fill`, which stops a fill after its first batch."""
 
-from __future__ import annotations
-
 from meshrt.durable.entities.views.keeper import Keeper
 from tests.entities.bank import probes as bank
 from tests.entities.bank.probes import flag as flag

@@ -1,7 +1,5 @@
 """Differential check: a program must behave the same with and without the optimizer."""
 
-from __future__ import annotations
-
 import contextlib
 import gc
 import io

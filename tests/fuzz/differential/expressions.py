@@ -4,8 +4,6 @@ Declarations are created on demand, so a program contains little unused code. A 
 call functions that were completed before it, which rules out unbounded recursion.
 """
 
-from __future__ import annotations
-
 import random
 import re
 from abc import ABC, abstractmethod

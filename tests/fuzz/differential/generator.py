@@ -1,7 +1,5 @@
 """Generator of small, well-typed, terminating programs that print their results."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Sequence
 from dataclasses import replace

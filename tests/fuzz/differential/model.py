@@ -1,7 +1,5 @@
 """Types and scopes of generated programs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Typed table of the operators and standard library calls that generated programs use."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Random programs behave the same with and without the optimizer."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

@@ -6,8 +6,6 @@ Templates that start with `=` have no holes. `@L` is a hole for a value of kind 
 new variable, and `;` separates `case` arms.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import count
 from random import Random

@@ -1,7 +1,5 @@
 """Generator of random expressions of every type, including closures."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -5,8 +5,6 @@ accumulator `out`. The loops match, or almost match, the patterns that the compi
 consume zero, one or two elements, and lists are swapped, used elsewhere, or extended at either end.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any

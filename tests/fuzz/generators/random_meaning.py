@@ -4,8 +4,6 @@ Every expression is generated both as Mesh source and as a Python function that 
 according to the language's semantics.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from random import Random

@@ -1,7 +1,5 @@
 """Generator of random patterns, and of `case` expressions over values of every type."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

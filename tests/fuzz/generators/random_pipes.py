@@ -3,8 +3,6 @@
 The compiler fuses the steps of a pipeline into one loop if the difference is unobservable.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

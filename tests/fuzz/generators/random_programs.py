@@ -1,7 +1,5 @@
 """Generator of random programs with their expected output: functions, blocks and statements."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -4,8 +4,6 @@ The functions are directly or mutually recursive, and use counters, accumulators
 results.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 _EDGES = (2**31, 2**40, 2**52, 2**61, 2**62, 2**63 - 2, 2**63 - 1)

@@ -6,8 +6,6 @@ such reads. `state_forms` has the grammar, and `state_model` computes the expect
 produce *blind* programs, which print only Ints (see `blind_forms`).
 """
 
-from __future__ import annotations
-
 import contextlib
 import itertools
 import re

@@ -4,8 +4,6 @@ Steps are chained directly or through variables. Some steps print and some may p
 fusion changes the order of the output or the line of the panic.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 _HELPERS = """

@@ -4,8 +4,6 @@ The model represents a `Pair` as ("Pair", left, right), and a `Shape` as ("Dot",
 ("Two", a, b).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -4,8 +4,6 @@ It shares the parser with the compiler, and no code with the runtime. It assumes
 small, and that the operands of a division are not negative.
 """
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A run of the soundness fuzzer: examines inputs, groups the findings, and minimizes them."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections import Counter

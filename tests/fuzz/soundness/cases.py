@@ -1,7 +1,5 @@
 """The inputs of the soundness fuzzer: generated programs, test programs, and their mutants."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from functools import cache

@@ -1,7 +1,5 @@
 """Execution of compiled programs in a forked OS process, in virtual time and with limits."""
 
-from __future__ import annotations
-
 import gc
 import marshal
 import os

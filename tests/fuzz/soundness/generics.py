@@ -1,7 +1,5 @@
 """Generator of interfaces, impls and generic functions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import NamedTuple

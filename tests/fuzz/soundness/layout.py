@@ -5,8 +5,6 @@ module ends. Splitting and renaming must not change the output, except for the n
 Each choice depends only on the seed and on a name, so a layout survives the removal of other code.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from random import Random

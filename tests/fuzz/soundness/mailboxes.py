@@ -3,8 +3,6 @@
 Every received value is bound with an annotation, so the checked build tests its type.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from tests.fuzz.differential.model import INT, Scope, Type, Variable, of

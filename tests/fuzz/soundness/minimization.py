@@ -1,7 +1,5 @@
 """Test case reduction on the AST (G. Misherghi and Z. Su, "HDD", ICSE 2006)."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

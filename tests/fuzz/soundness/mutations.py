@@ -1,7 +1,5 @@
 """Mutation of Mesh programs. Most mutants have type errors, which the compiler must notice."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from random import Random

@@ -1,7 +1,5 @@
 """The oracles of the soundness fuzzer, which decide whether a program reveals a bug."""
 
-from __future__ import annotations
-
 import gc
 import re
 import signal

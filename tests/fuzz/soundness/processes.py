@@ -1,7 +1,5 @@
 """Generator of actors and services that exchange messages, and monitor or link to each other."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from tests.fuzz.differential.model import INT, Scope, Type, Variable, of

@@ -1,7 +1,5 @@
 """Generator of declared types, JSON and near-miss expressions, on top of the differential one."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Sequence
 from typing import NamedTuple

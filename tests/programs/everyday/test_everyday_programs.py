@@ -4,8 +4,6 @@ Each program has a function `run(size)`. `expected.toml` has a size for each, an
 independent Python version of the program returned. Never regenerate a result with `meshc`.
 """
 
-from __future__ import annotations
-
 import tomllib
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Play many sequences: `.venv/bin/python -m tests.properties.deployments --runs 5000 --jobs 2`."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 import time

@@ -5,8 +5,6 @@ a whole sequence, so later nodes reuse them. The nodes take turns in slices of m
 The wall clock moves only when the test sets it, so the time of each effect is exact.
 """
 
-from __future__ import annotations
-
 import gc
 import os
 import signal

@@ -1,7 +1,5 @@
 """The Mesh source of a program."""
 
-from __future__ import annotations
-
 from tests.properties.deployments.program import (
     INFINITY,
     STEPS,

@@ -1,7 +1,5 @@
 """Random programs, random edits of them, and the patch for an edit."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 from typing import NamedTuple

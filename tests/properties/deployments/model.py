@@ -14,8 +14,6 @@ The test does not see which node performs a wait. The model therefore keeps all 
 explain the observations so far, and fails when none is left.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 Only the clocks, the number of shards and the connections between nodes are replaced.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 import time

@@ -4,8 +4,6 @@ Each block has a *variable*: the workflow's argument, or else the outcome or the
 enclosing statement has bound. The argument of a step or a child is a constant plus that variable.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Literal, NamedTuple
 

@@ -1,7 +1,5 @@
 """One sequence: a program is edited, deployed, repaired and rolled back until all runs finish."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from random import Random

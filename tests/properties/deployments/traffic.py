@@ -1,7 +1,5 @@
 """The runs, signals and nodes of a sequence. The model checks the outcome of each action."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from dataclasses import replace
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Play many sequences: `.venv/bin/python -m tests.properties.schema_changes --runs 500`."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 import traceback

@@ -1,7 +1,5 @@
 """A developer who does what the message of a refusal says."""
 
-from __future__ import annotations
-
 import re
 from copy import deepcopy
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Random programs, and random changes of them."""
 
-from __future__ import annotations
-
 import itertools
 import random
 from collections.abc import Callable, Sequence

@@ -3,8 +3,6 @@
 Each piece of code is generated together with the function that applies it to values of the model.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """The compiler and the runtime, which run one build after another on a store in memory."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Generator, Iterator, Mapping
 from contextlib import contextmanager

@@ -4,8 +4,6 @@ A value of the model keeps every field that any build has put into it. The items
 an option or a tuple are a tuple, and the keys of a map are the positions of its values.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple

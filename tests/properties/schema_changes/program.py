@@ -1,7 +1,5 @@
 """A program as plain data. This module and the model use no code of the compiler or the runtime."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any

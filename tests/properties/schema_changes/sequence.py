@@ -1,7 +1,5 @@
 """One random sequence of builds on a store, and the properties that it must have."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Batch runners that return the output of each program in Python, Ray, Elixir, Go or Gleam."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

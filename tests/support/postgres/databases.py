@@ -1,7 +1,5 @@
 """A PostgreSQL database for each test."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """A TCP proxy that simulates server outages and silent networks."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from contextlib import suppress

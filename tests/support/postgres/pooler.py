@@ -1,7 +1,5 @@
 """PgBouncer in front of a test's PostgreSQL server."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import socket

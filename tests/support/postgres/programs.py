@@ -1,7 +1,5 @@
 """Discovery of the PostgreSQL server binaries, from the system or from conda-forge."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Database queries through `psql`, independent of Mesh's driver."""
 
-from __future__ import annotations
-
 import csv
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """A primary server with a synchronous streaming replica."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager

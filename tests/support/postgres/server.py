@@ -6,8 +6,6 @@ The first line on stdout is the server's URL, or `missing: ` followed by the rea
 not start. All server files are in a temporary folder, which is removed on exit.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

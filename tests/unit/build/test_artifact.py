@@ -1,7 +1,5 @@
 """Build artifacts, created from handwritten code objects. They need only the runtime to run."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Type checking continues after syntax errors, without cascading diagnostics."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

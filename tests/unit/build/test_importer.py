@@ -1,7 +1,5 @@
 """Importing Mesh modules from Python."""
 
-from __future__ import annotations
-
 import importlib
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Incremental compilation: the modules that an edit affects, and the safety of their store."""
 
-from __future__ import annotations
-
 import os
 import pickle
 import sys

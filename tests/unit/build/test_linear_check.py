@@ -1,7 +1,5 @@
 """Compilation cost, measured in function calls, is linear in the size of the program."""
 
-from __future__ import annotations
-
 import cProfile
 import pstats
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Test files share a compiled module only if its code would be identical."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Excessive nesting is reported with a position, whichever pass reaches its limit."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

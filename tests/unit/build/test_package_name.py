@@ -1,7 +1,5 @@
 """The package name of the running application."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Loading and starting programs, tested with handwritten code objects."""
 
-from __future__ import annotations
-
 import importlib
 import subprocess
 import sys

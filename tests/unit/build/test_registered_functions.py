@@ -1,7 +1,5 @@
 """The functions of every module are registered for remote calls, even if they are unused."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Runners of `meshc` commands for the tests of the command line."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Packages in git repositories, and projects that depend on them."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import tomllib

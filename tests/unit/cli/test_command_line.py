@@ -1,7 +1,5 @@
 """End-to-end tests of `meshc check`, `run` and `build`: output, exit statuses and messages."""
 
-from __future__ import annotations
-
 import io
 import json
 import os

@@ -1,7 +1,5 @@
 """The versions of workflows, and their comparison by `meshc compat OLD NEW`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`meshc compat`, which classifies the differences between two builds."""
 
-from __future__ import annotations
-
 from itertools import permutations
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Commands stay inside the project, and do not load other users' or stray files."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Line and branch coverage with `meshc test --coverage`."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """The crash reports of compiled programs: process, stack trace, message, state and cause."""
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The routes and the leases that the dashboard merges from the snapshots of several nodes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

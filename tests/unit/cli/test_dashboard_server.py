@@ -1,7 +1,5 @@
 """The dashboard's server: its access rules, its monitor and its distrust of nodes."""
 
-from __future__ import annotations
-
 import json
 import socket
 import threading

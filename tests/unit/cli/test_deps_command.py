@@ -1,7 +1,5 @@
 """`meshc deps` and `meshc publish`: packages are fetched, locked, and compiled with the project."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Standard library documentation with `meshc doc`."""
 
-from __future__ import annotations
-
 import pytest
 
 import meshrt.std

@@ -1,7 +1,5 @@
 """Reports of failed assertions in `meshc test`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A tool that fails to write a file leaves its old contents."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """`meshc check`, `run` and `build` of a single file resolve imports in the enclosing project."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """End-to-end tests of `meshc fmt`: files, output and exit statuses."""
 
-from __future__ import annotations
-
 import os
 import stat
 import subprocess

@@ -1,7 +1,5 @@
 """`meshc init` creates working projects and rejects invalid arguments."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from pathlib import Path

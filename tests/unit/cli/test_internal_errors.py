@@ -1,7 +1,5 @@
 """Reports of bugs in the compiler. Each test plants a bug as an additional optimizer pass."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Conversion of JSON from the command line to typed values."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.tools.values.json_values import value_of

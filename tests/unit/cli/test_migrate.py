@@ -1,7 +1,5 @@
 """`meshc migrate` with SQLite, and the cases in which PostgreSQL behaves differently."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -4,8 +4,6 @@ A planted pass replaces the string "plain" with "optimized", so the output of a 
 whether the optimizer ran.
 """
 
-from __future__ import annotations
-
 import os
 import select
 import subprocess

@@ -1,7 +1,5 @@
 """Property-based testing with `Test.property`: random values and shrinking."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

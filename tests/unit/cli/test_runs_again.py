@@ -1,7 +1,5 @@
 """Rerunning: `meshc test --failed`, `--watch` and `--slowest`, and `meshc check --watch`."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

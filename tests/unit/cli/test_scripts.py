@@ -4,8 +4,6 @@ For `-m venv`, the fake creates a directory with a copy of itself. For `-m pip`,
 nothing. It logs both calls. A test therefore takes milliseconds and needs no network.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Snapshot testing with `assert_snapshot`, which stores snapshots next to the test file."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Detection of leaked processes and unread messages with `meshc test --strict`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

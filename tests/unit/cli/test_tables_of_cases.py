@@ -1,7 +1,5 @@
 """Table-driven tests: a `for` around `test` defines one test for each item."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Diagnostics on a terminal, which are coloured unless the user disables colour."""
 
-from __future__ import annotations
-
 import os
 import pty
 import subprocess

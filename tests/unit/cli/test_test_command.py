@@ -1,7 +1,5 @@
 """`meshc test`: test selection, execution, output and exit statuses."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """The event stream of `meshc test --json`, for editors and scripts."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

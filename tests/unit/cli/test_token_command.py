@@ -1,7 +1,5 @@
 """`meshc token`."""
 
-from __future__ import annotations
-
 import os
 import time
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`meshc deps` with hostile projects, lock files, repositories and registries."""
 
-from __future__ import annotations
-
 import hashlib
 import io
 import os

@@ -1,7 +1,5 @@
 """A test or a test run that has checked nothing does not pass."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

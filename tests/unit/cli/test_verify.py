@@ -1,7 +1,5 @@
 """`meshc verify`, which runs `check`, `fmt --check` and `test`."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The file watcher, and `meshc run --watch`."""
 
-from __future__ import annotations
-
 import json
 import os
 import py_compile

@@ -1,7 +1,5 @@
 """Commands that run with `--watch`."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """Helpers that compile the examples in the error catalogue."""
 
-from __future__ import annotations
-
 import re
 
 from meshc.build.pipeline import CompilationFailed, analyse_program

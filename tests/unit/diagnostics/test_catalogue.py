@@ -3,8 +3,6 @@
 After changing a page, run: MESH_UPDATE=1 pytest tests/unit/diagnostics
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

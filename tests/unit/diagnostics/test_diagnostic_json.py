@@ -1,7 +1,5 @@
 """JSON output of diagnostics: one object per line, with UTF-8 byte offsets."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

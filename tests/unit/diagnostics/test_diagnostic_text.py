@@ -3,8 +3,6 @@
 `␣` represents a trailing space, which editors would otherwise strip.
 """
 
-from __future__ import annotations
-
 import re
 from textwrap import dedent
 

@@ -8,8 +8,6 @@ of a user who has made that error:
     git diff tests/unit/diagnostics/reports
 """
 
-from __future__ import annotations
-
 import json
 import os
 from pathlib import Path

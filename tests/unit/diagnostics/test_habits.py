@@ -1,7 +1,5 @@
 """Code with the habits of another language gets one error, whose help leads to valid Mesh."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.diagnostics.diagnostic import Diagnostic

@@ -1,7 +1,5 @@
 """Spelling suggestions ("did you mean") and edit distance."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Effect analysis: suspending functions, brief handlers and portable functions."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.effects import Effects, analyse, bound_to_processes

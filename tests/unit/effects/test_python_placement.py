@@ -1,7 +1,5 @@
 """Placement of Python calls in the node or in workers: W0012 and E0089."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Extraction of the tokens and comments that the formatter must preserve, in order."""
 
-from __future__ import annotations
-
 import re
 
 from meshc.source import Source

@@ -1,7 +1,5 @@
 """The Mesh sources of the repository, as input for the formatter."""
 
-from __future__ import annotations
-
 from functools import cache
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Shared helper for the formatter tests."""
 
-from __future__ import annotations
-
 from meshc.source import Source
 from meshc.tools.formatter import Style, format_source
 

@@ -4,8 +4,6 @@ The inputs are the programs in this repository, random programs, and programs wi
 at random positions.
 """
 
-from __future__ import annotations
-
 import random
 import re
 

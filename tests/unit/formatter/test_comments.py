@@ -1,7 +1,5 @@
 """Formatting of comments: they keep their position, and never swallow the code after them."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.source import Source, decode_source

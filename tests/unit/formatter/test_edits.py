@@ -1,7 +1,5 @@
 """Formatting edits for editors, which cover only the lines that change."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """The formatter's output for each language construct."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Workspace construction for the IDE analysis tests."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

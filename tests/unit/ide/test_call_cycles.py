@@ -1,7 +1,5 @@
 """Every spelling of a call gets the same diagnostics from the checks that follow calls."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.tools.ide.call_deadlocks import call_cycle_hints

@@ -1,7 +1,5 @@
 """Incremental analysis: results that an edit does not affect are reused."""
 
-from __future__ import annotations
-
 from tests.unit.ide.analysed_projects import WorkspaceFactory
 
 FUNCTIONS = 12

@@ -1,7 +1,5 @@
 """Positions and renaming in the language server, without a server process."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The name table, which maps each occurrence of a name to its symbol."""
 
-from __future__ import annotations
-
 from tests.unit.ide.analysed_projects import WorkspaceFactory
 
 PROGRAM = """from Shop import total, Item

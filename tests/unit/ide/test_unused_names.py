@@ -1,7 +1,5 @@
 """Hints about unused names, and the catalogue examples of all hints."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.tools.ide.call_deadlocks import call_cycle_hints

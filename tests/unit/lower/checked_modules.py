@@ -1,7 +1,5 @@
 """Loads the checked build of a module in this process, where a violation raises an exception."""
 
-from __future__ import annotations
-
 from typing import Any, NoReturn
 
 import pytest

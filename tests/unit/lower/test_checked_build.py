@@ -3,8 +3,6 @@
 The tests call compiled functions from Python with values of the wrong type, or falsify an analysis.
 """
 
-from __future__ import annotations
-
 import ast
 import os
 from collections.abc import Callable

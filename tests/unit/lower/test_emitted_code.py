@@ -4,8 +4,6 @@ Unreadable generated code is a bug. `MESH_UPDATE=1 pytest tests/unit/lower` rege
 snapshots. Review the diff before committing it.
 """
 
-from __future__ import annotations
-
 import ast
 import dis
 import os

@@ -1,7 +1,5 @@
 """Interval arithmetic for overflow check elimination, compared with concrete arithmetic."""
 
-from __future__ import annotations
-
 from itertools import combinations_with_replacement, product
 from operator import add, eq, ge, gt, le, lt, mul, ne, sub
 

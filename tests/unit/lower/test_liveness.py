@@ -1,7 +1,5 @@
 """Live-variable analysis of generated statements."""
 
-from __future__ import annotations
-
 import ast
 
 import pytest

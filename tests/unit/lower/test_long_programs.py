@@ -1,7 +1,5 @@
 """Very long or deep constructs compile, although they become deeply nested Python ASTs."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import Any

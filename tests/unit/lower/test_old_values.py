@@ -1,7 +1,5 @@
 """In-place updates must not change the result of code that reads the old value."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.fuzz.programs import check

@@ -1,7 +1,5 @@
 """Crash reports and `Process.info` show the Mesh names of functions."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import CodeType
 

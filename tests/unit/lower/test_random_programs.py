@@ -5,8 +5,6 @@ closures in loops, early returns, `?`, guarded patterns, tail calls, and statica
 dispatched methods. `./scripts/check fuzz programs` runs more of these programs.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

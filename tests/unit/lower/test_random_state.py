@@ -3,8 +3,6 @@
 `./scripts/check fuzz programs` runs more of them. `MESH_SEEDS=0:1500` selects other seeds.
 """
 
-from __future__ import annotations
-
 import os
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The summaries of library functions cover every Int that the functions return or pass on."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Range analysis removes overflow checks only where arithmetic provably fits in 64 bits."""
 
-from __future__ import annotations
-
 import ast
 from typing import Any
 

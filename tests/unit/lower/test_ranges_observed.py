@@ -1,7 +1,5 @@
 """Soundness of range analysis: random programs' values stay within the inferred intervals."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any
 

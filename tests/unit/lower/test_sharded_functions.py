@@ -1,7 +1,5 @@
 """The generated functions of a sharded service, as the runtime calls them."""
 
-from __future__ import annotations
-
 import ast
 from inspect import isgenerator, isgeneratorfunction
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """Type shapes: digests of a type's fields that detect incompatible definitions across builds."""
 
-from __future__ import annotations
-
 import ast
 
 from meshc.effects import analyse

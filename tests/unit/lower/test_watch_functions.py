@@ -1,7 +1,5 @@
 """The generated functions of a watch, as the runtime calls them."""
 
-from __future__ import annotations
-
 import ast
 from inspect import isgeneratorfunction
 from types import SimpleNamespace

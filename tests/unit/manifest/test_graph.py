@@ -1,7 +1,5 @@
 """Resolution of the dependency graph to package directories."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

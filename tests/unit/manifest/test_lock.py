@@ -1,7 +1,5 @@
 """Reading and writing the lock file, `mesh.lock`."""
 
-from __future__ import annotations
-
 import itertools
 from pathlib import Path
 

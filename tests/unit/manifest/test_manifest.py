@@ -1,7 +1,5 @@
 """Parsing and validation of the manifest, `mesh.toml`."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.diagnostics import render

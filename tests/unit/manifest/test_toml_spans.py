@@ -1,7 +1,5 @@
 """Source spans of TOML keys and values, checked against `tomllib`."""
 
-from __future__ import annotations
-
 import tomllib
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Fixtures that write, check and run projects. Each file starts with a line `@ path`."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A name with two meanings is an error where it is used (E0071)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """A project's types and import aliases that have the names of built-in ones."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

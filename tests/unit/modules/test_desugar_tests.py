@@ -1,7 +1,5 @@
 """Desugaring of test files into ordinary modules."""
 
-from __future__ import annotations
-
 from meshc.modules.desugar_tests import rewrite_tests
 from meshc.source import Source
 from meshc.syntax import parse, tree

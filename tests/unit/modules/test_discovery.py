@@ -1,7 +1,5 @@
 """Discovery of a project's source files."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

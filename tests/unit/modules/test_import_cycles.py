@@ -1,7 +1,5 @@
 """Import cycles between modules with sharded services."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """The module graph: compilation order, cycles, the entry module and import resolution."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Inline modules and definitions in blocks get one error each, in every tool (E0092)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

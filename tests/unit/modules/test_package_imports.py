@@ -1,7 +1,5 @@
 """Imports are resolved within the importer's package and its dependencies."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

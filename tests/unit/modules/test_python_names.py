@@ -1,7 +1,5 @@
 """The Python names of compiled modules, and the aliases that Python code imports."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from importlib import import_module

@@ -1,7 +1,5 @@
 """Import aliases, and the definitions that a module name can qualify."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from pathlib import Path

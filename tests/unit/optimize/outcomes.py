@@ -1,7 +1,5 @@
 """Seeds and execution of random programs that run with and without an optimizer pass."""
 
-from __future__ import annotations
-
 import ast
 import io
 import os

@@ -1,7 +1,5 @@
 """The optimizer pipeline: each pass can be disabled, and no pass matches methods by name alone."""
 
-from __future__ import annotations
-
 import ast
 from pathlib import Path
 from typing import get_args

@@ -1,7 +1,5 @@
 """Programs that narrowly miss the precondition of an optimization keep their meaning."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import product
 from operator import ge, gt, le, lt

@@ -3,8 +3,6 @@
 `MESH_SEEDS=0:5000` selects other seeds.
 """
 
-from __future__ import annotations
-
 import ast
 
 import pytest

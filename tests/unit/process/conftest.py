@@ -1,7 +1,5 @@
 """Fixtures that run hand-written programs in the form of generated code, without the compiler."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """A driver that applies the same operations to real processes and to the reference model."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Loading of hand-written programs in the form of generated code."""
 
-from __future__ import annotations
-
 from typing import Any
 
 # Definitions available to every test program. `receive` is the generated code for a receive with

@@ -1,7 +1,5 @@
 """The states that a process can be in when it receives an exit signal."""
 
-from __future__ import annotations
-
 # Maps each state to the code that puts a process into it.
 STATES = {
     "waiting": "yield from receive(me)",

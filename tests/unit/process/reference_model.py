@@ -3,8 +3,6 @@
 The model has no scheduler. Each command runs to completion before the next one starts.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from dataclasses import dataclass, field
 

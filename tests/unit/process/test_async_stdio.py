@@ -1,7 +1,5 @@
 """Backpressure on standard output: a stalled reader blocks only the processes that print."""
 
-from __future__ import annotations
-
 import os
 import pty
 import re

@@ -1,7 +1,5 @@
 """Bounded mailboxes (`Process.limit`)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Timeouts of service calls. The sweep interval is shortened so that the tests run quickly."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

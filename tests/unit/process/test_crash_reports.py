@@ -1,7 +1,5 @@
 """Crash reports and mailbox size warnings (`MESH_MAILBOX_WARN`)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

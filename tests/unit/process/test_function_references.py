@@ -1,7 +1,5 @@
 """The lookup of the functions that other nodes name, and their terms."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -3,8 +3,6 @@
 Each test has its own OS process, because the collector belongs to the interpreter.
 """
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Readiness: the phases of a program, and the concurrency, timeouts and caching of checks."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import inf
 from typing import Any

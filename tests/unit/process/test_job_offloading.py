@@ -1,7 +1,5 @@
 """The decision to offload jobs, with a simulated CPU clock and without workers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

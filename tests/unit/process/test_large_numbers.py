@@ -3,8 +3,6 @@
 These tests do not measure time. They check that the operation performs no linear search.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Program lifetime: exit conditions, exit status and the shutdown sequence."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

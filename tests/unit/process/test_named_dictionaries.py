@@ -1,7 +1,5 @@
 """Dictionaries in messages to other nodes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

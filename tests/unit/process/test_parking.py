@@ -1,7 +1,5 @@
 """Rules for where a process can be parked while it waits for I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from importlib import import_module
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Preemption: CPU-bound actors do not starve other actors, and no message or state is lost."""
 
-from __future__ import annotations
-
 import signal
 import sys
 import threading

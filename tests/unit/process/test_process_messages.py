@@ -1,7 +1,5 @@
 """Spawning processes, and sending and receiving messages."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import groupby
 from time import monotonic

@@ -3,8 +3,6 @@
 Real processes execute random commands, and their observations must match the reference model.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

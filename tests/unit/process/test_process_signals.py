@@ -1,7 +1,5 @@
 """Links, monitors, registered names, and delivery of exit signals in every process state."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Quiescence: the wait for the jobs and threads that outlive a process."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import pytest
 
 from meshrt.process.core.links import Effect, by_request, from_link

@@ -3,8 +3,6 @@
 Each program runs in its own OS process, in case the interpreter does crash.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Callable

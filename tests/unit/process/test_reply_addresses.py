@@ -1,7 +1,5 @@
 """The lifetime of reply addresses on one node."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from types import SimpleNamespace
 from typing import Any

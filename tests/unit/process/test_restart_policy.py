@@ -3,8 +3,6 @@
 These tests run no processes.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.process.behaviours.restart_policy import (

@@ -1,7 +1,5 @@
 """Per-run state is empty after a run, and all other module-level state is listed here."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Callable, Iterator, Sized

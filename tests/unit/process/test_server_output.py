@@ -1,7 +1,5 @@
 """A closed or unread standard stream neither kills nor hangs a server."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

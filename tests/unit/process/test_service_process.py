@@ -1,7 +1,5 @@
 """The service runtime, tested without the compiler: calls, casts, replies and failures."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -3,8 +3,6 @@
 No call may be lost or replied to twice, and no state may be corrupted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -4,8 +4,6 @@ The actors compute, suspend, panic and are killed inside user-defined `Eq` and `
 the middle of collection operations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A program without a launcher exits within its shutdown timeout, even if it is stuck."""
 
-from __future__ import annotations
-
 import os
 import signal
 from collections.abc import Callable

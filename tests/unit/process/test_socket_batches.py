@@ -1,7 +1,5 @@
 """Batched writes (`meshrt.process.sockets.batch`), over real connections with recorded writes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Sockets as pids (`meshrt.process.sockets.session`), over a transport that only records."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

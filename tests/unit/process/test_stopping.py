@@ -1,7 +1,5 @@
 """Orderly stops of services and supervision trees, tested without the compiler."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

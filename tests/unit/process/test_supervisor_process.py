@@ -1,7 +1,5 @@
 """Supervisor processes: starting, stopping and restarting children, and a chaos test."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

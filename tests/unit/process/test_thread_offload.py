@@ -1,7 +1,5 @@
 """Offloading of long C calls to threads, so that other processes continue to run."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Cleanup after a process exits: its timers and the data that its pid refers to."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

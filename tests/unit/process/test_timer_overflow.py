@@ -1,7 +1,5 @@
 """A stack overflow during the start of a timer leaves the timers consistent."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.process.core.timers import Timer, Timers

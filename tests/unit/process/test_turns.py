@@ -3,8 +3,6 @@
 The module also checks that socket traffic does not starve timers.
 """
 
-from __future__ import annotations
-
 import select
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """The IDs of one node or run name nothing in another."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Generator
 from typing import Any

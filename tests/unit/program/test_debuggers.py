@@ -1,7 +1,5 @@
 """Breakpoints on Mesh source lines, post-mortem debugging and profiling."""
 
-from __future__ import annotations
-
 import json
 import os
 import pstats

@@ -1,7 +1,5 @@
 """The variables that a debugger shows for a frame of Mesh code."""
 
-from __future__ import annotations
-
 import ast
 import re
 import sys

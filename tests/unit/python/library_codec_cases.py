@@ -1,7 +1,5 @@
 """The cases of test_codecs.py that import NumPy, pyarrow, pandas and polars."""
 
-from __future__ import annotations
-
 import io
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """Timeouts and untyped values in calls between Python and Mesh."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """The built-in codecs of `:data` types."""
 
-from __future__ import annotations
-
 import re
 from importlib.util import find_spec
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Conversion of Python values to Mesh types, and the error messages for type mismatches."""
 
-from __future__ import annotations
-
 import datetime
 import decimal
 from collections import OrderedDict, UserDict, deque

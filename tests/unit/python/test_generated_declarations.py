@@ -1,7 +1,5 @@
 """The declarations that `meshc python` generates, and the syntax of bound structs."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The resolution of dotted Python names."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Python package requirements (`[python] requires` in `mesh.toml`)."""
 
-from __future__ import annotations
-
 import sys
 from importlib.metadata import version
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The comparison of declarations with Python's annotations, by `meshc check --python`."""
 
-from __future__ import annotations
-
 import json
 import re
 import sys

@@ -1,7 +1,5 @@
 """The work that an async call in a worker leaves behind."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import Awaitable, Callable

@@ -1,7 +1,5 @@
 """The class that a union field of a bound struct gets for a Mesh `String` or `Int`."""
 
-from __future__ import annotations
-
 from dataclasses import make_dataclass
 from datetime import date
 from enum import Enum

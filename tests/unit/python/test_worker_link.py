@@ -1,7 +1,5 @@
 """The node's side of the socket to a Python worker."""
 
-from __future__ import annotations
-
 import socket
 import tracemalloc
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """Tests of the placement of Python calls and the life cycle of their workers."""
 
-from __future__ import annotations
-
 from math import inf
 
 import pytest

@@ -1,7 +1,5 @@
 """The thread pools and the unused memory of a Python worker."""
 
-from __future__ import annotations
-
 import os
 import sys
 from unittest.mock import Mock

@@ -1,7 +1,5 @@
 """Regex syntax errors: the message, the span and the formatted error string."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.regex.pattern import Regex, RegexTooLarge

@@ -1,7 +1,5 @@
 """Regex matching, tested for each feature of the syntax."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import time

@@ -1,7 +1,5 @@
 """The estimated size of a regex, compared with the size of its compiled program."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

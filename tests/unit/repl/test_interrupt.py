@@ -1,7 +1,5 @@
 """Ctrl-C in the REPL, whose signal handler can run between any two instructions."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from typing import Any
 

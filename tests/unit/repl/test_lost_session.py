@@ -1,7 +1,5 @@
 """A node closes the session of a lost REPL. Both sides run in virtual time, without a network."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from types import SimpleNamespace
 from typing import Any

@@ -1,7 +1,5 @@
 """`meshc repl` with piped input: no prompts, values on stdout and errors on stderr."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A remote session compiles only its inputs, and refuses those that would change the node."""
 
-from __future__ import annotations
-
 import sys
 from functools import cache
 from inspect import CO_GENERATOR

@@ -1,7 +1,5 @@
 """`meshc repl` on a pseudo-terminal, with `TERM=xterm` and `TERM=dumb`."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The REPL loop continues after an internal error or an interrupt."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

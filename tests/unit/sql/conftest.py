@@ -1,7 +1,5 @@
 """Fixtures for database tests that run inside a Mesh process."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """A runner for the Mesh programs that use a database."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

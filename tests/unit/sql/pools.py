@@ -1,7 +1,5 @@
 """Fake connection pools: one that records statements, and one backed by SQLite."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Generator, Iterable
 from contextlib import ExitStack, closing

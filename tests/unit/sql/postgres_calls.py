@@ -1,7 +1,5 @@
 """Helpers that use PostgreSQL connections from a process in this OS process."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import Any
 

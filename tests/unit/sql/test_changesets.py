@@ -1,7 +1,5 @@
 """Tests for saving changesets and for mapping database errors to field errors."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

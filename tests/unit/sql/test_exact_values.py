@@ -1,7 +1,5 @@
 """Tests that values are stored and read exactly, or else cause an error."""
 
-from __future__ import annotations
-
 import pickle
 import random
 import struct

@@ -1,7 +1,5 @@
 """Tests of the order in which connections try the servers, and of the closing of readers."""
 
-from __future__ import annotations
-
 from collections import deque
 from functools import partial
 

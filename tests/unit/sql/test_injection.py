@@ -1,7 +1,5 @@
 """Tests against SQL injection through identifiers, operators, sort directions and types."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

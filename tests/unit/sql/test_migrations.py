@@ -1,7 +1,5 @@
 """Tests for the DDL that `Migration` and the `Pg` schema helpers generate, and their errors."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A parameter of a SQLite statement compares like a literal of the other operand's type."""
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Iterator
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Tests for connection pools: checkout, checkin, timeouts, transactions and reconnection."""
 
-from __future__ import annotations
-
 import gc
 import sqlite3
 import sys

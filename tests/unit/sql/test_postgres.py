@@ -1,7 +1,5 @@
 """Tests for PostgreSQL connections, against a real server."""
 
-from __future__ import annotations
-
 import signal
 import subprocess
 import sys

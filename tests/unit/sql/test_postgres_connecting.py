@@ -1,7 +1,5 @@
 """Tests that connection strings work as in `psql`, and that errors never show a password."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The DateTime parameters that PostgreSQL's inference would change. No server is needed."""
 
-from __future__ import annotations
-
 from meshrt.sql.parameters import instant_parameter
 from meshrt.sql.postgres.instants import align_decimals, separate_uses, times_of_day
 from meshrt.values.calendar.civil import from_microseconds

@@ -1,7 +1,5 @@
 """Tests that `Pg.listen` delivers notifications and reports every failure."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests of typed parameters on a PostgreSQL server."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for connections through a real PgBouncer, mostly in transaction mode."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

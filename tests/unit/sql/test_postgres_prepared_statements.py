@@ -1,7 +1,5 @@
 """Tests that cached prepared statements stay correct when another connection alters a table."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

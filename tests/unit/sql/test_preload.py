@@ -1,7 +1,5 @@
 """Tests for `Repo.preload`, which nests associated rows using one query per association."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """End-to-end tests of Mesh programs against SQLite and a real PostgreSQL server."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests that a raw SQL fragment cannot affect the parameters or clauses that follow it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

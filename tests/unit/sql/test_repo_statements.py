@@ -1,7 +1,5 @@
 """Tests for the SQL that `Repo` generates for PostgreSQL, and for its handling of the results."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the synchronous SQLite layer: values, row counts and errors."""
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Iterator
 from contextlib import closing

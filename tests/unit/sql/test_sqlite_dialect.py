@@ -1,7 +1,5 @@
 """Tests that generated SQL has the same meaning in SQLite as in PostgreSQL."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for SQLite connections used by concurrent processes."""
 
-from __future__ import annotations
-
 import gc
 import sqlite3
 import subprocess

@@ -1,7 +1,5 @@
 """Tests for the scanner that splits, rewrites and classifies SQLite statements."""
 
-from __future__ import annotations
-
 import sqlite3
 from contextlib import closing, suppress
 

@@ -1,7 +1,5 @@
 """SQLite stores a DateTime as text that sorts and compares by time."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 from typing import Any
 

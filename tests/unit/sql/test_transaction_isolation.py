@@ -1,7 +1,5 @@
 """Tests that no statement silently joins or escapes a transaction."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import Any
 

@@ -5,8 +5,6 @@ statement before it. An example may use `?`, the variables of `VARIABLES` and th
 program that runs it.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

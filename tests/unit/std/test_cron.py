@@ -1,7 +1,5 @@
 """The slots of cron schedules, also when the clocks change."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from itertools import pairwise
 

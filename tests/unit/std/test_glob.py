@@ -1,7 +1,5 @@
 """`File.glob`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

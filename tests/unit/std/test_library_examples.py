@@ -1,7 +1,5 @@
 """Compile and run every example in the standard library's documentation."""
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

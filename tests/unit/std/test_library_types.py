@@ -1,7 +1,5 @@
 """Check the type descriptions in `meshrt.library.types` against sample values."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

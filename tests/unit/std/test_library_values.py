@@ -4,8 +4,6 @@ The documentation examples are rewritten to call each function as a value, throu
 and in a pipe. The result must be the same as for a direct call.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

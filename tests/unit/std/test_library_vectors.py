@@ -1,7 +1,5 @@
 """Test vectors for the standard library: expressions and their interpolated output."""
 
-from __future__ import annotations
-
 import os
 import sys
 from pathlib import Path

@@ -3,8 +3,6 @@
 The tests cover both natively compared keys and keys that need Mesh's structural equality.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Logging configuration: `MESH_LOG`, Python's own output in JSON mode, and Python hosts."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Blocking I/O calls block only the calling process."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

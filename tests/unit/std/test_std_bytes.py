@@ -1,7 +1,5 @@
 """`Bytes`, compared with Python's `bytes`, and the functions that accept bytes or strings."""
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 

@@ -1,7 +1,5 @@
 """`DateTime`: calendar fields, format strings and time zones."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo
 

@@ -1,7 +1,5 @@
 """`Command`: running external programs, with and without the process scheduler."""
 
-from __future__ import annotations
-
 import os
 import sys
 from pathlib import Path

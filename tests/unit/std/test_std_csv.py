@@ -1,7 +1,5 @@
 """`Csv`: round trips, and comparisons with Python's `csv` module."""
 
-from __future__ import annotations
-
 import csv as model
 from io import StringIO
 from unittest.mock import patch

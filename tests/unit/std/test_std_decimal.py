@@ -1,7 +1,5 @@
 """`Decimal`: exact arithmetic (checked with `Fraction`), rounding, formatting and JSON."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 
 import pytest

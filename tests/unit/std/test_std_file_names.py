@@ -1,7 +1,5 @@
 """File names that are not valid UTF-8."""
 
-from __future__ import annotations
-
 import os
 import sys
 from itertools import product

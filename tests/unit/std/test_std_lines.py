@@ -1,7 +1,5 @@
 """Incremental line reading from standard input and from files."""
 
-from __future__ import annotations
-
 import os
 import sys
 import threading

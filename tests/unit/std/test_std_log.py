@@ -1,7 +1,5 @@
 """`Log`: log levels and the output formats on standard error."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

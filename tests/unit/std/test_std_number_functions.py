@@ -1,7 +1,5 @@
 """`Int`, `Float` and `Math`: rounding, number bases, bitwise operations and IEEE 754 edge cases."""
 
-from __future__ import annotations
-
 import math
 from decimal import ROUND_HALF_UP, Context, Decimal
 

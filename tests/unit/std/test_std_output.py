@@ -1,7 +1,5 @@
 """Standard output of complete programs: one write per call, and handling of a closed pipe."""
 
-from __future__ import annotations
-
 import os
 import socket
 import subprocess

@@ -1,7 +1,5 @@
 """Password hashing."""
 
-from __future__ import annotations
-
 import pytest
 from cryptography.hazmat.primitives.kdf.argon2 import Argon2id
 

@@ -1,7 +1,5 @@
 """Path manipulation (`Path`) and command-line option parsing (`Env.options`)."""
 
-from __future__ import annotations
-
 import getopt
 import os
 import os.path

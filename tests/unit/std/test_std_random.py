@@ -1,7 +1,5 @@
 """`Random`, `Timer.now_ms` and `Crypto.random_hex`."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

@@ -5,8 +5,6 @@ interval without a safepoint with the CPU time of the whole call, so they do not
 of the machine.
 """
 
-from __future__ import annotations
-
 import gc
 import gzip
 import signal

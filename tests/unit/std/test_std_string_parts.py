@@ -1,7 +1,5 @@
 """`String`: lines, words, padding, searching and Unicode code points."""
 
-from __future__ import annotations
-
 import re
 import sys
 import unicodedata

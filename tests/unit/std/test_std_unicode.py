@@ -1,7 +1,5 @@
 """Unicode handling: strings contain only scalar values, and invalid input is rejected."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

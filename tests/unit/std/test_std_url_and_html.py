@@ -1,7 +1,5 @@
 """`Url` and `Html`: hostile input, and comparisons with Python's standard library."""
 
-from __future__ import annotations
-
 from html import unescape
 from urllib.parse import quote, urlsplit
 

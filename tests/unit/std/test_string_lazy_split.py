@@ -1,7 +1,5 @@
 """Chunked string splitting and file decoding return the same results as the one-shot versions."""
 
-from __future__ import annotations
-
 import random
 import re
 import tracemalloc

@@ -3,8 +3,6 @@
 Each vector is an expression, with a type annotation where one is needed, and its printed output.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from pathlib import Path

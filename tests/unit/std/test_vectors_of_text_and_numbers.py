@@ -1,7 +1,5 @@
 """Test vectors for strings, numbers and dates."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.unit.std.library_examples import outcomes

@@ -1,7 +1,5 @@
 """One syntax error causes one report, and no type errors in its own module or in an importer."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.discovery import InputFile, Inputs

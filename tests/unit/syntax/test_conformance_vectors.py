@@ -3,8 +3,6 @@
 `⏎` represents a newline.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from tests.unit.syntax.tree_dump import dumped, messages

@@ -1,7 +1,5 @@
 """The checks of a new construct that mypy cannot make: its group, its builder and its keyword."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import fields
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A word with a meaning in some places is an ordinary name elsewhere, or the error names it."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -9,8 +9,6 @@ has made that error:
     git diff tests/unit/syntax/errors
 """
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

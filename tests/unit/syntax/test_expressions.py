@@ -1,7 +1,5 @@
 """Parsing of expressions: operators, calls, pipes, closures, control flow and `receive`."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.unit.syntax.tree_dump import dumped, messages

@@ -1,7 +1,5 @@
 """The grammar's rules, and the shape of the parse tree that the AST builder receives."""
 
-from __future__ import annotations
-
 import pytest
 from parsimonious.expressions import OneOf
 

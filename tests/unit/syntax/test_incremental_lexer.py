@@ -1,7 +1,5 @@
 """Incremental lexing produces the same tokens as a full scan, and rescans only a few items."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

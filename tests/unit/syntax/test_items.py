@@ -1,7 +1,5 @@
 """Parsing of items: functions, types, interfaces, actors, services, supervisors and imports."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.unit.syntax.tree_dump import dumped, messages, parsed

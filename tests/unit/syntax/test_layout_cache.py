@@ -1,7 +1,5 @@
 """The layout cache produces the same result as a full pass, and reprocesses only a few items."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

@@ -1,7 +1,5 @@
 """Parsing of literals: numbers, strings, heredocs, interpolations, atoms, regexes, collections."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.source import Source

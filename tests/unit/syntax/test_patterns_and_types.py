@@ -1,7 +1,5 @@
 """Parsing of patterns and type expressions."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.unit.syntax.tree_dump import dumped, messages

@@ -1,7 +1,5 @@
 """Parser error recovery, which preserves as much of the AST as possible."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.source import Source

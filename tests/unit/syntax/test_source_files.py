@@ -1,7 +1,5 @@
 """Decoding of source files, and conversion of offsets to lines and columns."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

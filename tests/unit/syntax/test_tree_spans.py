@@ -1,7 +1,5 @@
 """AST spans: each node covers its source text, and each child lies within its parent."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

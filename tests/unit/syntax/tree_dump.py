@@ -5,8 +5,6 @@ expressions and operator patterns, and `fn{params -> {body} | …}` for closures
 in the AST except spans.
 """
 
-from __future__ import annotations
-
 import json
 from functools import singledispatch
 

@@ -1,7 +1,5 @@
 """The reuse of large buffers, in a new OS process that has the allocator's default thresholds."""
 
-from __future__ import annotations
-
 import platform
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Tests of the number of usable cores under CPU affinity and cgroup limits."""
 
-from __future__ import annotations
-
 import os
 
 import pytest

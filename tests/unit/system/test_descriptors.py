@@ -1,7 +1,5 @@
 """File descriptor exhaustion is reported as such, and not as a missing file, host or time zone."""
 
-from __future__ import annotations
-
 import codecs
 import errno
 import os

@@ -1,7 +1,5 @@
 """Programs that get SIGTERM while they start."""
 
-from __future__ import annotations
-
 import signal
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Muting: a process that replays a workflow prints and logs nothing."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.std import io, prelude

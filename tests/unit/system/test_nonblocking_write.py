@@ -1,7 +1,5 @@
 """Non-blocking writes to pipes, sockets, terminals and files."""
 
-from __future__ import annotations
-
 import os
 import pty
 import socket

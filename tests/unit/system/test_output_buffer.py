@@ -1,7 +1,5 @@
 """Bounded output buffers, and the launcher's use of them."""
 
-from __future__ import annotations
-
 import errno
 import os
 import select

@@ -1,7 +1,5 @@
 """The `exc_info` of crash reports. `tests/python/test_error_trackers.py` uses a real tracker."""
 
-from __future__ import annotations
-
 import logging
 import marshal
 from traceback import extract_tb, format_exception

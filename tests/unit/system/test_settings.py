@@ -1,7 +1,5 @@
 """The values that the settings accept, and the warnings about unknown variables."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.system import settings, unknown_variables

@@ -1,7 +1,5 @@
 """Every entry point rejects an invalid setting, and warns once of a misspelt variable."""
 
-from __future__ import annotations
-
 import json
 import os
 import sys

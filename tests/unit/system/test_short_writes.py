@@ -1,7 +1,5 @@
 """Writes to unbuffered standard streams that a signal interrupts."""
 
-from __future__ import annotations
-
 import io
 import os
 import signal

@@ -1,7 +1,5 @@
 """A failed write does not break the other TLS connections of its thread."""
 
-from __future__ import annotations
-
 import socket
 import ssl
 import struct

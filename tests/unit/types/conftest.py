@@ -1,7 +1,5 @@
 """Fixtures that type-check a program and return its types and diagnostics."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 

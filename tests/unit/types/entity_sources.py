@@ -1,7 +1,5 @@
 """Builders of Mesh sources that declare an entity."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

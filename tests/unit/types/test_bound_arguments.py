@@ -1,7 +1,5 @@
 """Bounds with arguments and associated types."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

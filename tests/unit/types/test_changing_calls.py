@@ -1,7 +1,5 @@
 """Calls from a handler or a step that change an entity without a fitting `id:` or key."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.build.pipeline import analyse_program

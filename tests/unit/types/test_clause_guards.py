@@ -1,7 +1,5 @@
 """Side effects in the guards of function and closure clauses (E0013)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

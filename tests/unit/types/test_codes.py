@@ -10,8 +10,6 @@ that has no diagnostics. A report shows the line, column and source text of ever
       note: explanation
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any

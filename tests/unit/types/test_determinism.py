@@ -3,8 +3,6 @@
 The rule for the keys of nested steps (E0088) uses the same searches.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Warnings about dropped errors (W0005) and duplicate keys (W0010)."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.unit.diagnostics.examples import reported

@@ -1,7 +1,5 @@
 """Types and compile errors of entities."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.effects import analyse

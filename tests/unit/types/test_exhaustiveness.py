@@ -1,7 +1,5 @@
 """Missing and redundant patterns (E0012, W0001)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 from typing import Any

@@ -4,8 +4,6 @@ Each case in function_mailboxes.txt starts with its only error code, or with `ok
 definitions in `HELPERS`, and `@ path` starts another file.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Services and actors whose processes each have their own types."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The signatures of impl methods, and the requirements of derived and written impls."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Programs in which the types select no impl, or in which generic code would call the wrong one."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

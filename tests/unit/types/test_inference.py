@@ -5,8 +5,6 @@ function or an actor specifies its type as the compiler prints it. All programs 
 diagnostics.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Inferred bounds: their number in layered functions, and methods on unknown receivers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

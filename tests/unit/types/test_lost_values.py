@@ -1,7 +1,5 @@
 """Warnings about discarded results (W0005), lost updates (W0004) and receive loops (W0018)."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Programs that would put a message of the wrong type into a typed mailbox."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

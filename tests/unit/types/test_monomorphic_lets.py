@@ -1,7 +1,5 @@
 """The error for a computed `let` that is used at two types, and its advice (E0093)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

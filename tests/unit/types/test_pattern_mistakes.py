@@ -1,7 +1,5 @@
 """Patterns that match more or less than their author meant (E0010, E0012, E0023, W0001, W0017)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Type checking across the modules of a project."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Generic code that converts values for Python must know their types."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.unit.types.entity_sources import Check

@@ -1,7 +1,5 @@
 """Programs that mix the pids of different services, with and without annotations."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Types, compile errors and warnings of sharded services."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The side tables that type inference produces for later passes: node types and references."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any

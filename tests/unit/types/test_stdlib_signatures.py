@@ -1,7 +1,5 @@
 """Parsing and lookup of standard library signatures."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.types.constraints.stdlib_signatures import (

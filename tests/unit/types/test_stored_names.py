@@ -1,7 +1,5 @@
 """The decorator `@stored`: collisions and incremental builds."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.build.pipeline import CompilationFailed, analyse_program

@@ -1,7 +1,5 @@
 """Traits: method resolution, associated types and dictionary passing."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

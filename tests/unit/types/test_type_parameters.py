@@ -1,7 +1,5 @@
 """A function must be generic in the type parameters that it declares."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Type inference terminates without crashing on large, deeply nested and invalid programs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from typing import Any

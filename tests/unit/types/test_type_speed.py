@@ -1,7 +1,5 @@
 """Cost of type inference, measured in function calls."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from types import FrameType

@@ -1,7 +1,5 @@
 """Type terms: unification, levels, generalization and printing."""
 
-from __future__ import annotations
-
 import pickle
 import sys
 

@@ -1,7 +1,5 @@
 """The digest of a view changes with everything that affects its rows, and with little else."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from types import CodeType

@@ -1,7 +1,5 @@
 """Compile errors of views, and the code that is generated for them."""
 
-from __future__ import annotations
-
 import ast
 
 import pytest

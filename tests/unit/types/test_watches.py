@@ -1,7 +1,5 @@
 """Types and compile errors of watches."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

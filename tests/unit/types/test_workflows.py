@@ -1,7 +1,5 @@
 """The definitions and uses of workflows and steps (E0073 to E0077)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

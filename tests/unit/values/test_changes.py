@@ -1,7 +1,5 @@
 """`diff` and `apply`, which let a watch send only the changed parts of its value."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from typing import Any, ClassVar

@@ -1,7 +1,5 @@
 """Chunked (preemptible) operations return the same results as the built-in ones."""
 
-from __future__ import annotations
-
 import random
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """Every traversal of values, with a value of every library type in every container."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

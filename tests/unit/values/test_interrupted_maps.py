@@ -1,7 +1,5 @@
 """`KeyboardInterrupt` during an operation on a map whose versions share one dict."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from itertools import count

@@ -1,7 +1,5 @@
 """The unambiguous printer, and the previews and snapshots that use it."""
 
-from __future__ import annotations
-
 from itertools import combinations
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Values under deterministic interleavings, with a switch between any two bytecodes."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor

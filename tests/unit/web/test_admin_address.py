@@ -1,7 +1,5 @@
 """The conditions under which `MESH_ADMIN` opens a port."""
 
-from __future__ import annotations
-
 import sys
 
 import pytest

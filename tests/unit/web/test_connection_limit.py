@@ -1,7 +1,5 @@
 """The connection limit of listeners. The tests deliver all events."""
 
-from __future__ import annotations
-
 import select
 import socket
 from collections.abc import Iterator

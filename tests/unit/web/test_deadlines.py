@@ -1,7 +1,5 @@
 """Tests for timeouts of idle and slow clients. Deadlines are triggered manually."""
 
-from __future__ import annotations
-
 import signal
 import socket
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Parsing of URL-encoded and multipart forms."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any
 from urllib.parse import parse_qsl

@@ -1,7 +1,5 @@
 """Tests for the WebSocket frame decoder, including split and malformed input."""
 
-from __future__ import annotations
-
 import tracemalloc
 from codecs import utf_8_decode
 from random import Random

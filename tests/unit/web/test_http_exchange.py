@@ -1,7 +1,5 @@
 """Tests for the HTTP client against scripted servers, including faulty and hostile ones."""
 
-from __future__ import annotations
-
 import errno
 import gzip
 import logging

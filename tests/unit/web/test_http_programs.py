@@ -1,7 +1,5 @@
 """End-to-end tests of Mesh programs that use the HTTP client."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

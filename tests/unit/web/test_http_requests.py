@@ -1,7 +1,5 @@
 """Tests for building client requests and for decoding response bodies."""
 
-from __future__ import annotations
-
 import gzip
 import re
 import zlib

@@ -1,7 +1,5 @@
 """The translation of changes to JSON Patch. tests/properties has the test with random types."""
 
-from __future__ import annotations
-
 import json
 from itertools import pairwise
 from math import inf

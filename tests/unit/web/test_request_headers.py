@@ -1,7 +1,5 @@
 """The headers with which a client selects compression and validates its cached copy."""
 
-from __future__ import annotations
-
 import time
 from types import SimpleNamespace
 from typing import Any

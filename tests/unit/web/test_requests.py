@@ -1,7 +1,5 @@
 """Tests for the HTTP request parser, including split and malformed input."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

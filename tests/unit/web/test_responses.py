@@ -1,7 +1,5 @@
 """Serialization of responses and cookies."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.values import Panic

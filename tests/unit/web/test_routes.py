@@ -1,7 +1,5 @@
 """Tests for HTTP route matching."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.web.http.request_parser import Head, Request

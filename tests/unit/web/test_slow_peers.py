@@ -1,7 +1,5 @@
 """Slow, flooding and half-closed peers on real TCP sockets. The tests trigger all deadlines."""
 
-from __future__ import annotations
-
 import socket
 import sys
 import tracemalloc

@@ -1,7 +1,5 @@
 """The paths that a folder of static files serves."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any

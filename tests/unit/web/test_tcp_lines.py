@@ -1,7 +1,5 @@
 """The splitting of TCP input into lines."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

@@ -1,7 +1,5 @@
 """The connections of `HTTP.watch`. The tests deliver all events, and step the process by hand."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Callable, Generator, Iterator
 from contextlib import ExitStack

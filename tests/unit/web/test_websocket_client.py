@@ -1,7 +1,5 @@
 """End-to-end tests of Mesh programs that use the WebSocket client."""
 
-from __future__ import annotations
-
 import os
 import runpy
 import sys

@@ -1,7 +1,5 @@
 """Origin checks and subprotocols in the WebSocket handshake."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.values import Panic

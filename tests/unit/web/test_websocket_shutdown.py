@@ -1,7 +1,5 @@
 """The deadlines of a WebSocket connection's shutdown, in virtual time."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

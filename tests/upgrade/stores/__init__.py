@@ -7,8 +7,6 @@ The files `depot-*` are stores and exports of `tests/upgrade/depot`, which ran w
 release that names their directory wrote them. The tests that read them list their contents.
 """
 
-from __future__ import annotations
-
 import gzip
 import sqlite3
 from contextlib import closing

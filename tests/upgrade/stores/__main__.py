@@ -1,7 +1,5 @@
 """Write the stores of the current version, by killing its program while work is in flight."""
 
-from __future__ import annotations
-
 import gzip
 import signal
 import sqlite3

@@ -3,8 +3,6 @@
 Usage: ./scripts/check watches [--seeds N] [--seed S] [--attribute entity|sharded]
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections import Counter

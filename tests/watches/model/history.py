@@ -17,8 +17,6 @@ of a note is its position among all notes of the run. These are the notes:
     audit STATES DELETIONS MIRRORS          The current tokens and subscriptions, as JSON.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace

@@ -9,8 +9,6 @@ model therefore assigns each value the earliest state that shows it and that kee
 that fails, no other assignment would succeed.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Execution of the program under either attribute, with `meshc test`."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Simulated runs of watches keep their guarantees, and the model notices a missing safeguard."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

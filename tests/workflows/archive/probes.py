@@ -1,7 +1,5 @@
 """The documents of the runs, and the steps that transform them."""
 
-from __future__ import annotations
-
 import hashlib
 import random
 

@@ -1,7 +1,5 @@
 """Instrumentation that runs inside a node."""
 
-from __future__ import annotations
-
 import os
 import signal
 

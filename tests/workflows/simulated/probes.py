@@ -4,8 +4,6 @@ All machines of a run share this module, but each has its own copy of the runtim
 therefore import the runtime's modules when a machine calls them.
 """
 
-from __future__ import annotations
-
 import random
 import re
 import time

@@ -8,8 +8,6 @@ actor_to_service   converts an actor to a service
 state_field        adds a field to the state of a service
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Refactoring that converts an actor to a service."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """The code action type, and the trial compilation that validates an action."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field

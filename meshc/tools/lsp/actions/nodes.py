@@ -1,7 +1,5 @@
 """AST queries for code actions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from meshc.source import Span

@@ -1,7 +1,5 @@
 """Quick fixes for diagnostics."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from typing import Any, cast

@@ -1,7 +1,5 @@
 """Refactoring that adds a field to a service's state, and updates `init` and every handler."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from meshc.source import Span

@@ -1,7 +1,5 @@
 """Automatic insertion of imports."""
 
-from __future__ import annotations
-
 from meshc.source import Span
 from meshc.syntax import tree
 from meshc.tools.ide.workspace import Analysis

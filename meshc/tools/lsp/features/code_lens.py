@@ -1,7 +1,5 @@
 """Code lenses that link the senders and receivers of messages."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from meshc.tools.ide.message_flow import mailboxes, receivers, send_sites, senders

@@ -4,8 +4,6 @@ Completion uses the existing AST and types. Error recovery (`meshc.syntax.recove
 preserves incomplete code in both.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Conversion of compiler diagnostics to LSP diagnostics."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

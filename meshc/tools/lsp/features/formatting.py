@@ -1,7 +1,5 @@
 """Document formatting. Only changed lines are edited, which preserves the cursor and folds."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from meshc.tools.formatter import edits

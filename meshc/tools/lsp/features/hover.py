@@ -1,7 +1,5 @@
 """Hover information."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from meshc.source import Span

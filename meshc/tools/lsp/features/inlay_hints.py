@@ -1,7 +1,5 @@
 """Inlay hints for inferred types."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from meshc.source import Span

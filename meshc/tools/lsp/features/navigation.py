@@ -1,7 +1,5 @@
 """Navigation: go to definition, find references, document highlights and workspace symbols."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any

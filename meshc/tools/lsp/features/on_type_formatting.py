@@ -1,7 +1,5 @@
 """On-type formatting: re-indent `end` and `else`, even in files with syntax errors."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Document symbols and folding ranges."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any
 

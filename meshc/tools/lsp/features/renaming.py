@@ -1,7 +1,5 @@
 """Project-wide renaming of symbols."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Semantic tokens: syntax highlighting based on name resolution."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from meshc.tools.lsp.projects import View

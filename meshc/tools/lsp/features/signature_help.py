@@ -1,7 +1,5 @@
 """Signature help: the signature of the current call and its active parameter."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from meshc.syntax.token_kinds import CODE, kind_set

@@ -6,8 +6,6 @@ interactive     the line editor for terminals
 terminal_lock   decides whether the prompt or the running input reads the terminal
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Protocol
 

@@ -1,7 +1,5 @@
 """The REPL history file. Each line is a JSON string, because an input may have several lines."""
 
-from __future__ import annotations
-
 import json
 import os
 from contextlib import suppress

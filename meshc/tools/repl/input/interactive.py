@@ -5,8 +5,6 @@ terminal (`TERM=dumb`), prompt_toolkit garbles pasted text and misses Ctrl-D, so
 driver's own line editing is used there.
 """
 
-from __future__ import annotations
-
 import os
 import select
 import sys

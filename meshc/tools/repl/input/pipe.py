@@ -1,7 +1,5 @@
 """Non-interactive input. There are no prompts, and an empty line does not submit an input."""
 
-from __future__ import annotations
-
 from meshc.tools.repl.input_parsing import is_complete, is_continuation
 from meshrt.system.line_reader import STANDARD_INPUT, readable
 

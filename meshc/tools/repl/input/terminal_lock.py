@@ -5,8 +5,6 @@ from the prompt. The program therefore reads only when data is available *and* a
 Data from an abandoned read is buffered for the next `IO.read_line()`.
 """
 
-from __future__ import annotations
-
 import os
 import select
 from threading import Event, Lock

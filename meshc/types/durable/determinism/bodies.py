@@ -1,7 +1,5 @@
 """The determinism check of workflow bodies (E0082)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from meshc.diagnostics.diagnostic import Label

@@ -8,8 +8,6 @@ A declaration counts only as far as the code depends on it, so a state can get a
 change of the digest. Formatting, encoding or comparing a value depends on its whole declaration.
 """
 
-from __future__ import annotations
-
 import json
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence

@@ -6,8 +6,6 @@ keeps all code that decides whether a state has a row. Omitted code can still pa
 then commits nothing.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import Final

@@ -7,8 +7,6 @@ counts only as far as an operation depends on it. Equal outlines mean equal oper
 different ones prove nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterable, Mapping, Sequence
 from enum import Flag
 from hashlib import blake2b

@@ -4,8 +4,6 @@ It reports the calls that `meshc.types.declarations.reachable_code` can see. Any
 call panics at run time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Final
 

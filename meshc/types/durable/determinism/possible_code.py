@@ -11,8 +11,6 @@ miss any, and relies on two facts instead of tracing values:
   P. Sweeney, "Fast Static Analysis of C++ Virtual Function Calls", OOPSLA 1996).
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Final

@@ -5,8 +5,6 @@ every start of the program and has no journal, so it must not use the operations
 recorded. All runs share its value, so that must not hold an iterator, which is mutable.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from meshc.syntax import tree

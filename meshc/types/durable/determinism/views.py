@@ -4,8 +4,6 @@ Any node can compute a row or a watch's value at any time, so their code has no 
 have no effect.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Final
 

@@ -4,8 +4,6 @@ It does not use the scheduler, which cannot survive a fork. A forked child start
 its first request. That driver has a new id, so the child's requests never count as repetitions.
 """
 
-from __future__ import annotations
-
 import atexit
 import os
 import threading

@@ -4,8 +4,6 @@ A caller is a process, or a Python thread or task that drives the same generator
 (`meshrt.python.hosting.cluster_calls`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from contextlib import suppress
 from time import monotonic

@@ -3,8 +3,6 @@
 Only `submit` and `close` may be called from other threads.
 """
 
-from __future__ import annotations
-
 import secrets
 import time
 from collections import deque

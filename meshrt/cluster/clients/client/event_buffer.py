@@ -1,7 +1,5 @@
 """The bounded buffer between the source of a subscription and its readers, in any threads."""
 
-from __future__ import annotations
-
 import threading
 from collections import deque
 from collections.abc import Callable

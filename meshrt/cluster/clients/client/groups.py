@@ -4,8 +4,6 @@ Each member has a subscription of its own, so a slow one delays no other. A publ
 through the gateway, also to the members in this client.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from concurrent.futures import Future
 from math import inf

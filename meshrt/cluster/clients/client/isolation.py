@@ -5,8 +5,6 @@ only if nothing suggests that it has chosen this: it is neither a client nor a n
 runs no process that could answer or publish, and has never passed a message through a local group.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from meshrt.cluster.clients.client.current import IS_SERVER, is_client, may_become_client

@@ -5,8 +5,6 @@ requests stay in order, and none is left in a buffer when the program exits. A r
 connection is lost is never sent again, because a service would handle it twice.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from math import inf
 from typing import Any, NoReturn

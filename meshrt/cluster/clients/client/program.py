@@ -1,7 +1,5 @@
 """The client of a Mesh program, whose driver runs in the scheduler's nursery."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from concurrent.futures import Future
 from typing import Any, Final

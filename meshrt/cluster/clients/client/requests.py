@@ -5,8 +5,6 @@ entity stores the reply under that identity, so any node can take a repetition
 (`meshrt.durable.entities.rules.replies`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 from dataclasses import KW_ONLY, dataclass
 from enum import Enum, auto

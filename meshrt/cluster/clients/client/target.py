@@ -1,7 +1,5 @@
 """The target of a client: the cluster's addresses and cookie, and dialling one of its nodes."""
 
-from __future__ import annotations
-
 import os
 import re
 import secrets

@@ -1,7 +1,5 @@
 """The trace context that a client sends with a request."""
 
-from __future__ import annotations
-
 import sys
 from typing import Final
 

@@ -5,8 +5,6 @@ sent. Without room, the node does not read from these clients, so further reques
 sockets. A client with the cookie has a budget of its own.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Generator
 from sys import getsizeof

@@ -1,7 +1,5 @@
 """The operations that a node performs for its clients. The layers above register theirs here."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from math import inf
 from typing import TYPE_CHECKING, Any, Final

@@ -12,8 +12,6 @@ A *grant* names an entity, a service or a workflow as in the source, with or wit
 The node resolves grants in its own program. A grant that has several meanings there has no effect.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterable, Mapping
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 

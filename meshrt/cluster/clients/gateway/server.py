@@ -5,8 +5,6 @@ process of its own (`client_operations`). Nothing on the node ever waits for a c
 silent, or that does not read its replies, is disconnected.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Generator
 from dataclasses import replace

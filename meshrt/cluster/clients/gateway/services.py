@@ -1,7 +1,5 @@
 """The operations on services, names and groups that a node performs for its clients."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final

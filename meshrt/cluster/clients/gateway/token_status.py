@@ -1,7 +1,5 @@
 """The validity of tokens on a node, which depends on the time and on the list of revoked names."""
 
-from __future__ import annotations
-
 import time
 from typing import TYPE_CHECKING, Final
 

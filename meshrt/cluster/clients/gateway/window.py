@@ -7,8 +7,6 @@ credit begins low and grows with the replies. Time also adds some, so that slow 
 unrelated ones, except after a large reply: the store is then the reason why calls are slow.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from collections.abc import Iterator
 from typing import Any, Final

@@ -14,8 +14,6 @@ Shards that keep their owner stay open. A node that joins or leaves changes its 
 in each round, which bounds the keys that move at one time.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 from math import inf
 from typing import Final, Protocol

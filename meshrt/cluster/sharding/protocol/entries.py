@@ -4,8 +4,6 @@ Calls, casts, messages, publications and signals are all entries. They take the 
 the same slot during a move, and therefore keep the order of their sender.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any, ClassVar, Final
 

@@ -8,8 +8,6 @@ by rendezvous hash owns the shard. If none is eligible, all hosts compete, and t
 leaving come last. A node that raises its level from 0 to 1,024 thus takes its shards gradually.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Final
 from zlib import crc32

@@ -14,8 +14,6 @@ received. B passes on only those above it, and only if they have arrived in roun
 excludes all publications of a node that has left the view.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass

@@ -10,8 +10,6 @@ markers of that round follow everything that the old process has sent, so no mes
 process can overtake it.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Iterator
 from typing import Final, Literal, Protocol

@@ -5,8 +5,6 @@ in which it was sent. All requests of one sender in one round go to the same nod
 by round restores the order of each sender. Serial numbers place the publications among them.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from operator import attrgetter
 from typing import NamedTuple

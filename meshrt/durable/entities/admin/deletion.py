@@ -9,8 +9,6 @@ An owner may have the entity in memory, so the way depends on the claim of the e
 | no owner | changes the rows itself, unless a previous owner still pins the entity |
 """
 
-from __future__ import annotations
-
 import secrets
 from array import array
 from collections.abc import Collection, Sequence

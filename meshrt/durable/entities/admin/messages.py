@@ -4,8 +4,6 @@ Both changes are safe while nodes run. A commit is applied only if the messages 
 still exist, so a discarded message changes no state, even if its handler is running.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, Awaitable, Callable, Sequence
 from functools import partial
 from typing import Final

@@ -1,7 +1,5 @@
 """The known entity types, and upgrades of their stored states."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The status of the views in a store."""
 
-from __future__ import annotations
-
 from itertools import groupby
 from typing import Final, NamedTuple
 

@@ -4,8 +4,6 @@ A higher layer keeps its data in an `EntityType` of its own. It attaches itself 
 in a function of `ON_START`, because `Node.stop` and each test discard the driver.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Generator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Final, Protocol
 

@@ -4,8 +4,6 @@ A handler changes the store only through its `Turn`, and delays any other effect
 with `defer_effect`. It rejects a request by raising `Refusal` or `Incompatible`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, Final, Protocol
 

@@ -5,8 +5,6 @@ serialized once for each commit, so a state that cannot be stored is found late.
 rolls back to the turn that caused it, and the later turns run again.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """Group commit: the writes of all turns that have finished since the last commit."""
 
-from __future__ import annotations
-
 from operator import attrgetter
 from typing import Final
 

@@ -5,8 +5,6 @@ database. The error does not tell which one. The entities of a failed commit are
 in halves, apart from all other work, until the failing ones are alone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from math import inf
 from typing import Final

@@ -1,7 +1,5 @@
 """The cache of active entities, and the queue of the rows that they wait for."""
 
-from __future__ import annotations
-
 from collections import Counter, OrderedDict
 from collections.abc import Sequence
 from itertools import islice

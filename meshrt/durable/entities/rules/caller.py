@@ -10,8 +10,6 @@ unanswered fails. So one call cannot crash a whole cluster, and seldom makes ano
 A long poll is exempt from all of this. It has no effect, and is open whenever its owner fails.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from typing import Any, Final, NamedTuple

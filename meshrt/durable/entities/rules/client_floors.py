@@ -3,8 +3,6 @@
 They are only hints. A member that lacks a floor keeps the replies until they expire.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The log of failed turns that have no caller to report to, with a rate limit."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Final
 

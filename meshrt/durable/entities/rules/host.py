@@ -4,8 +4,6 @@ The host performs no I/O and reads no clock. Its driver sends the items in `outb
 owner's turns and delivers the client's results. The `Writer` connects it to the store.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from itertools import islice
 from math import inf

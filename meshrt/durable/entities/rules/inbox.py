@@ -8,8 +8,6 @@ Scheduling is fair on two levels. Each type has its own room, and the types take
 type, the entities take turns. A fetch names its entities, so it never reads past a backlog.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import islice

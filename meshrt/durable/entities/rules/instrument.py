@@ -1,7 +1,5 @@
 """The events of entities and leases, in the style of `trio.abc.Instrument`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import Any, Final
 

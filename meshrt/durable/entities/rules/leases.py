@@ -12,8 +12,6 @@ long as its member exists. After an eviction, the member claims the name again i
 The rules perform no I/O, and all times are monotonic seconds.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Sequence
 from typing import NamedTuple

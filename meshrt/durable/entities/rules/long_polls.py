@@ -4,8 +4,6 @@ A parked request belongs to no activation. It therefore delays no other request 
 its entity can be passivated. Only this owner can change the state while the shard is open.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable
 from heapq import heapify, heappop, heappush
 from itertools import count

@@ -9,8 +9,6 @@ members that it has no connection to. The largest connected group hosts the enti
 members are *isolated*.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from math import inf

@@ -5,8 +5,6 @@ calls `finish`. A turn is answered only after `collect` has put it into a batch 
 confirmed that the member is not fenced.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Collection, Iterable, Sequence
 from itertools import islice

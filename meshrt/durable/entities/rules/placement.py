@@ -4,8 +4,6 @@ Every member computes the same placement from the same rows, so there is no coor
 is only a preference. The claims in the store decide which member owns a shard.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from heapq import heapify, heappop, heapreplace

@@ -5,8 +5,6 @@ item is a hint or one of the tuples in `Item`. Arguments and replies are seriali
 value that the receiver cannot decode fails only its own call.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import product
 from types import NoneType

@@ -16,8 +16,6 @@ A message is thus set aside after four crashes, and its neighbours have had an o
 Calls are limited by their sender (`caller.Caller`).
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from meshrt.durable.store.interface import Message

@@ -9,8 +9,6 @@ has no row in the store, so its entry lasts for `REPLY_LIFETIME` of the cluster'
 last reply. The age starts again in each life of the cluster, which can only prolong an entry.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from operator import attrgetter
 from typing import Final

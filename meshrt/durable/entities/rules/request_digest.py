@@ -4,8 +4,6 @@ A digest is the content digest (`meshrt.cluster.terms.digest`) and a hash of the
 For a type with `incarnation_of`, a mark and a hash of the incarnation come first.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Final
 

@@ -4,8 +4,6 @@ Each member rewrites the stale entities of its own shards. The turns are neither
 messages, so a crash leaves nothing behind: the marks of the states tell what remains to be done.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable
 from math import inf

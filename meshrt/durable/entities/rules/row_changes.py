@@ -1,7 +1,5 @@
 """Changes to an entity's journal and run row, and releases of retained requests."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from meshrt.durable.store.interface import JournalRow, RunRow

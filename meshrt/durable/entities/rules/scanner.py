@@ -10,8 +10,6 @@ A pass costs time in proportion to the backlog, so the next complete pass waits 
 proportion to that cost. Meanwhile, passes over timers cover only those that have fallen due since.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Sequence
 from math import ceil

@@ -1,7 +1,5 @@
 """The settings of the entity runtime."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from meshrt.cluster.terms.size import MAX_VALUE_BYTES

@@ -6,8 +6,6 @@ none can take over its jobs soon. That holds throughout an outage of the whole s
 member without peers.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from math import ceil, inf
 

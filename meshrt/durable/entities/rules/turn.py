@@ -3,8 +3,6 @@
 A turn changes nothing but itself. The owner applies the result, so a panic leaves no trace.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, NamedTuple

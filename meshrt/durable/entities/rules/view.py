@@ -3,8 +3,6 @@
 A turn fails if either database could not store its row exactly, so both stores behave alike.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any, Final
 

@@ -8,8 +8,6 @@ A request competes only with those of a similar size, so a burst of uploads dela
 The calls of handlers have windows of their own, because the requests in flight may wait for them.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable
 from typing import Final, NamedTuple

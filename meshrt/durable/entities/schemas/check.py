@@ -4,8 +4,6 @@ The schemas say which data a build may endanger, and the data decides. A build w
 therefore causes no row to be read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Final, NamedTuple
 

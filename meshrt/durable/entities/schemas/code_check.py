@@ -1,7 +1,5 @@
 """The checks of code, and the sources of rows, that higher layers add to the check of a schema."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Final, Protocol
 

@@ -3,8 +3,6 @@
 They are read from the raw msgpack, because the build may be unable to decode the row.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any, Final
 

@@ -4,8 +4,6 @@ A build is recorded by a compare-and-swap on the whole table, so of two builds t
 same time, the second is checked against the first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import partial

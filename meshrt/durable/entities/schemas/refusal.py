@@ -1,7 +1,5 @@
 """The message for a build that the check has refused."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Sequence
 

@@ -4,8 +4,6 @@ It reads the rows of one entity type at a time, in pages of bounded size. The da
 the rows that cannot match. It ignores a row with a wrong checksum, which no build can read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Collection, Sequence
 from functools import partial
 from typing import Any, Final, NamedTuple

@@ -1,7 +1,5 @@
 """The check at start-up, which refuses the build or records its schema."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Sequence
 from typing import Final

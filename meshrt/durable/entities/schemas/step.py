@@ -1,7 +1,5 @@
 """The first step of the admission, which imports the check of the schema on first use."""
 
-from __future__ import annotations
-
 import time
 from math import inf
 from typing import TYPE_CHECKING, Final

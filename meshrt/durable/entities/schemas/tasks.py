@@ -4,8 +4,6 @@ A task is a generator that yields its requests. The writer can therefore commit 
 them, and a request that fails is repeated without losing the progress of its task.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Generator
 from typing import Any
 

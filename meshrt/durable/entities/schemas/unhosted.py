@@ -1,7 +1,5 @@
 """The data of entity types and workflows that a build does not host. It never stops the build."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from meshrt.durable.entities.schemas.records import History

@@ -4,8 +4,6 @@ A fill begins when no member opposes the view. From then on every commit writes 
 its generation stays the same, so a page without stale rows never needs to be read again.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from meshrt.durable.entities.rules.rewrites import Rewrites

@@ -1,7 +1,5 @@
 """The admission step of views. It loads the rest only if the build or the store has a view."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """The upkeep of the indexes of a view's table, which has those of all builds that write it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import inf
 from typing import Final

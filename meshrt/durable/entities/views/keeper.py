@@ -4,8 +4,6 @@ Every member that has a view does all of this, and the catalogue decides their r
 a few short statements between the writer's other operations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import Final

@@ -4,8 +4,6 @@ SQLite accepts any value in any column. A value that PostgreSQL would reject is 
 read as it is, and text that is not UTF-8 has surrogate escapes.
 """
 
-from __future__ import annotations
-
 import re
 from enum import Enum
 from typing import Final, NamedTuple

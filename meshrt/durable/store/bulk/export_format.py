@@ -3,8 +3,6 @@
 The encoding of a value depends on nothing else, so equal data produces equal bytes.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from binascii import a2b_base64, b2a_base64

@@ -5,8 +5,6 @@ operator controls have kept their formats, so they are copied. Runs have not. Th
 records of clustered work would wait for those runs forever, so they cannot be copied either.
 """
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Iterable, Iterator

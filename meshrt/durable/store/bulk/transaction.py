@@ -1,7 +1,5 @@
 """A long transaction on a store. Every method raises `StoreError`."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Sequence
 from typing import Any, Final, NamedTuple

@@ -1,7 +1,5 @@
 """The assertions of the checks. `python -O` would remove an `assert` statement."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Final

@@ -1,7 +1,5 @@
 """Checks of commits, their fence and their resolution."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Checks of journals and run rows."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from meshrt.durable.store.conformance.checking import expect, expect_failure

@@ -1,7 +1,5 @@
 """Checks of opening a store, of its members and of their claims."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from meshrt.durable.store.conformance.checking import expect, expect_failure, expect_one_of

@@ -1,7 +1,5 @@
 """Checks of stored casts and timers."""
 
-from __future__ import annotations
-
 from meshrt.durable.store.conformance.checking import expect, expect_between, expect_one_of
 from meshrt.durable.store.conformance.nodes import Node, Nodes
 from meshrt.durable.store.conformance.rows import (

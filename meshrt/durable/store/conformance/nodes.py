@@ -1,7 +1,5 @@
 """The members and connections that the checks use."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Sequence
 from math import inf
 from typing import Any

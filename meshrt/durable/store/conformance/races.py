@@ -4,8 +4,6 @@ A race cannot be forced through the interface. The checks therefore repeat it, a
 transactions long enough to overlap with the others.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from meshrt.durable.store.conformance.checking import expect, expect_one_of

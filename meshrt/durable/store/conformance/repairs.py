@@ -1,7 +1,5 @@
 """Checks of the queries with which an operator inspects and repairs entities."""
 
-from __future__ import annotations
-
 from meshrt.durable.store.conformance.checking import expect, expect_between
 from meshrt.durable.store.conformance.nodes import Node, Nodes
 from meshrt.durable.store.conformance.rows import (

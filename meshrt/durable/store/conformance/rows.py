@@ -1,7 +1,5 @@
 """Sample rows for the checks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from meshrt.durable.store.interface import (

@@ -1,7 +1,5 @@
 """Checks of the queries of runs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """Checks of the recorded schemas, and of the pages of rows that the check of a build reads."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The scratch space of the checks, which is apart from all data and is removed afterwards."""
 
-from __future__ import annotations
-
 import os
 import sqlite3
 from abc import ABC, abstractmethod

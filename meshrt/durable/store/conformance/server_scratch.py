@@ -1,7 +1,5 @@
 """The scratch space on a database server. This module needs psycopg."""
 
-from __future__ import annotations
-
 import os
 import re
 from typing import Any, Final

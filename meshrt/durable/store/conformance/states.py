@@ -1,7 +1,5 @@
 """Checks of states, tombstones and requests."""
 
-from __future__ import annotations
-
 from meshrt.durable.store.conformance.checking import expect, expect_between
 from meshrt.durable.store.conformance.nodes import Nodes
 from meshrt.durable.store.conformance.rows import (

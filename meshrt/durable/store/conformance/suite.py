@@ -1,7 +1,5 @@
 """The list of all checks, and their execution."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Awaitable, Callable
 from contextlib import aclosing

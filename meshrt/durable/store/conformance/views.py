@@ -1,7 +1,5 @@
 """Checks of views."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any
 

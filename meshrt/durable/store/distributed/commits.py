@@ -11,8 +11,6 @@ Only a statement with one constant row has `ON CONFLICT`. For any other, Cockroa
 that its statistics show as small, and the commit then waits for those of all other members.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """A connection whose statements are serializable, and are repeated after a conflict."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Sequence
 from typing import Any, Final

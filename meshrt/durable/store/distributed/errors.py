@@ -1,7 +1,5 @@
 """The errors of statements that the store expects, and handles itself."""
 
-from __future__ import annotations
-
 from meshrt.durable.store.interface import StoreFailure
 
 

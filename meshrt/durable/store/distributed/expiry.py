@@ -4,8 +4,6 @@ It precedes the commit that deletes them. Within that transaction, it would conf
 of every other member.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Final, NamedTuple

@@ -11,8 +11,6 @@ features:
 There are no foreign keys, because an eviction changes the dependent rows itself.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from typing import Final

@@ -4,8 +4,6 @@ The server receives all statements of a change as one message, and stops at the 
 that is paused thus cannot separate a statement from the check that precedes it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import inf
 from time import monotonic

@@ -1,7 +1,5 @@
 """Parts of plain SQL statements, which need no arrays, lateral joins or recursion."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final

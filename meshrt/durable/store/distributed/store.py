@@ -6,8 +6,6 @@ does all replication, so every read is durable.
 The store also runs on PostgreSQL, where the tests inject failures with triggers.
 """
 
-from __future__ import annotations
-
 import secrets
 import sys
 import time

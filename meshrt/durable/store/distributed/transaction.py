@@ -6,8 +6,6 @@ header, and the last one publishes it. Another import takes over by replacing th
 deletes the rows, none of which a program has ever used.
 """
 
-from __future__ import annotations
-
 import heapq
 import secrets
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Sequence

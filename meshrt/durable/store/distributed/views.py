@@ -8,8 +8,6 @@ which its SQL view gets the grants of the relation. Two renamings then exchange 
 fails if its target exists, so only one of several members moves the old version away.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final
 

@@ -5,8 +5,6 @@ task, and exchanges arrays of bytes. It prepares its statements only on a direct
 also works through a connection pooler.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from struct import Struct

@@ -15,8 +15,6 @@ A replica receives the log in order. A write that the synchronous replica has co
 proves that the replica has everything that the write has seen.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Collection, Sequence

@@ -1,7 +1,5 @@
 """A long transaction on a PostgreSQL database. It keeps no state in its session."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from itertools import count

@@ -4,8 +4,6 @@ Each is a statement with `CONCURRENTLY` on a connection of its own. The server f
 the program exits. An interrupted one leaves an invalid index, which a later step drops.
 """
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Collection
 from typing import TYPE_CHECKING, Final

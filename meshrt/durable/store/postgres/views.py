@@ -1,7 +1,5 @@
 """The SQL for the table and the relation of a view in PostgreSQL."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from typing import Any, Final

@@ -4,8 +4,6 @@ A frozen server neither enforces its statement timeout nor fails the TCP keepali
 answers. A statement can also take long legitimately, so the watchdog tests the server instead.
 """
 
-from __future__ import annotations
-
 import os
 import socket
 import threading

@@ -4,8 +4,6 @@ The store does not interpret the names. A control can be written while no member
 advances `_mesh_store.controls_version`, which tells the members to read the table again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

@@ -5,8 +5,6 @@ A deletion must not race with a member that claims the shard. Every claim first 
 On distributed SQL, the same condition reads the members' counters in a serializable transaction.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from typing import Final
 

@@ -3,8 +3,6 @@
 The store refuses a program of another package than the one that it records.
 """
 
-from __future__ import annotations
-
 from meshrt.durable.store.tables import SqlStore
 
 

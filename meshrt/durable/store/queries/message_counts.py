@@ -1,7 +1,5 @@
 """The counts of the stored messages that are due or have failed. No other timer is read."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Final, NamedTuple
 

@@ -3,8 +3,6 @@
 A list of ids or keys has between one and a few hundred items.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """The queries that read the queues of runs in order. Their cost is independent of the lengths."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from meshrt.durable.store.interface import NEVER

@@ -3,8 +3,6 @@
 A page has a bounded size, and the database leaves out the rows that cannot match.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 

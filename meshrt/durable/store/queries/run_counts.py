@@ -1,7 +1,5 @@
 """The counts of the unfinished runs in some shards. A state is a `RunRow.state`."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from meshrt.durable.store import shard_pages

@@ -1,7 +1,5 @@
 """The search for the finished runs of some shards by `RunRow.expiry`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 

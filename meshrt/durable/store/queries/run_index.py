@@ -1,7 +1,5 @@
 """The queries with which a member finds runs. A state is a `RunRow.state`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 

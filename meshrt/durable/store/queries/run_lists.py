@@ -1,7 +1,5 @@
 """The queries that list and count runs."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """The depth of the queues in which runs wait, from the column `queue` of their index."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

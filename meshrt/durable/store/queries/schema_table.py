@@ -3,8 +3,6 @@
 `_mesh_store.schemas_version` changes with each write, which is a compare-and-swap on it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Final, NamedTuple
 

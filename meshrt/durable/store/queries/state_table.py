@@ -1,7 +1,5 @@
 """Counts and lists of stored states. None of these queries returns the states themselves."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 

@@ -4,8 +4,6 @@ Each change is a compare-and-swap on the view's *generation*. docs/internals/vie
 complete view then equals the states. Every function that takes a store raises `StoreError`.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import secrets

@@ -4,8 +4,6 @@ A member without a view has records too, because its commits would make any view
 member deletes them. Every function raises `StoreError`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, Final
 

@@ -8,8 +8,6 @@ Requests and replies are `marshal` data with a length prefix. This module import
 the child starts quickly.
 """
 
-from __future__ import annotations
-
 import marshal
 import os
 import signal

@@ -3,8 +3,6 @@
 The queries run directly on a member's connection, and raise `sqlite3.Error`.
 """
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final

@@ -1,7 +1,5 @@
 """The SQLite store, in this OS process or in a child process."""
 
-from __future__ import annotations
-
 import json
 import marshal
 import os

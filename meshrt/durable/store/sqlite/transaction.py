@@ -4,8 +4,6 @@ An import writes to the store's own file, and not to another one that it renames
 starts during it therefore waits for the lock, instead of creating an empty store.
 """
 
-from __future__ import annotations
-
 import os
 import sqlite3
 from collections.abc import Iterator, Sequence

@@ -6,8 +6,6 @@ keep the copy equal to the original up to the copy's last key. The database thus
 and any member can take the next step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from typing import Final
 

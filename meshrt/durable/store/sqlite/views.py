@@ -1,7 +1,5 @@
 """The SQL for the table and the relation of a view in SQLite."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Final
 

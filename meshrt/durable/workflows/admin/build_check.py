@@ -4,8 +4,6 @@ The runs of one cohort usually all match a build or all mismatch, so one of each
 blocked run does not count, and neither does a damaged one, which no build can continue.
 """
 
-from __future__ import annotations
-
 from collections import Counter, deque
 from collections.abc import Awaitable, Callable, Generator, Sequence
 from contextlib import suppress

@@ -4,8 +4,6 @@ Each query has a connection of its own. A list sorts many rows, and on the write
 would delay the node's commits and its heartbeat.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from contextlib import nullcontext

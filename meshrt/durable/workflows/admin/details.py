@@ -1,7 +1,5 @@
 """The journal, the signals and the children of one run. Damaged rows are reported, not hidden."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Final, NamedTuple
 

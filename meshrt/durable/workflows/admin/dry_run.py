@@ -1,7 +1,5 @@
 """Dry runs: the replay of one stored run against the loaded build, without any effect."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Mapping, Sequence
 from functools import cache, partial
 from itertools import dropwhile

@@ -1,7 +1,5 @@
 """The check of the records, the journals and the index rows of runs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from meshrt.cluster.terms.stored import UnreadableState, decode_term

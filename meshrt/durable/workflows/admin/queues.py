@@ -1,7 +1,5 @@
 """The queues in which runs wait, and the pauses and limits with which an operator controls them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple, get_args

@@ -4,8 +4,6 @@ An execution without an attempt performs no operation and never waits. The repla
 neither the scheduler nor the entity runtime, and so it cannot start anything or join the store.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import AsyncGenerator, Collection, Mapping
 from typing import Final, NamedTuple

@@ -4,8 +4,6 @@ A request is a stored cast, so the run's owner applies it between two turns. It 
 program that is not a node, or that starts later.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from typing import Final, NamedTuple

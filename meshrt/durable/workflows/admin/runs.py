@@ -4,8 +4,6 @@ The index of runs selects the candidates, and only their records are read. A run
 those two reads, so its record decides whether it matches.
 """
 
-from __future__ import annotations
-
 import re
 from base64 import urlsafe_b64decode, urlsafe_b64encode
 from collections import Counter

@@ -1,7 +1,5 @@
 """The admission of new versions of workflows, which must be able to replay the unfinished runs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Final
 

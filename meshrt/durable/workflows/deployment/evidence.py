@@ -5,8 +5,6 @@ stored casts that start or signal it. A finished run is never replayed, so only 
 its streams count. A named schedule counts like the start of its next run.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import partial

@@ -5,8 +5,6 @@ waits under another version is replayed once, because its deadline may now be ea
 shows what remains, so a crash loses nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from functools import partial
 from math import inf

@@ -4,8 +4,6 @@ The outcome of an operation waits in memory until the body has reached the next 
 an effect or waits. One advance (`rules.lifecycle`) then commits the outcome and begins that one.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Generator, Iterable
 from contextlib import suppress

@@ -4,8 +4,6 @@ The values of a body are committed with its next advance. Those of a step are co
 of their own, so the step waits only while the buffer is full.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from contextlib import suppress
 from os import getpid

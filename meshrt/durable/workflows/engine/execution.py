@@ -4,8 +4,6 @@ Each operation first asks the journal for its outcome. The attempt performs the 
 none. The body always receives a deserialized value, so it cannot tell a replay from the first pass.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Sequence
 from types import GeneratorType
 from typing import Any, Final, NamedTuple, TypeVarTuple

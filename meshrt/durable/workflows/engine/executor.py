@@ -4,8 +4,6 @@ It does not move with the shard of the run's record, so a rebalance interrupts n
 when the run waits. Only if a replay would be long, it stays for a while, in case the wait is short.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Generator
 from contextlib import suppress

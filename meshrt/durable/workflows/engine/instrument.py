@@ -3,8 +3,6 @@
 Tracing keeps a string in each record, its `trace`, because a run outlives any one node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import Any, Final
 

@@ -3,8 +3,6 @@
 A killed process can leave a thread behind, so an attempt is live until it is quiescent.
 """
 
-from __future__ import annotations
-
 from math import inf
 from time import monotonic
 from typing import Final

@@ -1,7 +1,5 @@
 """The names of runs in logs, crash reports and `meshc observe`, and the log of their failures."""
 
-from __future__ import annotations
-
 from functools import partial
 from threading import get_ident
 from time import monotonic

@@ -1,7 +1,5 @@
 """The values that `Workflow.await` and `Workflow.status` return for a record."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from meshrt.cluster.terms.stored import UnreadableState, decode_term

@@ -1,7 +1,5 @@
 """The history of patches for the replays of a node, which it reads once for each version."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Sequence
 from typing import Any, Final
 from weakref import WeakKeyDictionary

@@ -1,7 +1,5 @@
 """The context of a step: the run that has called it, and its idempotency key."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Sequence
 from functools import partial
 from math import inf

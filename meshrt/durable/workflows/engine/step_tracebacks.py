@@ -4,8 +4,6 @@ An exception often fails a step indirectly: it becomes the `Err` of a call or of
 the step passes to `Workflow.retry` or `panic`. Only that text links the error to the exception.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from meshrt.system.crash.python_traceback import UNRELATED

@@ -1,7 +1,5 @@
 """Running steps: their process, and the fakes of tests."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Callable
 from types import GeneratorType

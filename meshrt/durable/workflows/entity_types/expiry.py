@@ -7,8 +7,6 @@ its own commits. An idle node therefore reads nothing.
 The turn of a record makes the decision. A run that must stay gets a later expiry.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterable, Sequence
 from contextlib import suppress
 from functools import partial

@@ -1,7 +1,5 @@
 """The entity type that enforces `concurrency:` and `rate:`. It applies `rules.limits` to turns."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Mapping
 from functools import partial
 from typing import Any, Final

@@ -4,8 +4,6 @@ Each schedule is an entity with one stored timer, so it costs nothing until its 
 of that timer starts the run with a stored cast, and sets the timer again in the same commit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from functools import partial
 from time import monotonic

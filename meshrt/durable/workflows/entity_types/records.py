@@ -3,8 +3,6 @@
 Each workflow has a type of its own, which only the builds with that workflow host.
 """
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Callable, Generator, Sequence
 from dataclasses import replace

@@ -9,8 +9,6 @@ would stay due forever after a build without workflows was deployed. During a ro
 owner could not tell a schedule that was removed from one that was just added.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from contextlib import suppress
 from functools import partial

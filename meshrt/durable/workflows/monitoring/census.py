@@ -6,8 +6,6 @@ pages are both operations of the writer, so each page is exact. The other runs a
 or faults, and each census counts them again.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass

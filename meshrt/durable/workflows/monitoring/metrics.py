@@ -1,7 +1,5 @@
 """The metrics of workflows that are read at a scrape: the unfinished runs, and the slots."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator
 from math import inf

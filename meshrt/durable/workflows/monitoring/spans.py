@@ -8,8 +8,6 @@ A tail call finishes the span, and the next pass is a child of it. Tail calls an
 hops, like stored messages, so that no endless loop stays in one trace.
 """
 
-from __future__ import annotations
-
 from time import time_ns
 from typing import Final
 

@@ -5,8 +5,6 @@ stores it with its turn, and any other process sends it and waits for the commit
 last path has a timeout.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from contextlib import suppress
 from functools import partial

@@ -1,7 +1,5 @@
 """The operations on runs that a node performs for its clients, and the clients' requests."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Generator, Iterator
 from dataclasses import replace

@@ -5,8 +5,6 @@ long. An id never changes, so a run that keeps matching appears exactly once. Th
 performs one read for each request.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Generator
 from functools import partial

@@ -3,8 +3,6 @@
 A change takes the same paths as a request to a run. See `api`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from functools import partial
 from time import monotonic

@@ -1,7 +1,5 @@
 """The implementation of `Workflow.emit` and `Workflow.read`, whose docstrings describe them."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator
 from time import monotonic
 from typing import Any, Final

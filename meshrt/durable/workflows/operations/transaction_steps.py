@@ -4,8 +4,6 @@ An `Err` is recorded too, without the changes. Otherwise an overlapping attempt 
 after the run had continued with the `Err`.
 """
 
-from __future__ import annotations
-
 from base64 import b64decode, b64encode
 from collections.abc import Callable, Sequence
 from functools import partial

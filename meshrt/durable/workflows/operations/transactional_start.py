@@ -4,8 +4,6 @@ The start is a stored cast that the caller's own connection inserts, so it needs
 cluster is only asked which store it uses, because a start in any other store would never run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from math import inf
 from time import monotonic

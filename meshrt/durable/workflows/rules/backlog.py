@@ -4,8 +4,6 @@ The index of runs is the queue, whether they wait for a slot, a role or a permit
 its front, so neither its size nor the cost of an operation depends on the length of the queue.
 """
 
-from __future__ import annotations
-
 from bisect import insort
 from collections.abc import Iterable, Sequence
 from typing import Final, NamedTuple

@@ -3,8 +3,6 @@
 `Lifecycle` applies them. Nodes exchange them, so see `positional` for changes.
 """
 
-from __future__ import annotations
-
 from typing import Any, Final, Literal, NamedTuple, Self, get_args
 
 from meshrt.durable.workflows.rules.journal import Operation

@@ -3,8 +3,6 @@
 Each control is a named integer in the store. Steps and workflows share a namespace.
 """
 
-from __future__ import annotations
-
 from typing import Final, Literal
 
 Setting = Literal["pause", "concurrency", "rate", "total_concurrency", "total_rate"]

@@ -4,8 +4,6 @@ A body is deterministic, so it requests the same operations in the same order wh
 the same outcomes. Replay checks that, and never returns the outcome of one operation to another.
 """
 
-from __future__ import annotations
-
 import zlib
 from collections import deque
 from collections.abc import Iterable

@@ -10,8 +10,6 @@ The messages are only hints, because a run's record decides each claim. If one i
 runs, the owner finds them again in its next survey. All times of this module are monotonic seconds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from math import inf

@@ -13,8 +13,6 @@ operation begins. A step thus costs one commit. An attempt is over when the run 
 Each request may be repeated after an unknown outcome.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import accumulate
 from typing import Final, Protocol, assert_never

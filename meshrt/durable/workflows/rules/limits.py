@@ -18,8 +18,6 @@ queue, the limiter therefore forgets them. A permit is valid only on the hosts t
 at the grant, so a forgotten holder must renew it. A forgotten waiter is told to queue again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from hashlib import sha256
 from typing import Final, NamedTuple, Protocol

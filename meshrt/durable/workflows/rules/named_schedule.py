@@ -3,8 +3,6 @@
 `schedule` chooses the slots that get a run. Times are in milliseconds since 1970.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """The options of a start: its priority, its delay and its tags."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

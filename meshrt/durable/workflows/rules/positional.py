@@ -10,8 +10,6 @@ To change a decoded value and keep its unknown fields, assign to a field of the 
 `_replace` on the latter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from functools import cache, partial

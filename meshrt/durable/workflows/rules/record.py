@@ -10,8 +10,6 @@ part becomes None again when all of its fields have their defaults. The encoding
 turn only assigns to fields, and never drops those that a later release has added to the part.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Final, Literal, NamedTuple
 

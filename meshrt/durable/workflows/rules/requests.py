@@ -3,8 +3,6 @@
 `Lifecycle` describes their effects. Nodes exchange and store them, so see `positional` for changes.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import NamedTuple, cast
 

@@ -10,8 +10,6 @@ clock reaches a slot in a gap, that slot gets its run and leaves the gap. No slo
 whichever of the two clocks was wrong.
 """
 
-from __future__ import annotations
-
 from itertools import takewhile
 from math import inf
 from typing import Any, Final, NamedTuple, Self

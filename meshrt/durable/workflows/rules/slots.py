@@ -18,8 +18,6 @@ that run together. A step that kills its OS process is thus alone when it does s
 | 4 | | no more, because it is blocked |
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable
 from typing import Final, NamedTuple

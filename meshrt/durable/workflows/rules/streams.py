@@ -8,8 +8,6 @@ Only the values since the journal's last entry can be produced again. The record
 of a step are reset when the step begins again, and those of the body are skipped by its replay.
 """
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Callable, Iterable
 from typing import Final

@@ -13,8 +13,6 @@ store, where the dispatcher finds it through the index of runs:
 The cost of all this is independent of the number of runs that wait for anything else.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections import Counter
 from collections.abc import Callable, Generator, Iterable, Mapping

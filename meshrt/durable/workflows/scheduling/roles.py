@@ -1,7 +1,5 @@
 """Roles: the steps that this node may run, and the reasons why a run waits for another node."""
 
-from __future__ import annotations
-
 from meshrt.durable.workflows.registry import STEP_ROLES
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.test_mode import TEST_MODE

@@ -1,7 +1,5 @@
 """The reading of journals, signals and other streams. Concurrent readers share statements."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Sequence
 from functools import partial
 from typing import Any

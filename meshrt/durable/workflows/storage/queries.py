@@ -3,8 +3,6 @@
 A query about runs only selects candidates. The turn of a run's record makes each decision.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import cast
 

@@ -3,8 +3,6 @@
 A reader's only state is its offset, so it can continue through any node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The reading of a result that is too large for the record of its run."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Sequence
 from dataclasses import replace
 from typing import Any

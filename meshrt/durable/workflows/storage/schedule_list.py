@@ -1,7 +1,5 @@
 """The reading of the named schedules from the store, for programs and operators."""
 
-from __future__ import annotations
-
 from typing import cast
 
 from meshrt.durable.store.checksums import is_intact

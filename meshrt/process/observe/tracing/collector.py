@@ -4,8 +4,6 @@ The OpenTelemetry SDK and urllib3 quote these values in their log messages. Inva
 therefore rejected before the SDK reads them, and the messages of the export are redacted.
 """
 
-from __future__ import annotations
-
 import logging
 import re
 from typing import Final

@@ -3,8 +3,6 @@
 The SDK reads the certificates, timeout, resource and sampler from the standard `OTEL_*` variables.
 """
 
-from __future__ import annotations
-
 import logging
 import threading
 from contextlib import AbstractContextManager, suppress

@@ -4,8 +4,6 @@ A handler gets a twin that takes a span as its first argument. A client function
 its caller is in a trace, so the message loop and the path of inline handlers are unchanged.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Generator
 from time import time_ns
 from typing import Any, Final

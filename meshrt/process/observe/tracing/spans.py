@@ -7,8 +7,6 @@ The text form of a span's context is its `traceparent`, followed by a space and 
 there is one.
 """
 
-from __future__ import annotations
-
 import re
 from collections import deque
 from collections.abc import Awaitable, Callable, Generator

@@ -1,7 +1,5 @@
 """The start of tracing, which `meshrt.program.startup` calls."""
 
-from __future__ import annotations
-
 import os
 from threading import get_ident
 from typing import Any, NoReturn

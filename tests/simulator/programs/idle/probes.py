@@ -1,7 +1,5 @@
 """Probes for the shortcuts of idle members."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import trio

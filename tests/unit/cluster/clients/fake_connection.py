@@ -1,7 +1,5 @@
 """A connection whose other end is the test."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import trio

@@ -1,7 +1,5 @@
 """The driver and the open requests of a client, with fake connections and a virtual clock."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Future

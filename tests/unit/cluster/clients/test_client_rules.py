@@ -1,7 +1,5 @@
 """The rules for a client's requests, events and credit, without a driver."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from meshrt.cluster.clients.client.event_buffer import MAX_BYTES, EventBuffer, Gap

@@ -1,7 +1,5 @@
 """The limits of a node's server for clients, with fake connections."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Awaitable, Callable, Generator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The calls that a gateway makes for its clients to a service on another node."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from types import SimpleNamespace
 from typing import Any

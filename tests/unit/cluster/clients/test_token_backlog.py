@@ -1,7 +1,5 @@
 """The memory that a token's requests and publications take in the mailboxes of a node."""
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Callable, Generator, Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """The expiry and the revocation of tokens, and the meanings of grants."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

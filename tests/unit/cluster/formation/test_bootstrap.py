@@ -1,7 +1,5 @@
 """Node configuration from environment variables."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

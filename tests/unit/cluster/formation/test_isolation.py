@@ -1,7 +1,5 @@
 """The obstacles that keep a node without peers from assuming that it is alone."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.cluster.formation.isolation import Obstacles

@@ -1,7 +1,5 @@
 """DNS discovery: selecting the addresses to dial."""
 
-from __future__ import annotations
-
 from meshrt.cluster.formation.discovery import MAX_ADDRESSES, SKIP_LOOKUPS, Discovery
 
 

@@ -1,7 +1,5 @@
 """A launcher's supervision with a virtual clock, whose nodes have no OS processes."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """Tests of the launcher's admin port: the probes, the merged metrics and hostile clients."""
 
-from __future__ import annotations
-
 import json
 import select
 import signal

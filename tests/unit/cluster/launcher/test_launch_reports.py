@@ -1,7 +1,5 @@
 """Tests of the launcher's reports to a service manager, in virtual time."""
 
-from __future__ import annotations
-
 import signal
 import socket
 from unittest.mock import Mock, call

@@ -1,7 +1,5 @@
 """Tests of the launcher's restart policy, node settings, output labels and shared ports."""
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import json

@@ -1,7 +1,5 @@
 """Tests of the launcher's rolling restart, in virtual time."""
 
-from __future__ import annotations
-
 import math
 import signal
 import socket

@@ -1,7 +1,5 @@
 """Tests of the launcher's watchdog, restarts and shutdown deadline, in virtual time."""
 
-from __future__ import annotations
-
 import errno
 import math
 import os

@@ -1,7 +1,5 @@
 """The agreement on views, on a network that delivers its messages in a random order."""
 
-from __future__ import annotations
-
 import random
 from collections import deque
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The shard of a key, and the owner of a shard."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

@@ -1,7 +1,5 @@
 """The division of publications between the slot of a moving key and the log of its next node."""
 
-from __future__ import annotations
-
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -1,7 +1,5 @@
 """The rules for the keys of one node, with processes that only record their requests."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from meshrt.cluster.sharding.protocol.agreement import Agreement

@@ -1,7 +1,5 @@
 """The serialized forms of operations, images and pids, and the rejection of malformed ones."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

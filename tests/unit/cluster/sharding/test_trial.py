@@ -1,7 +1,5 @@
 """The verdict on a new node whose `resume` panics."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any
 

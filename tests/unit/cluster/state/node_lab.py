@@ -1,7 +1,5 @@
 """Test harness for one node's `Cluster` state: tests act as the peers and inspect the effects."""
 
-from __future__ import annotations
-
 import sys
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A cluster state machine with peers whose messages a test scripts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from time import monotonic
 from typing import Any

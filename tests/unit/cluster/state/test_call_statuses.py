@@ -1,7 +1,5 @@
 """The status of a reply, and not its text, decides whether a call has run."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import Any
 from unittest.mock import Mock

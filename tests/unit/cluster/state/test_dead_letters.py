@@ -1,7 +1,5 @@
 """The count and the log of messages that cannot be delivered."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from threading import Thread

@@ -1,7 +1,5 @@
 """The order in which the node driver handles incoming messages and runs processes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The exit signal of a `Node.spawn_link` that fails."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -4,8 +4,6 @@ A vote decides each registration. The process's home node owns the entry, and re
 process exits.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.cluster.state import effects as do

@@ -1,7 +1,5 @@
 """The protocol of `Group.subscribe`, with scripted peers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

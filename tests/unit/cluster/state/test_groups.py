@@ -1,7 +1,5 @@
 """Process groups and rooms with hung, slow and hostile peers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

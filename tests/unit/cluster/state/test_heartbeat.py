@@ -1,7 +1,5 @@
 """Heartbeats and failure detection, under a virtual clock."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -4,8 +4,6 @@ A member knows the cookie, so it may run any public function. These tests cover 
 which it could exhaust the node's resources.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

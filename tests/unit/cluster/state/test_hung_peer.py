@@ -1,7 +1,5 @@
 """A peer whose send buffer stays full must not delay the traffic with another peer."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Exhaustive model check of the link protocol between two processes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

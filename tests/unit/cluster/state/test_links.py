@@ -1,7 +1,5 @@
 """Links, monitors, exit signals and node monitors across nodes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

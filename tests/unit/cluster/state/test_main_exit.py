@@ -1,7 +1,5 @@
 """The warning about the registrations that `main` loses when it returns."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Generator
 

@@ -1,7 +1,5 @@
 """Cluster membership: forming a full mesh, reconnecting, and preventing overlapping partitions."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 import pytest

@@ -1,7 +1,5 @@
 """Locks on global names, and the global name table."""
 
-from __future__ import annotations
-
 from hypothesis import given
 from hypothesis import strategies as st
 

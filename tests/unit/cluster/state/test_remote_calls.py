@@ -1,7 +1,5 @@
 """Pending remote calls and their failure modes."""
 
-from __future__ import annotations
-
 from math import inf
 
 import pytest

@@ -1,7 +1,5 @@
 """Remote spawn requests and their failure modes."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.cluster.state import effects as do

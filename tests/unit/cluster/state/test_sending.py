@@ -1,7 +1,5 @@
 """Sending to a remote pid: the fast path through the outbox, and the slow path through `Sender`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

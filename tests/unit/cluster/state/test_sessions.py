@@ -1,7 +1,5 @@
 """The session state machine: connecting and disconnecting two nodes."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.cluster.state import effects as do

@@ -1,7 +1,5 @@
 """Status requests from CLI tools: the node pings its peers before it replies."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Timeouts for many concurrent requests to one peer."""
 
-from __future__ import annotations
-
 from meshrt.cluster.state.timeouts import Timeouts
 from tests.unit.cluster.state.node_lab import Lab
 

@@ -1,7 +1,5 @@
 """The size limits of a serialized value."""
 
-from __future__ import annotations
-
 import tracemalloc
 
 import pytest

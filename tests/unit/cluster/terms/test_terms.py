@@ -1,7 +1,5 @@
 """Term serialization: round trips, and values that the encoder or decoder rejects."""
 
-from __future__ import annotations
-
 import struct
 import sys
 from importlib import import_module

@@ -1,7 +1,5 @@
 """The polls of a feed."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from typing import Any
 from unittest.mock import Mock

@@ -1,7 +1,5 @@
 """Presence on the node of a key."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Helpers that pass messages from a `FrameWriter` to a `FrameReader`."""
 
-from __future__ import annotations
-
 from meshrt.cluster.terms.codec import TermCodec
 from meshrt.cluster.wire.codec import MessageCodec
 from meshrt.cluster.wire.framing import FrameReader, FrameWriter

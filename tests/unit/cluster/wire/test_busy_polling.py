@@ -1,7 +1,5 @@
 """The adaptive policy that decides when a connection busy-polls for incoming data."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from meshrt.process.sockets.busy_polling import LONGEST, MISSES, RAPID_GAP, Polling

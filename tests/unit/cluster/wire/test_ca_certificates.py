@@ -1,7 +1,5 @@
 """Mutual TLS with a certificate authority: peer verification and invalid certificate files."""
 
-from __future__ import annotations
-
 import ssl
 from pathlib import Path
 

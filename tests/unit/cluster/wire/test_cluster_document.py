@@ -1,7 +1,5 @@
 """The cluster how-to and the protocol reference match the messages and limits in the code."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Reading the cookie from an environment variable or a private file, and keeping it secret."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from types import SimpleNamespace

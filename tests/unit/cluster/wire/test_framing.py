@@ -1,7 +1,5 @@
 """Message serialization and framing: validation, batching, fragmentation and partial reads."""
 
-from __future__ import annotations
-
 import dataclasses
 import struct
 import sys

@@ -1,7 +1,5 @@
 """The cookie authentication handshake, tested without sockets."""
 
-from __future__ import annotations
-
 import hashlib
 import hmac
 import struct

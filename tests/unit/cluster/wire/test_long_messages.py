@@ -1,7 +1,5 @@
 """The bytes that one step of a connection copies for a long message."""
 
-from __future__ import annotations
-
 import sys
 import tracemalloc
 from collections.abc import Iterator

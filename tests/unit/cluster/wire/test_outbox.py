@@ -1,7 +1,5 @@
 """The outbox, which batches consecutive small messages into one `SendMany` and preserves order."""
 
-from __future__ import annotations
-
 import struct
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Rate limiting, deduplication and escaping of a node's log lines."""
 
-from __future__ import annotations
-
 from meshrt.cluster.wire.peer_log import (
     BURST,
     SECONDS_BETWEEN_EQUAL,

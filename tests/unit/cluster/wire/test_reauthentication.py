@@ -1,7 +1,5 @@
 """Proofs of a new cookie on an open connection."""
 
-from __future__ import annotations
-
 from itertools import permutations
 
 import pytest

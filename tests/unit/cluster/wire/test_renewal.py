@@ -1,7 +1,5 @@
 """Certificate renewal: valid files replace the contexts, invalid ones do not, expiry is logged."""
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Callable
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """A node's self-signed certificate and TLS settings, tested over memory buffers."""
 
-from __future__ import annotations
-
 import glob
 import os
 import ssl

@@ -1,7 +1,5 @@
 """The text of tokens, and their use in the handshake."""
 
-from __future__ import annotations
-
 import base64
 import json
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The rules for the record of one unit of clustered work."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.durable.continuity import record as rules

@@ -1,7 +1,5 @@
 """A stopping node withdraws its clustered routes without losing a request."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from typing import Any
 from unittest.mock import Mock

@@ -1,7 +1,5 @@
 """Clustered work on runs, with the in-memory store and the manual clock of `meshc test`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterator
 from math import inf
 from typing import Any

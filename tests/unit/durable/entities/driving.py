@@ -1,7 +1,5 @@
 """Helpers for tests that call entities from processes written in Python."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The entity type `Box` of the tests on a simulated cluster. Its state is a tuple of items."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from meshrt.durable.entities.rules import protocol

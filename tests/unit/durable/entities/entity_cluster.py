@@ -4,8 +4,6 @@ It replaces `meshrt.durable.entities.driver`. Time is virtual, and a seed determ
 interleaving of store operations, messages and turns.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Coroutine, Generator, Sequence
 from inspect import iscoroutinefunction

@@ -1,7 +1,5 @@
 """Admission: a member has no effect until its steps have passed."""
 
-from __future__ import annotations
-
 from meshrt.durable.entities.admission import BuildRefused, Candidate, Round
 from meshrt.durable.entities.rules.protocol import OK, UNAVAILABLE
 from meshrt.durable.store.interface import StoreUnavailable

@@ -1,7 +1,5 @@
 """Members read and place only the claims that have changed."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from typing import Any

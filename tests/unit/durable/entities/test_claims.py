@@ -1,7 +1,5 @@
 """The claims and releases that a member puts into a commit."""
 
-from __future__ import annotations
-
 from meshrt.durable.entities.rules.host import Host
 from meshrt.durable.entities.rules.settings import Settings
 from meshrt.durable.store.interface import Claim, Member, MembershipSnapshot, Version

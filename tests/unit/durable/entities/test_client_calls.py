@@ -1,7 +1,5 @@
 """The calls that members make for clients, on a simulated cluster."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

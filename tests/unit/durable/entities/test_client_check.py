@@ -1,7 +1,5 @@
 """The check of a client's call while the members have different builds."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from math import inf
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """`Entity.database()` on each kind of store."""
 
-from __future__ import annotations
-
 import os
 import sqlite3
 import subprocess

@@ -1,7 +1,5 @@
 """The driver, with entities that are defined in Python and an in-memory store."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from typing import Any

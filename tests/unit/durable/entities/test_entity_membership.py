@@ -1,7 +1,5 @@
 """Isolated, duplicate and idle members, and their metrics, in a simulated cluster."""
 
-from __future__ import annotations
-
 from collections import Counter
 from itertools import count
 from typing import Any

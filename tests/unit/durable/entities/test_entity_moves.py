@@ -1,7 +1,5 @@
 """Shards that move while turns are running, in a simulated cluster."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Casts and calls that crash their nodes, in a simulated cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import inf
 from typing import Any

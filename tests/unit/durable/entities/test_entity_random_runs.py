@@ -1,7 +1,5 @@
 """Random runs of a simulated cluster of entities under combined faults."""
 
-from __future__ import annotations
-
 from collections import Counter
 from random import Random
 from typing import Any

@@ -1,7 +1,5 @@
 """The rules of the entity runtime, one at a time, in a simulated cluster."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Delivery of stored messages and the limits of the cache, in a simulated cluster."""
 
-from __future__ import annotations
-
 from math import inf
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The spans of entity calls, which tracing records through `EntityInstrument`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

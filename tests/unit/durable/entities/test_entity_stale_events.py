@@ -1,7 +1,5 @@
 """Replies, results and reads that arrive too late or from elsewhere, in a simulated cluster."""
 
-from __future__ import annotations
-
 from math import inf
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Entities under store operations that fail, in a simulated cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import inf
 from typing import Any

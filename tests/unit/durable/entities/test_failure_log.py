@@ -1,7 +1,5 @@
 """The rate-limited log of failed turns."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.durable.entities.rules.failure_log import FailureLog, entity_name

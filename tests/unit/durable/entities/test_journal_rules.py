@@ -1,7 +1,5 @@
 """A turn's changes to the journal, the run row and retained requests, up to the store."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The fields that a later release appends to the items of a batch and to kept replies."""
 
-from __future__ import annotations
-
 from unittest.mock import Mock
 
 import msgpack

@@ -1,7 +1,5 @@
 """`Lease.hold` and `start_while_member` under the scheduler, with an in-process SQLite store."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from functools import partial
 from pathlib import Path

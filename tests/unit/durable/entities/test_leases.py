@@ -1,7 +1,5 @@
 """The rules of leases, on real writers with a shared store in memory and a simulated clock."""
 
-from __future__ import annotations
-
 import random
 from collections import deque
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Long polls, on a simulated cluster and with the driver."""
 
-from __future__ import annotations
-
 from math import inf
 from typing import Any
 

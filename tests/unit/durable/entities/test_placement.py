@@ -1,7 +1,5 @@
 """The placement of shards is balanced, and changes little when the nodes do."""
 
-from __future__ import annotations
-
 from collections import Counter
 from math import ceil
 

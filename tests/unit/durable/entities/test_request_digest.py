@@ -1,7 +1,5 @@
 """Request digests, on arguments as different builds encode them."""
 
-from __future__ import annotations
-
 from typing import Any
 from unittest.mock import patch
 

@@ -1,7 +1,5 @@
 """The entity runtime in real programs: processes, tests, start and shutdown."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

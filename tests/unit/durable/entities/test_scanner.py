@@ -1,7 +1,5 @@
 """The pacing of the scans for stored messages."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.durable.entities.rules.scanner import MAX_TIMER_POLLS, Scanner

@@ -1,7 +1,5 @@
 """Optional fields in messages and in stored states, when two builds define a type differently."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The metric of the oldest snapshot, which keeps PostgreSQL from removing deleted rows."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The inquiries with which a member that cannot commit keeps its jobs, and stays ready."""
 
-from __future__ import annotations
-
 from meshrt.durable.entities.rules import protocol
 from meshrt.durable.entities.rules.host import Host
 from meshrt.durable.entities.rules.settings import Settings

@@ -1,7 +1,5 @@
 """Decoding of structs whose fields have stored names."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import msgpack

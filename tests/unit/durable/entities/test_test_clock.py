@@ -1,7 +1,5 @@
 """The clock of a test, and `Entity.advance`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import count
 from types import SimpleNamespace

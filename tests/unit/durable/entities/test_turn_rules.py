@@ -1,7 +1,5 @@
 """The rules that the driver enforces: nested calls, time limits, preemption and readiness."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import inf
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The fields of another build stay with the struct value that was decoded."""
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 import pickle

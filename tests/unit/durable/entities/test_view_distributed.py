@@ -1,7 +1,5 @@
 """Views on distributed SQL, whose DDL is neither transactional nor fast."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """The rows of views: their values, their limits, and the turns that compute them."""
 
-from __future__ import annotations
-
 from math import copysign, inf, nan
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Builds whose views have the same rows, but other indexes, columns or names."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

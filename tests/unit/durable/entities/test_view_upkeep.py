@@ -1,7 +1,5 @@
 """The creation, fill, publication and removal of views, on simulated members."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Flow control for large requests, in a simulated cluster."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.durable.entities.rules import owner, window

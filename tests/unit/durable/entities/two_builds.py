@@ -1,7 +1,5 @@
 """Builds of a program that define the same types differently."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Builds of an entity type with different views, and a simulated cluster on either database."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from functools import partial
 from inspect import iscoroutinefunction

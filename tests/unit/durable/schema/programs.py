@@ -1,7 +1,5 @@
 """Helpers that compile and edit the programs whose schemas the tests compare."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from meshc.build.pipeline import analyse_program

@@ -1,7 +1,5 @@
 """The comparison of one call of a client with the build of a node."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.durable.schema.call_schema import CallSchema, call_schema, conflict

@@ -1,7 +1,5 @@
 """The differences between two schemas: their evidence, their advice, defaults and renames."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The schemas that generated code registers, and their JSON form."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

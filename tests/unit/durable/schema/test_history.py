@@ -1,7 +1,5 @@
 """The conflicts of a build with the schemas that a store has recorded."""
 
-from __future__ import annotations
-
 from meshrt.durable.schema.history import Record, conflicts, retired_fields
 from meshrt.durable.schema.model import Schema
 from tests.unit.durable.schema.programs import contract

@@ -1,7 +1,5 @@
 """The differences that `meshc compat` reports for sharded services."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.durable.schema.comparison import differences

@@ -1,7 +1,5 @@
 """The classification of new, changed and removed views."""
 
-from __future__ import annotations
-
 from tests.unit.durable.schema.programs import compare, edited
 
 WITH_VIEW = """\

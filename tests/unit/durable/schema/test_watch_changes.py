@@ -1,7 +1,5 @@
 """The differences that `meshc compat` reports for watches, and their absence from the store."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshc.build.pipeline import analyse_program

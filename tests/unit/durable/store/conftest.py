@@ -1,7 +1,5 @@
 """Fixtures for the tests of `meshc entities`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

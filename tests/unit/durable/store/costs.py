@@ -1,7 +1,5 @@
 """Counts of the work that a store performs."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 

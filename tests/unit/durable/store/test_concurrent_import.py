@@ -1,7 +1,5 @@
 """The PostgreSQL store and `Pool.open` can both import psycopg, each in its own thread."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

@@ -1,7 +1,5 @@
 """The checks of `meshrt.durable.store.conformance` on every store, and details of some stores."""
 
-from __future__ import annotations
-
 import inspect
 import pkgutil
 import re

@@ -1,7 +1,5 @@
 """The work of the stores' operations, as counts that do not depend on the machine's speed."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterator
 from functools import partial
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """The safeguards of the store on distributed SQL. test_conformance.py has its operations."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

@@ -1,7 +1,5 @@
 """`meshc entities`, on a store that the test fills."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Callable, Iterator

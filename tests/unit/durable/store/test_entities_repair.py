@@ -1,7 +1,5 @@
 """`meshc entities retry`, `discard`, `delete` and `set-package`, beside a scripted member."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

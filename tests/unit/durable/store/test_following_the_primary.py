@@ -1,7 +1,5 @@
 """Tests that the store and its queries leave a frozen server. The servers are imitations."""
 
-from __future__ import annotations
-
 import socket
 import struct
 import threading

@@ -1,7 +1,5 @@
 """Races, server settings and connection errors of the PostgreSQL store."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Awaitable, Callable, Iterator
 from functools import partial

@@ -1,7 +1,5 @@
 """The store, leases and `meshc entities` with real programs."""
 
-from __future__ import annotations
-
 import json
 import os
 import sqlite3

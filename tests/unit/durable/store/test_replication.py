@@ -1,7 +1,5 @@
 """No write or durable read of the PostgreSQL store returns while the replica may lack its data."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import ExitStack
 from functools import partial

@@ -1,7 +1,5 @@
 """The selection of runs by their tags, states and failures, and its cost."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """The check of a build against a store, on rows that are written by hand."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from collections.abc import Iterator

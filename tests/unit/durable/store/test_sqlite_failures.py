@@ -1,7 +1,5 @@
 """Configuration errors, damaged files and the child process of the SQLite store."""
 
-from __future__ import annotations
-
 import os
 import resource
 import signal

@@ -1,7 +1,5 @@
 """The name of a store in messages."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.durable.store.postgres.store import PostgresStore

@@ -1,7 +1,5 @@
 """Fixtures for the tests that define workflows in Python."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator
 
 import pytest

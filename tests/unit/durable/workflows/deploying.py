@@ -1,7 +1,5 @@
 """Deployments and the controls of an operator, for the tests of changed workflows."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A client's connection to its own program."""
 
-from __future__ import annotations
-
 from meshrt.cluster.clients.client.requests import Request
 from meshrt.cluster.clients.gateway.operations import OPERATIONS, RequestFailed
 from meshrt.cluster.wire import statuses

@@ -1,7 +1,5 @@
 """The actions of an operator on the store of a `Program`."""
 
-from __future__ import annotations
-
 from meshrt.durable.store.interface import Address, encode_key
 from meshrt.durable.workflows.admin import requests as admin
 from meshrt.durable.workflows.admin.replay import Checker

@@ -1,7 +1,5 @@
 """The surroundings of a record, for tests of its rules."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any

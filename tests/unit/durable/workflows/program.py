@@ -4,8 +4,6 @@ Bodies and steps are plain functions that block. Each action of the test returns
 idle again. The wall clock moves only with `Program.advance`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial

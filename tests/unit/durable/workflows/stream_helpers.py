@@ -1,7 +1,5 @@
 """The parts of bodies that emit values, and a reader, for the fixture `program`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Runs whose workflow no running program has, for example after a rollback."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """An operator's requests to runs, and the check of a build against the store."""
 
-from __future__ import annotations
-
 from functools import partial
 from math import inf
 

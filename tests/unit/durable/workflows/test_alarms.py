@@ -1,7 +1,5 @@
 """The requests that a node makes for its cron schedules."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.cluster.terms.stored import encode_term

@@ -1,7 +1,5 @@
 """The functions of `Workflow` in bodies and handlers, and the reading of journals."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

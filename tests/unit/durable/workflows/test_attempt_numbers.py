@@ -1,7 +1,5 @@
 """`Workflow.attempt_number`: each execution of a step has a greater number than the one before."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """The reads of the runs that wake together."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """`Iter.batch` in processes and in steps, in virtual time."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from itertools import count

@@ -1,7 +1,5 @@
 """Cancellations and compensations of runs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

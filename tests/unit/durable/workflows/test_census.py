@@ -1,7 +1,5 @@
 """The count of the waiting runs, which a node keeps current without reading them again."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.cluster.terms.stored import encode_term

@@ -1,7 +1,5 @@
 """Parents and their children."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

@@ -1,7 +1,5 @@
 """`Workflow.commit`: the point of no return of a run."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The memory and the reads that a waiting run costs."""
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Changed bodies: durations, accepted changes, stranded runs, and the check at start-up."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 from functools import partial
 from typing import Any

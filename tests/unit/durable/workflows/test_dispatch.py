@@ -1,7 +1,5 @@
 """The dispatcher: backlogs, fairness, shutdown and the lifetime of the program."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import pytest

@@ -1,7 +1,5 @@
 """Runs in situations that have caused defects in other workflow systems."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The search for the finished runs whose retention has passed."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

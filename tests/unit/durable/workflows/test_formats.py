@@ -1,7 +1,5 @@
 """The bytes of states and requests, and the fields that a later release appends to them."""
 
-from __future__ import annotations
-
 import tomllib
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The requests of a client to runs, with a function call in place of the connection."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

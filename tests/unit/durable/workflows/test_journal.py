@@ -1,7 +1,5 @@
 """The comparison of a body's operations with its journal."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.cluster.terms.stored import UnreadableState

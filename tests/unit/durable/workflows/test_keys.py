@@ -1,7 +1,5 @@
 """Idempotency keys: nested steps, derived keys, and the time for which they are remembered."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The rules of work stealing."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.cluster.terms.stored import encode_term

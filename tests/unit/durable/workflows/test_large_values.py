@@ -1,7 +1,5 @@
 """Arguments, results and signals of up to 16 MiB."""
 
-from __future__ import annotations
-
 import json
 import random
 import sys

@@ -1,7 +1,5 @@
 """The transitions of a run's record, one at a time."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The rules of limiters, with a model of the index and of the timers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

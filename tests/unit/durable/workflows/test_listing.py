@@ -1,7 +1,5 @@
 """Tags, the flag `failed`, and the lists and counts that programs request."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

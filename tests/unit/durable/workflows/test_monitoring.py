@@ -1,7 +1,5 @@
 """The metrics, spans and log lines of runs, and the replies to the dashboard."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Schedules that programs create at run time."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

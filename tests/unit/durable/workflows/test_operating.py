@@ -1,7 +1,5 @@
 """Queues, pauses and changed limits as an operator sees them, and the dashboard's changes."""
 
-from __future__ import annotations
-
 import json
 from argparse import Namespace
 from functools import partial

@@ -1,7 +1,5 @@
 """The options of a start: their limits, and the starts that repeat an earlier one."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

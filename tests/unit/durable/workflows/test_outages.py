@@ -1,7 +1,5 @@
 """Steps during outages and stalls, and attempts that cannot be stopped."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import pytest

@@ -1,7 +1,5 @@
 """Edits of a step at which runs are queued, and changed parameters of a step that has begun."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

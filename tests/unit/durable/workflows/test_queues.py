@@ -1,7 +1,5 @@
 """Queues in the real runtime: limits by value, priorities, delays, roles and pauses."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

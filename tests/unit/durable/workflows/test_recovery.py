@@ -1,7 +1,5 @@
 """Runs whose executors lose a reply, their process or their membership."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from math import inf

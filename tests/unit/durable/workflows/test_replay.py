@@ -1,7 +1,5 @@
 """Replays: the identity of operations, and the executors that outlast a wait to avoid a replay."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The requests of a body to entities and to other runs, and the requests of callers to runs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """The expiry of finished runs, and the messages that arrive after it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """The option `delay:` of `Workflow.retry`."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import pytest

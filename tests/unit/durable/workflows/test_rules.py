@@ -1,7 +1,5 @@
 """The rules of slots and records, one at a time."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Cron schedules across downtime and deployments."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any
 

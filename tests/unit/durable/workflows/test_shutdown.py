@@ -1,7 +1,5 @@
 """Races between the end of a program and its runs. All times are virtual."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

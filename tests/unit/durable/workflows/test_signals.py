@@ -1,7 +1,5 @@
 """The signals that a run never receives."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """Steps: idempotency keys, retries, timeouts and limits."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

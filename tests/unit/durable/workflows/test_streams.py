@@ -1,7 +1,5 @@
 """Streams: the values of bodies and steps, their resets, and their readers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """The Python tracebacks of failed steps: their text, their storage and their views."""
 
-from __future__ import annotations
-
 import json
 from argparse import Namespace
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Transaction steps on SQLite, from Mesh and from Python."""
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing

@@ -1,7 +1,5 @@
 """The parts of `transaction=` that need no PostgreSQL. `tests/workflows` has the others."""
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Callable, Iterator
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Runs that continue under another build: mismatches, patches and resumption."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -4,8 +4,6 @@ The monotonic clock moves only when all processes wait, so no outcome depends on
 machine. The runtime has a greenlet of its own, and stands still between two calls of the test.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 import time

@@ -1,7 +1,5 @@
 """Cost model: run time estimates for the functions that jobs call."""
 
-from __future__ import annotations
-
 import pytest
 
 from meshrt.process.api import NULL_PID

@@ -3,8 +3,6 @@
 Results must be the same as on one core, even if workers crash or cannot start.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

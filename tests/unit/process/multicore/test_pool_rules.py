@@ -1,7 +1,5 @@
 """Scheduling policy of the worker pool: which batches run in a worker and which run locally."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from meshrt.process.multicore.pool import STALL_TIMEOUT, Batch, Pool

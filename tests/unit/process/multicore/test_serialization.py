@@ -1,7 +1,5 @@
 """Serialization of values and functions between the OS processes of one program."""
 
-from __future__ import annotations
-
 import itertools
 import math
 import sys

@@ -1,7 +1,5 @@
 """Failures to start the workers."""
 
-from __future__ import annotations
-
 import errno
 from unittest.mock import Mock
 

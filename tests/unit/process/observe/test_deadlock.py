@@ -1,7 +1,5 @@
 """The warning that `main` waits forever."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Callable
 from pathlib import Path

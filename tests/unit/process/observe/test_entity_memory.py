@@ -1,7 +1,5 @@
 """Memory estimation for the states of entities."""
 
-from __future__ import annotations
-
 import json
 import sys
 from dataclasses import replace

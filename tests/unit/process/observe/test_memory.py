@@ -1,7 +1,5 @@
 """Memory estimation by sampling."""
 
-from __future__ import annotations
-
 import sys
 from collections import deque
 from collections.abc import Callable

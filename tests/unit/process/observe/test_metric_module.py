@@ -1,7 +1,5 @@
 """The `Metric` module: values, errors, and its treatment by the compiler."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Callable, Iterator

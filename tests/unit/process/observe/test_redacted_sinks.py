@@ -1,7 +1,5 @@
 """No sink shows the password of a URL, even if the text is cut inside the password."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Generator
 from typing import Any

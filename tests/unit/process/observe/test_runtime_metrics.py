@@ -1,7 +1,5 @@
 """The values of the runtime's metrics."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

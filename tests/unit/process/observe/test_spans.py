@@ -1,7 +1,5 @@
 """Spans and their contexts, without the OpenTelemetry SDK."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Generator

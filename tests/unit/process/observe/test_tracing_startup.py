@@ -1,7 +1,5 @@
 """The start of tracing and the collector's settings, without the OpenTelemetry SDK."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Iterator
 from threading import Thread

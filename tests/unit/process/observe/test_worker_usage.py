@@ -1,7 +1,5 @@
 """The usage of a node's OS processes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """JSON parsing: valid documents, syntax error messages and canonical output."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

@@ -1,7 +1,5 @@
 """`Json.find` and `Json.pretty`, compared with reference implementations in Python."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

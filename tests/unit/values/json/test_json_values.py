@@ -1,7 +1,5 @@
 """JSON encoding of Mesh values by runtime class, and the typed decoders."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

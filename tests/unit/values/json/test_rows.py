@@ -1,7 +1,5 @@
 """Decoding of SQL row columns into Mesh values."""
 
-from __future__ import annotations
-
 import math
 from typing import Any
 
