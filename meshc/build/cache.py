@@ -18,15 +18,12 @@ import marshal
 import os
 import sys
 import time
+lazy from typing import Any
 
 from meshc.build.program import Program
 from meshc.cache_directory import cache_directory
 from meshc.discovery import Inputs
 from meshrt.system.ownership import is_trusted_owner
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 try:  # `_blake2` imports ten times faster than `hashlib`.
     from _blake2 import blake2b

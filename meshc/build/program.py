@@ -1,8 +1,6 @@
 """The result of compilation: code objects, and the metadata needed to run them."""
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from types import CodeType
+lazy from types import CodeType
 
 ENTRY_MODULE = "mesh.main"
 """The Python name of the entry module, regardless of its file name."""

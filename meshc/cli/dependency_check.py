@@ -3,10 +3,7 @@
 import os
 
 from meshc.discovery import MANIFEST, Inputs, may_depend
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshc.diagnostics.diagnostic import Diagnostic
+lazy from meshc.diagnostics.diagnostic import Diagnostic
 
 
 def missing_packages(inputs: Inputs) -> list[Diagnostic]:

@@ -8,15 +8,13 @@ import re
 import tomllib
 from collections.abc import Iterable
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from meshc import ProjectError
 from meshc.source import Source, Span
 from meshrt.system.redaction import hide_passwords
-
-if TYPE_CHECKING:
-    from meshc.diagnostics.diagnostic import Diagnostic
-    from meshc.manifest.toml_spans import Path
+lazy from meshc.diagnostics.diagnostic import Diagnostic
+lazy from meshc.manifest.toml_spans import Path
 
 PACKAGE = ("name", "version", "description", "authors", "license", "entrypoint")
 SECTIONS = ("package", "dependencies", "python", "tool")
@@ -74,7 +72,7 @@ class Manifest(NamedTuple):
     python_path: tuple[str, ...]
     django: str
     setup: str
-    warnings: tuple[Diagnostic, ...]
+    warnings: "tuple[Diagnostic, ...]"
 
     def dependency_error(self, name: str, message: str, label: str, *helps: str) -> ManifestError:
         """Return the error for the dependency `name`, which is valid but cannot be used."""

@@ -7,7 +7,8 @@ not affect a session that does not use Mesh, whatever options, fixtures and vari
 import sys
 from argparse import Namespace
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from pathlib import Path
 
 import pytest
 
@@ -15,11 +16,7 @@ from meshc.pytest_plugin import windows
 from meshc.sim_options import SimOptions, add_sim_options, sim_options
 from meshrt.system import settings
 from meshrt.system.connect_policy import CONNECT_POLICY
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from meshc.pytest_plugin.cluster import ClientCluster, Cluster
+lazy from meshc.pytest_plugin.cluster import ClientCluster, Cluster
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

@@ -4,15 +4,12 @@ https://docs.github.com/actions/reference/workflows-and-actions/workflow-command
 """
 
 import os
-from typing import TYPE_CHECKING
 
 from meshc.confinement import is_within
 from meshrt.system import settings
 from meshrt.system.redaction import hide_url_credentials
 from meshrt.system.terminal import escape_lines
-
-if TYPE_CHECKING:
-    from meshc.diagnostics.diagnostic import Diagnostic
+lazy from meshc.diagnostics.diagnostic import Diagnostic
 
 _KINDS = {"error": "error", "warning": "warning", "hint": "notice"}
 

@@ -7,10 +7,7 @@ from meshc import ProjectError
 from meshrt.system import settings
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls, safe_line
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshc.diagnostics.diagnostic import Diagnostic
+lazy from meshc.diagnostics.diagnostic import Diagnostic
 
 FAILURE_CODE = "C0001"
 

@@ -4,13 +4,10 @@
 without loading the parser.
 """
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from meshc.diagnostics.diagnostic import Diagnostic
-    from meshc.source import Source
-    from meshc.syntax.item_cache import ItemCache
-    from meshc.syntax.tree import Module
+lazy from meshc.diagnostics.diagnostic import Diagnostic
+lazy from meshc.source import Source
+lazy from meshc.syntax.item_cache import ItemCache
+lazy from meshc.syntax.tree import Module
 
 __all__ = ["parse"]
 

@@ -7,7 +7,7 @@ identity of their nodes.
 
 from dataclasses import fields
 from functools import cache
-from typing import TYPE_CHECKING
+lazy from collections.abc import Callable
 
 from meshc.source import Source, Span
 from meshc.syntax import tree
@@ -16,11 +16,7 @@ from meshc.syntax.lexer import Scan, scan
 from meshc.syntax.soft_keywords import is_test_file
 from meshc.syntax.tokens import Tokens
 from meshc.syntax.walk import descendants
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from meshc.syntax.layout_cache import KnownLayouts
+lazy from meshc.syntax.layout_cache import KnownLayouts
 
 Key = tuple[str, str]
 """An item's source, starting at the end of the previous item, and its token kinds."""

@@ -21,13 +21,11 @@ type for `T: Concrete`.
 See `mesh` for the options.
 """
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from types import CodeType
-    from typing import Any, Final
+lazy from collections.abc import Callable, Sequence
+lazy from types import CodeType
+lazy from typing import Any, Final
 
-    LiteralCheck = Callable[[str], tuple[str, Sequence[str]] | None]
+type LiteralCheck = Callable[[str], tuple[str, Sequence[str]] | None]
 
 
 class LibraryFunction:

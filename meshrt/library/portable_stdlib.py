@@ -1,8 +1,6 @@
 """The standard library functions that are portable, which means safe to run in a worker."""
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.library.functions import LibraryFunction
+lazy from meshrt.library.functions import LibraryFunction
 
 # The modules that compute, or that access files, the environment, the clock or random numbers.
 # `Random.seed` is portable because it affects only the calling Mesh process.

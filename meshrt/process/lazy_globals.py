@@ -9,17 +9,13 @@ the value, and that evaluates it on the first call. A program that serves other 
 import os
 import time
 from _thread import get_ident
+lazy from collections.abc import Callable
+lazy from typing import Any, Final
 
 from meshrt.system.loading.loader import EVALUATING_LETS, LAZY_GLOBALS
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any, Final
-
-    from meshrt.process.core.process import Process
+lazy from meshrt.process.core.process import Process
 
 # A lock cannot make both threads and processes wait, so they poll at this interval.
 _POLL_MS: Final = 2

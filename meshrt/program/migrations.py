@@ -6,7 +6,8 @@ also become savepoints. A migration that cannot run in a transaction, for exampl
 `CREATE INDEX CONCURRENTLY`, is run again without one.
 """
 
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
+lazy from collections.abc import Callable, Generator, Sequence
 
 from meshrt.process.api import Suspending
 from meshrt.process.core.suspending import call
@@ -16,16 +17,12 @@ from meshrt.sql.fragment import parameter
 from meshrt.sql.handle import Handle, Nested, message, release
 from meshrt.sql.pool import Pool, open_pool
 from meshrt.values import Err, Ok
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.database import Connection, Dialect, Session
+lazy from meshrt.sql.database import Pool as AnyPool
+lazy from meshrt.sql.execute import Running
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Sequence
-
-    from meshrt.process.api import Process
-    from meshrt.sql.database import Connection, Dialect, Session
-    from meshrt.sql.database import Pool as AnyPool
-    from meshrt.sql.execute import Running
-
-    Work = Callable[[Process, Pool], Running]
+type Work = Callable[[Process, Pool], Running]
 
 _TIMEOUT = 5_000
 _TABLE = (

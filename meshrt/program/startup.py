@@ -11,20 +11,16 @@ if the program needs it.
 
 import os
 import sys
+lazy from collections.abc import Callable
+lazy from typing import Any
 
 from meshrt.system import restart_signal, settings
 from meshrt.system.gc_tuning import set_collector
 from meshrt.system.loading.loader import PACKAGE, start_logging
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.system.run_mode import RUN_MODE
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
-
-    from meshrt.system.crash.report import Context
-    from meshrt.system.service_manager import ServiceManager
+lazy from meshrt.system.crash.report import Context
+lazy from meshrt.system.service_manager import ServiceManager
 
 # The recursion limit. Frames of compiled code use no C stack, so only memory bounds their number.
 _DEPTH = 1_000_000

@@ -2,6 +2,8 @@
 
 import sys
 from _signal import NSIG, getsignal  # type: ignore[import-not-found]  # `signal` is slow.
+lazy from collections.abc import Callable, Iterator
+lazy from typing import Any, NoReturn
 
 from meshrt.python.errors import (
     AuthenticationFailed,
@@ -32,11 +34,6 @@ from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Err, Panic
 from meshrt.values.panic import CallPanic, NoStorePanic, RetryRequested
 from meshrt.values.preemption_marks import CALLS_IN_PLACE
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from typing import Any, NoReturn
 
 __mesh_preemptible__ = True
 

@@ -9,10 +9,7 @@ from meshrt.regex.classes import (
     span,
     union,
 )
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.regex.reader import PatternReader
+lazy from meshrt.regex.reader import PatternReader
 
 __mesh_preemptible__ = True
 

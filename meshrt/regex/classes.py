@@ -8,14 +8,12 @@ lists of ranges. The members of a class are obtained from RE2 and cached, so tha
 RE2 always agree.
 """
 
+lazy from collections.abc import Callable, Iterable
+
 from meshrt.regex.re2_binding import EngineError, compile_pattern, search
 from meshrt.values.collections.chunked import join_values
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    Ranges = list[tuple[int, int]]
+type Ranges = list[tuple[int, int]]
 
 __mesh_preemptible__ = True
 

@@ -1,5 +1,9 @@
 """The `Regex` type: matching, replacing and splitting, and the choice of engine."""
 
+lazy import re
+lazy from collections.abc import Callable, Iterator
+lazy from typing import Any
+
 from meshrt.library.functions import parks
 from meshrt.regex.emit import TooLarge, emit, numbering
 from meshrt.regex.re2_binding import EngineError, compile_pattern, search
@@ -8,18 +12,10 @@ from meshrt.regex.syntax import parse
 from meshrt.regex.template import read_template
 from meshrt.system.offload import OFFLOAD
 from meshrt.values.collections.chunked import join
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    import re
-    from collections.abc import Callable, Iterator
-    from typing import Any
-
-    from meshrt.regex.nodes import Pattern
-    from meshrt.regex.pike_vm import PikeVM
-    from meshrt.regex.re2_binding import Compiled, Span
-    from meshrt.regex.re_fast_path import Simple
-
+lazy from meshrt.regex.nodes import Pattern
+lazy from meshrt.regex.pike_vm import PikeVM
+lazy from meshrt.regex.re2_binding import Compiled, Span
+lazy from meshrt.regex.re_fast_path import Simple
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.regex.pike_vm", "meshrt.regex.re_fast_path", "re2")

@@ -9,18 +9,15 @@ of the input length and the program length.
 Class membership is queried from RE2 one character at a time, and cached.
 """
 
+lazy from typing import Any
+
 from meshrt.regex.classes import WORD
 from meshrt.regex.emit import TooLarge, char_class
 from meshrt.regex.nodes import Alternate, Assertion, Chars, Concat, Group, Node, Pattern, Repeat
 from meshrt.regex.re2_binding import compile_pattern, search
+lazy from meshrt.regex.re2_binding import Compiled
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
-
-    from meshrt.regex.re2_binding import Compiled
-
-    Slots = tuple[int, ...]
+type Slots = tuple[int, ...]
 
 __mesh_preemptible__ = True
 

@@ -8,14 +8,11 @@ although any part may be optional. For these, the worst-case number of steps can
 
 import re
 from functools import lru_cache
+lazy from typing import Final
 
 from meshrt.regex.emit import emit
 from meshrt.regex.nodes import Alternate, Assertion, Chars, Concat, Group, Node, Pattern, Repeat
 from meshrt.regex.re2_binding import compile_pattern, search
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Final
 
 __mesh_preemptible__ = True
 

@@ -1,11 +1,9 @@
 """The regex scanner: positions, flags, escape sequences and syntax errors."""
 
+lazy from typing import NoReturn
+
 from meshrt.regex import classes
 from meshrt.regex.classes import CharSet, property_set
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import NoReturn
 
 __mesh_preemptible__ = True
 

@@ -1,10 +1,8 @@
 """Replacement templates: `$1`, `$name`, `${1}`, `${name}`, and `$$` for a dollar sign."""
 
-from meshrt.values.panic import Panic
+lazy from typing import Any
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
+from meshrt.values.panic import Panic
 
 __mesh_preemptible__ = True
 

@@ -4,11 +4,9 @@ Only the package `world` may call `replace`.
 """
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
-if TYPE_CHECKING:
-    from meshrt.sim.kernel import Incarnation
-
+lazy from meshrt.sim.kernel import Incarnation
 
 PROCESS: Final[list[Callable[[], object]]] = []
 COPIES: Final[dict[str, list[Callable[[Any], object]]]] = {}

@@ -1,18 +1,14 @@
 """Execution of SQL fragments on a pool."""
 
-from typing import TYPE_CHECKING
+lazy from collections.abc import Generator
+lazy from typing import Any
 
 from meshrt.sql.fragment import Text, render
 from meshrt.values import Err, Ok
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.database import Pool
 
-if TYPE_CHECKING:
-    from collections.abc import Generator
-    from typing import Any
-
-    from meshrt.process.api import Process
-    from meshrt.sql.database import Pool
-
-    Running = Generator[Any, Any, Any]
+type Running = Generator[Any, Any, Any]
 
 
 def rows(me: Process, pool: Pool, statement: Text) -> Running:

@@ -1,13 +1,10 @@
 """The `Expr` type: SQL expressions for the query builder."""
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
+lazy from typing import Any
 
 from meshrt.sql.fragment import ByDialect, SqlValue, Text, identifier, join, parameter
 from meshrt.sql.unquoted import checked_function, checked_type
-
-if TYPE_CHECKING:
-    from typing import Any
 
 
 class Expression(SqlValue):

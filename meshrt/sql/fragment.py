@@ -6,13 +6,11 @@ Placeholders are numbered only in `render`, so fragments can be concatenated and
 
 import re
 from collections.abc import Callable, Iterable, Sequence
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from meshrt.values import Panic, inspect
 from meshrt.values.sql_strings import NULL, Typed
-
-if TYPE_CHECKING:
-    from meshrt.sql.database import Dialect
+lazy from meshrt.sql.database import Dialect
 
 
 class BoundParameters(NamedTuple):

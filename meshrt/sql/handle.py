@@ -4,19 +4,16 @@ A session is the underlying database connection, which a pool may check out many
 refers to a session until the handle is closed or checked in. After that, its statements fail.
 """
 
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
+lazy from collections.abc import Callable, Generator, Sequence
 
 from meshrt.process.core.scheduler import Posted, ready
 from meshrt.process.core.suspending import call
 from meshrt.system.crash.report import report
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Sequence
-
-    from meshrt.process.api import Process
-    from meshrt.sql.database import Connection, Dialect, Session
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.database import Connection, Dialect, Session
 
 
 class _Closed:

@@ -3,12 +3,10 @@
 The compiler inserts a call of `to_parameter` where a library function accepts an SQL value.
 """
 
+lazy from typing import Any
+
 from meshrt.values import List, Map, Some, display
 from meshrt.values.sql_strings import NULL, Blob, Typed
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.sql.timestamps",)

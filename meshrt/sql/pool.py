@@ -12,8 +12,9 @@ import os
 import re
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 from weakref import WeakKeyDictionary, ref
+lazy from collections.abc import Callable, Generator, Iterator, Sequence
 
 from meshrt.process.core.key_role import key_role
 from meshrt.process.core.run_state import per_run
@@ -23,14 +24,10 @@ from meshrt.sql.wait_queue import WaitQueue
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.database import Connection, Dialect, Session
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterator, Sequence
-
-    from meshrt.process.api import Process
-    from meshrt.sql.database import Connection, Dialect, Session
-
-    Opener = Callable[[Process, float], Generator[Any, Any, Variant]]
+type Opener = Callable[[Process, float], Generator[Any, Any, Variant]]
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.sql.pool_transaction",)

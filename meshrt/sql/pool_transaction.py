@@ -1,17 +1,14 @@
 """Transactions on a connection that is checked out from a pool."""
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Callable
 
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.values import Err
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from meshrt.process.api import Process
-    from meshrt.sql.database import Pool
-    from meshrt.sql.execute import Running
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.database import Pool
+lazy from meshrt.sql.execute import Running
 
 
 @preemptible_in_callback

@@ -6,18 +6,16 @@ Related rows are added as a new column with the name of the association: a List 
 
 from collections.abc import Callable, Iterator, Sequence
 from itertools import islice
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from meshrt.sql import execute
 from meshrt.sql.fragment import identifier, join, parameter, quote_table_name
 from meshrt.sql.row_decoding import RowMismatch, unambiguous
 from meshrt.values import Err, List, Map, Ok
 from meshrt.values.sql_strings import EMPTY, NULL
-
-if TYPE_CHECKING:
-    from meshrt.process.api import Process
-    from meshrt.sql.database import Pool
-    from meshrt.sql.execute import Running
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.database import Pool
+lazy from meshrt.sql.execute import Running
 
 # A statement can have at most 32,766 parameters in SQLite, and 65,535 in PostgreSQL.
 _MAX_KEYS = 30_000

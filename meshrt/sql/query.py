@@ -1,15 +1,12 @@
 """The `Query` type: an immutable builder for SELECT statements."""
 
-from typing import TYPE_CHECKING
+lazy from typing import Any, Literal
 
 from meshrt.sql.fragment import EVERYTHING, ByDialect, SqlValue, Text, join, quote_table_name
 
-if TYPE_CHECKING:
-    from typing import Any, Literal
-
-    Clause = Literal[
-        "columns", "joins", "conditions", "groups", "group_conditions", "fragments", "orders"
-    ]
+type Clause = Literal[
+    "columns", "joins", "conditions", "groups", "group_conditions", "fragments", "orders"
+]
 
 
 class Query(SqlValue):

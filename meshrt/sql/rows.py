@@ -1,16 +1,13 @@
 """Result rows. Each row is a `Map` from column names to strings."""
 
 from math import inf
+lazy from collections.abc import Callable, Iterable, Sequence
+lazy from typing import Any
 
 from meshrt.values import Ok, Variant
 from meshrt.values.collections.list import List
 from meshrt.values.collections.map import Map
 from meshrt.values.sql_strings import EMPTY, NULL, Blob, SqlString
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-    from typing import Any
 
 # This module touches no shared state, so a process may be preempted inside it.
 __mesh_preemptible__ = True

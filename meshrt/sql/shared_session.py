@@ -7,7 +7,8 @@ handler of a key that has survived a panic, so such a panic rolls the transactio
 
 import re
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
+lazy from collections.abc import Generator, Sequence
 
 from meshrt.process.api import scheduler
 from meshrt.process.core.key_role import key_role
@@ -16,12 +17,8 @@ from meshrt.sql.handle import CLOSED
 from meshrt.sql.wait_queue import WaitQueue
 from meshrt.values import Err, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Sequence
-
-    from meshrt.process.api import Process
-    from meshrt.sql.database import Dialect, Session
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.database import Dialect, Session
 
 # Any statement can follow a comment.
 _MAY_BEGIN: Final = re.compile(r"[\s;]*(?:begin|start|savepoint|--|/\*)", re.IGNORECASE)

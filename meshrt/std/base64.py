@@ -8,10 +8,7 @@ from binascii import b2a_base64
 from meshrt.library.functions import mesh
 from meshrt.std.bytes import bytes_of, from_base64, text_of
 from meshrt.values import Err, Variant
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.std.bytes import Data
+lazy from meshrt.std.bytes import Data
 
 __mesh_preemptible__ = True
 

@@ -1,13 +1,11 @@
 """Blocking system calls that park only the calling process and return errors as values."""
 
+lazy from collections.abc import Callable
+lazy from typing import Any
+
 from meshrt.system.offload import OFFLOAD
 from meshrt.system.os_errors import system_text
 from meshrt.values import Err, Ok, Variant
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
 
 __mesh_preemptible__ = True
 

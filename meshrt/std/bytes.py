@@ -7,9 +7,7 @@ from meshrt.system.offload import OFFLOAD
 from meshrt.values import NONE, Err, List, Ok, Panic, Some, Variant
 from meshrt.values.collections.chunked import list_in_chunks
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    Data = str | bytes
+type Data = str | bytes
 
 __mesh_preemptible__ = True
 

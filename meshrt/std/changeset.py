@@ -8,10 +8,7 @@ from meshrt.library.functions import mesh
 from meshrt.sql import changeset
 from meshrt.sql.changeset import Changeset
 from meshrt.values.number import parse_int
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.values import Atom, List, Map
+lazy from meshrt.values import Atom, List, Map
 
 # The argument that disables a bound.
 _NONE = -1

@@ -1,19 +1,16 @@
 """`Command`: running external programs."""
 
 import sys
+lazy from collections.abc import Generator
+lazy from subprocess import CompletedProcess
+lazy from typing import Any
+
+lazy from trio import Process
 
 from meshrt.library.functions import mesh
 from meshrt.system.os_errors import system_text
 from meshrt.system.os_strings import to_os
 from meshrt.values import Err, List, Ok, Variant
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Generator
-    from subprocess import CompletedProcess
-    from typing import Any
-
-    from trio import Process
 
 __mesh_preemptible__ = True
 

@@ -3,14 +3,11 @@
 For background jobs, prefer `Workflow`, which adds typed arguments and results, retries and limits.
 """
 
+lazy from collections.abc import Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Generator
-    from typing import Any
-
-    from meshrt.process.api import Process
+lazy from meshrt.process.api import Process
 
 
 @mesh(

@@ -8,10 +8,7 @@ from meshrt.std.base64 import encode as encode_base64
 from meshrt.std.bytes import bytes_of, from_base64
 from meshrt.system.offload import OFFLOAD
 from meshrt.values import Ok, Panic
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.std.bytes import Data
+lazy from meshrt.std.bytes import Data
 
 __mesh_preemptible__ = True
 

@@ -7,10 +7,7 @@ from meshrt.library.functions import mesh
 from meshrt.sql import expression
 from meshrt.sql.expression import Expression
 from meshrt.sql.fragment import identifier, join
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.values import List
+lazy from meshrt.values import List
 
 
 @mesh("Expr.column", "(String) -> Expr")

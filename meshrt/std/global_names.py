@@ -1,13 +1,10 @@
 """`Global`: the cluster-wide registry of process names."""
 
+lazy from collections.abc import Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Generator
-    from typing import Any
-
-    from meshrt.process.api import Pid, Process
+lazy from meshrt.process.api import Pid, Process
 
 
 @mesh("Global.register", "(String, Pid) -> Int", suspends=True)

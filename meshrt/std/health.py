@@ -1,11 +1,9 @@
 """`Health`: readiness checks for load balancers and orchestrators."""
 
-from meshrt.library.functions import mesh
+lazy from collections.abc import Callable
+lazy from typing import Any
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
+from meshrt.library.functions import mesh
 
 
 @mesh("Health.check", "(String, () -> Bool) -> ()", process=True)

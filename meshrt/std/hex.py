@@ -3,10 +3,7 @@
 from meshrt.library.functions import mesh
 from meshrt.std.bytes import bytes_of, from_hex, text_of
 from meshrt.values import Variant
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.std.bytes import Data
+lazy from meshrt.std.bytes import Data
 
 __mesh_preemptible__ = True
 

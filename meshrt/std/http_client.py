@@ -4,16 +4,13 @@
 returns the same handle, so calls can be chained or written as separate statements.
 """
 
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any
-
-    from meshrt.process.api import Process
-    from meshrt.values import Atom, Variant
-    from meshrt.web.client.requests import Request
+lazy from meshrt.process.api import Process
+lazy from meshrt.values import Atom, Variant
+lazy from meshrt.web.client.requests import Request
 
 
 @mesh("Http.build", "(Atom, String) -> Int")

@@ -1,20 +1,17 @@
 """`HTTP`: the HTTP server, with routing, middleware and responses (the client is `Http`)."""
 
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.web.http.response import Response
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any
-
-    from meshrt.cluster.watches.definition import Watch
-    from meshrt.process.api import Process
-    from meshrt.values import Map
-    from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
-    from meshrt.web.http.request_parser import Request
-    from meshrt.web.http.routes import Router
-    from meshrt.web.websocket.options import Options
+lazy from meshrt.cluster.watches.definition import Watch
+lazy from meshrt.process.api import Process
+lazy from meshrt.values import Map
+lazy from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
+lazy from meshrt.web.http.request_parser import Request
+lazy from meshrt.web.http.routes import Router
+lazy from meshrt.web.websocket.options import Options
 
 
 @mesh("HTTP.router", "() -> Router", process=True)

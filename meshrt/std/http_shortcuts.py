@@ -1,15 +1,12 @@
 """`HTTP`: the client shortcuts `HTTP.get` and `HTTP.post`. The full client is `Http`."""
 
+lazy from collections.abc import Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Generator
-    from typing import Any
-
-    from meshrt.process.api import Process
-    from meshrt.values import Variant
-    from meshrt.web.client.requests import Request
+lazy from meshrt.process.api import Process
+lazy from meshrt.values import Variant
+lazy from meshrt.web.client.requests import Request
 
 
 @mesh("HTTP.get", "(String) -> Result<String, String>", suspends=True)

@@ -1,12 +1,10 @@
 """Indexing of a collection whose type is generic."""
 
+lazy from typing import Any
+
 from meshrt.std.list import get
 from meshrt.std.map import get_or_zero
 from meshrt.values import List, Map
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 __mesh_preemptible__ = True
 

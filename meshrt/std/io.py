@@ -1,5 +1,7 @@
 """`IO`: standard input and standard error."""
 
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.std.blocking_calls import attempt
 from meshrt.system.line_reader import NOT_UTF8, STANDARD_INPUT, read_lines, text_of
@@ -9,10 +11,6 @@ from meshrt.system.terminal import escape_controls
 from meshrt.values import NONE, Err, Ok, Panic, Some, Variant, inspect
 from meshrt.values.collections.iter import Iter
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 
 @mesh("IO.read_line", "() -> Result<String, String>", parks=True)

@@ -7,15 +7,13 @@ Each element passes through all stages before the next one is read. A stage stop
 it has enough elements. Only `Iter.batch` reads ahead.
 """
 
+lazy from collections.abc import Callable, Iterator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.values import NONE, List, Panic, Some, Variant, wrap
 from meshrt.values.collections.iter import Iter, cursor_of, depth_of
 from meshrt.values.collections.unboxed import float_sum
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -1,15 +1,12 @@
 """`Job`: concurrent function calls, each in its own process, whose results can be awaited."""
 
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any
-
-    from meshrt.process.api import Pid, Process
-    from meshrt.values import Variant
-    from meshrt.values.collections.list import List
+lazy from meshrt.process.api import Pid, Process
+lazy from meshrt.values import Variant
+lazy from meshrt.values.collections.list import List
 
 
 @mesh("Job.async", "(() -> T) -> Pid<T>", process=True)

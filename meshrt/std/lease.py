@@ -1,13 +1,10 @@
 """`Lease`: activities that run on one node of a cluster at a time."""
 
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any
-
-    from meshrt.process.api import Process
+lazy from meshrt.process.api import Process
 
 
 @mesh("Lease.hold", "(String, (Int) -> T) -> Result<T, String>", suspends=True)

@@ -7,16 +7,14 @@ through a callback therefore uses Python's stack, which has a checked limit, and
 Loops that never exit early iterate over `to_python()`, which is faster than the list's iterator.
 """
 
+lazy from collections.abc import Callable
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.values import EMPTY_LIST, NONE, List, Panic, Some, Variant
 from meshrt.values.collections.chunked import list_in_chunks
 from meshrt.values.collections.iter import cursor_of
 from meshrt.values.collections.sorting import ascending, by_comparison, by_keys
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -2,6 +2,8 @@
 
 from _collections import _count_elements  # type: ignore[import-not-found]
 from itertools import groupby, islice
+lazy from collections.abc import Callable, Iterable
+lazy from typing import Any
 
 from meshrt.library.functions import mesh
 from meshrt.values import List, Map, Panic, Set, equal
@@ -9,11 +11,6 @@ from meshrt.values.collections.chunked import CHUNK_SIZE, dict_from_keys
 from meshrt.values.collections.list import view
 from meshrt.values.collections.unboxed import groups_of
 from meshrt.values.native import are_plain
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-    from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -1,14 +1,12 @@
 """`List`: searching, slicing and aggregation."""
 
+lazy from collections.abc import Callable
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.values import NONE, List, Some, Variant, equal, wrap
 from meshrt.values.collections.sorting import index_of_extreme
 from meshrt.values.native import is_plain
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -7,16 +7,14 @@ A NaN key is never found. A key that contains a NaN, such as `(nan, 1)`, is foun
 the same NaN object, although the two keys do not compare equal.
 """
 
+lazy from collections.abc import Callable
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.values import NONE, List, Map, Set, Some, Variant
 from meshrt.values.collections.iter import cursor_of
 from meshrt.values.collections.undo_log import ABSENT
 from meshrt.values.decimal import Decimal
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
 
 __mesh_preemptible__ = True
 

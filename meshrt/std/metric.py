@@ -2,18 +2,14 @@
 
 from math import inf
 from time import monotonic
+lazy from collections.abc import Callable
+lazy from typing import Any
 
 from meshrt.library.functions import mesh
 from meshrt.process.observe.metrics import Metric, declare, name_error
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
-
-    from meshrt.values import List
+lazy from meshrt.values import List
 
 
 def _check_name(name: str) -> tuple[str, tuple[str, ...]] | None:

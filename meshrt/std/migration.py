@@ -8,13 +8,10 @@ from meshrt.sql import ddl
 from meshrt.sql import execute as running
 from meshrt.sql.fragment import identifier, quote_table_name
 from meshrt.values import Err, Ok
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.process.api import Process
-    from meshrt.sql.database import Pool
-    from meshrt.sql.execute import Running
-    from meshrt.values import List
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.database import Pool
+lazy from meshrt.sql.execute import Running
+lazy from meshrt.values import List
 
 
 @mesh(

@@ -1,17 +1,14 @@
 """`Name`: typed cluster-wide process names, which are stored in the registry of `Global`."""
 
+lazy from collections.abc import Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.process.core.process import NULL_PID
 from meshrt.values import NONE, Err, Ok, Panic, Some, Variant
 from meshrt.values.name_error import Taken, Undecided
 from meshrt.values.structs.typed_names import Name, global_name, known_type
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Generator
-    from typing import Any
-
-    from meshrt.process.api import Pid, Process
+lazy from meshrt.process.api import Pid, Process
 
 _REJECTED, _UNDECIDED = 1, 2
 

@@ -1,13 +1,11 @@
 """`Option`: optional values, either `Some(value)` or `None`."""
 
+lazy from collections.abc import Callable
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.std.prelude import panic
 from meshrt.values import NONE, Err, Ok, Some, Variant
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -2,10 +2,7 @@
 
 from meshrt.library.functions import mesh
 from meshrt.sql import orm
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.values import List
+lazy from meshrt.values import List
 
 
 @mesh(

@@ -1,17 +1,14 @@
 """`Pg`: connections to PostgreSQL servers. See `Sql` for the types of values."""
 
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.values import Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any
-
-    from meshrt.process.api import Pid, Process
-    from meshrt.sql.handle import Handle
-    from meshrt.values.collections.list import List
+lazy from meshrt.process.api import Pid, Process
+lazy from meshrt.sql.handle import Handle
+lazy from meshrt.values.collections.list import List
 
 
 @mesh("Pg.connect", "(String) -> Result<PgConn, String>", suspends=True)

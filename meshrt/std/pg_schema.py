@@ -7,12 +7,9 @@ from meshrt.library.functions import mesh
 from meshrt.sql import ddl, execute, partitions
 from meshrt.sql.fragment import LONGEST_NAME, identifier
 from meshrt.values import Err, List, Ok
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.process.api import Process
-    from meshrt.sql.database import Pool
-    from meshrt.sql.execute import Running
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.database import Pool
+lazy from meshrt.sql.execute import Running
 
 
 @mesh("Pg.create_extension", "(PoolHandle, String) -> Result<Int, String>", suspends=True)

@@ -1,18 +1,15 @@
 """`Pool`: database connection pools for PostgreSQL and SQLite."""
 
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any
-
-    from meshrt.process.api import Process
-    from meshrt.sql.handle import Handle
-    from meshrt.sql.pool import Pool
-    from meshrt.values import Variant
-    from meshrt.values.collections.list import List
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.handle import Handle
+lazy from meshrt.sql.pool import Pool
+lazy from meshrt.values import Variant
+lazy from meshrt.values.collections.list import List
 
 
 @mesh("Pool.open", "(String, Int, Int, Int) -> Result<PoolHandle, String>", suspends=True)

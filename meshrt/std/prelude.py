@@ -1,15 +1,13 @@
 """The prelude: functions that are available without a module prefix."""
 
+lazy from collections.abc import Callable
+lazy from typing import Any, NoReturn
+
 from meshrt.library.functions import mesh
 from meshrt.std import list as lists
 from meshrt.system.stdio import write_out
 from meshrt.values import List, Panic, Variant
 from meshrt.values import compare as compare_values
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any, NoReturn
 
 __mesh_preemptible__ = True
 

@@ -4,6 +4,7 @@ Each function returns a new query, and `Repo` runs it.
 """
 
 from itertools import takewhile
+lazy from collections.abc import Collection
 
 from meshrt.library.functions import mesh
 from meshrt.sql.comparison import OPERATORS, with_operator
@@ -20,13 +21,8 @@ from meshrt.sql.fragment import (
 from meshrt.sql.query import Query
 from meshrt.sql.unquoted import checked_alias
 from meshrt.values import Panic
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from meshrt.sql.expression import Expression
-    from meshrt.values import Atom, List
+lazy from meshrt.sql.expression import Expression
+lazy from meshrt.values import Atom, List
 
 
 @mesh("Query.from", "(String) -> Query")

@@ -1,12 +1,10 @@
 """`Queue`: immutable first-in, first-out queues."""
 
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.std.prelude import panic
 from meshrt.values import NONE, Queue, Some, Variant
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 __mesh_preemptible__ = True
 

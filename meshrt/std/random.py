@@ -7,13 +7,10 @@ other processes do not affect its sequence. All other processes share one genera
 import os
 import sys
 from _random import Random
+lazy from typing import Any
 
 from meshrt.library.functions import mesh
 from meshrt.values import NONE, List, Panic, Range, Some, Variant
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 __mesh_preemptible__ = True
 

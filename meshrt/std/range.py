@@ -5,14 +5,12 @@ number at a time. `Range.map` and `Range.filter` return lists, so write `numbers
 a lazy result.
 """
 
+lazy from collections.abc import Callable
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.values import INT_MAX, List, Panic, Range
 from meshrt.values.collections.chunked import list_in_chunks
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -1,14 +1,12 @@
 """`Regex`: regular expressions with linear-time matching."""
 
+lazy from collections.abc import Callable
+
 from meshrt.library.functions import mesh, parks
 from meshrt.regex.pattern import Regex, RegexTooLarge
 from meshrt.regex.syntax import RegexSyntaxError
 from meshrt.values import NONE, Err, List, Ok, Some, Variant
 from meshrt.values.collections.chunked import join, translate_text
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 __mesh_preemptible__ = True
 

@@ -3,6 +3,9 @@
 Each function runs on a pool and blocks only the calling process.
 """
 
+lazy from collections.abc import Callable
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.sql import dml, execute
 from meshrt.sql.dml import RETURNING, by_column
@@ -10,19 +13,12 @@ from meshrt.sql.fragment import ByDialect, Text, identifier, join, parameter, qu
 from meshrt.values import Err, Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.values.sql_strings import Typed
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
-
-    from meshrt.process.api import Process
-    from meshrt.sql.changeset import Changeset
-    from meshrt.sql.database import Pool
-    from meshrt.sql.execute import Running
-    from meshrt.sql.query import Query
-    from meshrt.values import List, Map
-
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.changeset import Changeset
+lazy from meshrt.sql.database import Pool
+lazy from meshrt.sql.execute import Running
+lazy from meshrt.sql.query import Query
+lazy from meshrt.values import List, Map
 
 # ---------------------------------------------------------------- reading
 

@@ -1,16 +1,13 @@
 """`Request`: accessors for the request that an HTTP handler receives."""
 
+lazy from collections.abc import Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.std.url import decode_query
 from meshrt.values import NONE, List, Map, Some, Variant
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Generator
-    from typing import Any
-
-    from meshrt.process.api import Process
-    from meshrt.web.http.request_parser import Request
+lazy from meshrt.process.api import Process
+lazy from meshrt.web.http.request_parser import Request
 
 
 @mesh("Request.method", "(Request) -> String", process=True, reads=True)

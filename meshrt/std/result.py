@@ -1,13 +1,11 @@
 """`Result`: the outcome of an operation that can fail, either `Ok(value)` or `Err(error)`."""
 
+lazy from collections.abc import Callable
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.values import NONE, Err, List, Ok, Panic, Some, Variant
 from meshrt.values.to_string import error_text
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -1,20 +1,16 @@
 """`Service`: operations that apply to every local or remote service."""
 
 from operator import attrgetter
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any
 
 from meshrt.library.functions import mesh
 from meshrt.process.behaviours.call_failure import catch_failed_call
 from meshrt.process.core.key_role import key_role
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values.panic import Panic, RequestPanic
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any
-
-    from meshrt.durable.entities.rules.turn import Turn
-    from meshrt.process.api import Pid, Process
+lazy from meshrt.durable.entities.rules.turn import Turn
+lazy from meshrt.process.api import Pid, Process
 
 
 @mesh("Service.attempt", "(() -> T) -> Result<T, CallError>", suspends=True)

@@ -1,12 +1,10 @@
 """`Set`: immutable sets that preserve insertion order."""
 
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.values import List, Set
 from meshrt.values.collections.iter import cursor_of
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 __mesh_preemptible__ = True
 

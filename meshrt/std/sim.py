@@ -4,20 +4,16 @@ The implementation is in `meshrt.sim`, which is imported only when a simulation 
 """
 
 import sys
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any
 
 from meshrt.library.functions import mesh
 from meshrt.system.muting import MUTED
 from meshrt.values import List, Map, Panic
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any
-
-    from meshrt.process.api import Process
-    from meshrt.sim.code.build_entry import BuildEntry
-    from meshrt.sim.kernel import Machine, Simulation
-    from meshrt.values import Variant
+lazy from meshrt.process.api import Process
+lazy from meshrt.sim.code.build_entry import BuildEntry
+lazy from meshrt.sim.kernel import Machine, Simulation
+lazy from meshrt.values import Variant
 
 
 def active_simulation() -> Simulation | None:

@@ -1,15 +1,12 @@
 """`Sim`: the entry point of a simulation. The test runner provides the simulator."""
 
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.std.test import SETTINGS, running
 from meshrt.values import Panic
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any
-
-    from meshrt.process.api import Process
+lazy from meshrt.process.api import Process
 
 
 @mesh("Sim.run/1", "(() -> T) -> ()", suspends=True)

@@ -1,14 +1,11 @@
 """`Singleton`: supervised processes that run on one node of a cluster at a time."""
 
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any
-
-    from meshrt.process.api import Pid, Process
-    from meshrt.values.structs.typed_names import Name
+lazy from meshrt.process.api import Pid, Process
+lazy from meshrt.values.structs.typed_names import Name
 
 # This covers a failover of the database, during which no node holds the lease.
 _GET_TIMEOUT = 30_000

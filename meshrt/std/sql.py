@@ -9,10 +9,7 @@ from meshrt.sql.parameters import instant_parameter
 from meshrt.sql.row_decoding import decode_row, row_bytes, row_datetime
 from meshrt.values import NONE, Some, Variant
 from meshrt.values.sql_strings import NULL, Blob
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.values.calendar.civil import Instant
+lazy from meshrt.values.calendar.civil import Instant
 
 
 @mesh("Sql.value", "(String) -> String", binds=(-1,))

@@ -1,18 +1,15 @@
 """`Sqlite`: connections to SQLite databases. See `Sql` for the types of values."""
 
+lazy from collections.abc import Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.sql.rows import sqlite_table
 from meshrt.values import Err, Ok, Variant
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Generator
-    from typing import Any
-
-    from meshrt.process.api import Process
-    from meshrt.sql.handle import Handle
-    from meshrt.sql.sqlite.database import Database
-    from meshrt.values.collections.list import List
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.handle import Handle
+lazy from meshrt.sql.sqlite.database import Database
+lazy from meshrt.values.collections.list import List
 
 __mesh_preemptible__ = True
 

@@ -5,6 +5,8 @@ characters as whitespace, and accept underscores and non-ASCII digits in numbers
 check for those cases.
 """
 
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.std.string_lazy_split import (
     LONG,
@@ -27,10 +29,6 @@ from meshrt.values.collections.chunked import join as join_in_pieces
 from meshrt.values.collections.iter import cursor_of
 from meshrt.values.number import parsed_float, parsed_int
 from meshrt.values.to_string import WHITE_SPACE
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 __mesh_preemptible__ = True
 

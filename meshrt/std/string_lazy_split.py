@@ -6,14 +6,11 @@ take three to ten times the memory of the string.
 """
 
 from itertools import chain, islice
+lazy from collections.abc import Iterable, Iterator
 
 from meshrt.values.collections.chunked import convert_text, list_in_chunks, translate_text
 from meshrt.values.collections.unboxed import without_head
 from meshrt.values.to_string import WHITE_SPACE
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 __mesh_preemptible__ = True
 

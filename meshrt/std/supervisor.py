@@ -1,13 +1,10 @@
 """`Supervisor`: inspecting and managing the children of a local or remote supervisor."""
 
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any
-
-    from meshrt.process.api import Pid, Process
+lazy from meshrt.process.api import Pid, Process
 
 
 @mesh("Supervisor.count", "(Pid) -> Int", suspends=True, reads=True)

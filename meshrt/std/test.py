@@ -6,6 +6,9 @@ the tests.
 
 import sys
 from time import monotonic
+lazy from collections.abc import Callable, Generator, Sequence
+lazy from types import FrameType
+lazy from typing import Any, NoReturn
 
 from meshrt.library.functions import mesh
 from meshrt.system.crash.report import (
@@ -18,14 +21,7 @@ from meshrt.system.crash.report import (
 from meshrt.testing.unchecked_values import unchecked_result
 from meshrt.values import Panic, equal
 from meshrt.values.typed import untyped
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Sequence
-    from types import FrameType
-    from typing import Any, NoReturn
-
-    from meshrt.process.api import Pid, Process
+lazy from meshrt.process.api import Pid, Process
 
 __mesh_preemptible__ = True
 

@@ -12,18 +12,14 @@ values from them. After a failure, the values are shrunk to the simplest ones th
 (`meshrt.testing.shrinking`).
 """
 
+lazy from collections.abc import Callable
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.std import test
 from meshrt.testing.failure_printer import format_for_failure
 from meshrt.values import List, Panic, Range
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
-
-    from meshrt.testing.shrinking import Choices
-
+lazy from meshrt.testing.shrinking import Choices
 
 __mesh_preemptible__ = True
 

@@ -4,6 +4,8 @@ Each test runs in its own process. When it finishes, all processes that it leake
 """
 
 from time import monotonic
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any
 
 from meshrt.library.functions import mesh
 from meshrt.std import test
@@ -13,13 +15,7 @@ from meshrt.system.crash.report import EXAMINE, message_of, position_of
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import apply_style, escape_controls
 from meshrt.values import Panic
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any
-
-    from meshrt.process.api import Process
+lazy from meshrt.process.api import Process
 
 __mesh_preemptible__ = True
 

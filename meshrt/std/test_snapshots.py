@@ -1,14 +1,11 @@
 """`Test`: snapshot testing. `meshrt.testing.snapshots` implements the storage."""
 
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.std import test
 from meshrt.values import Panic
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
-
-    from meshrt.testing.snapshots import Snapshots
+lazy from meshrt.testing.snapshots import Snapshots
 
 __mesh_preemptible__ = True
 

@@ -1,14 +1,11 @@
 """`Timer`: sleeping, delayed and periodic messages, and a monotonic clock."""
 
+lazy from collections.abc import Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.system.uptime import uptime_ns
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Generator
-    from typing import Any
-
-    from meshrt.process.api import Pid, Process
+lazy from meshrt.process.api import Pid, Process
 
 
 @mesh("Timer.sleep", "(Int) -> ()", suspends=True)

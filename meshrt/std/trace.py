@@ -1,19 +1,15 @@
 """`Trace`: spans of the program's own, and the propagation of a trace through messages."""
 
 from functools import cache
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any
 
 from meshrt.library.functions import mesh
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.preemption_marks import preemptible_passthrough
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any
-
-    from meshrt.process.api import Process
+lazy from meshrt.process.api import Process
 
 
 @cache

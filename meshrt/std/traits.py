@@ -4,6 +4,8 @@ A call such as `n.to_string()`, `x.hash()` or `a.add(b)` uses these functions if
 matching `impl`, or if the receiver's type is a type parameter.
 """
 
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.values import Variant, display, equal, hash_value, less
 from meshrt.values import compare as compare_values
@@ -16,10 +18,6 @@ from meshrt.values.generic_operators import (
     generic_quotient,
     generic_subtract,
 )
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -3,12 +3,10 @@
 The signatures here are placeholders. The type checker infers the actual element types.
 """
 
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.values import Panic
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -1,17 +1,14 @@
 """`Watch`: values that a key computes from its state, and that any process can follow."""
 
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.process.behaviours.subscriptions import check_functions
 from meshrt.process.core.process import current
 from meshrt.values.preemption_marks import preemptible_passthrough
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any
-
-    from meshrt.cluster.watches.definition import Watch
-    from meshrt.process.core.process import Process
+lazy from meshrt.cluster.watches.definition import Watch
+lazy from meshrt.process.core.process import Process
 
 
 @mesh("Watch.get", "(Watch<T>) -> T", suspends=True, options=("timeout",))

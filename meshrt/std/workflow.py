@@ -1,15 +1,12 @@
 """`Workflow`: the runs of `@workflow` functions, and the operations of their bodies."""
 
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any, NoReturn
+
 from meshrt.library.functions import mesh
 from meshrt.values.preemption_marks import preemptible_passthrough
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any, NoReturn
-
-    from meshrt.process.api import Process
-    from meshrt.values.structs.workflows import Run, Signal, Stream
+lazy from meshrt.process.api import Process
+lazy from meshrt.values.structs.workflows import Run, Signal, Stream
 
 
 @mesh("Workflow.start", "(String, F) -> Run<T>", suspends=True)

@@ -1,16 +1,13 @@
 """`Ws`: the WebSocket client."""
 
+lazy from collections.abc import Callable, Generator
+lazy from typing import Any
+
 from meshrt.library.functions import mesh
 from meshrt.values import Err
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from typing import Any
-
-    from meshrt.process.api import Process
-    from meshrt.values import Variant
-    from meshrt.web.websocket.options import Options
+lazy from meshrt.process.api import Process
+lazy from meshrt.values import Variant
+lazy from meshrt.web.websocket.options import Options
 
 _NOT_INSTALLED = "Ws.connect needs websockets 17.4 or later: pip install 'mesh-lang-py[websocket]'"
 

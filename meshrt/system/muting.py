@@ -4,10 +4,8 @@ A replay executes code that has already printed and logged. Every output that a 
 use therefore does nothing `if MUTED and MUTED[0]()`. Without a replay, that costs one test.
 """
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Final
+lazy from collections.abc import Callable
+lazy from typing import Final
 
 MUTED: Final[list[Callable[[], bool]]] = []
 """Empty, or a function that returns whether the running process is replaying."""

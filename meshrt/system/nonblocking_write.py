@@ -15,12 +15,10 @@ import os
 import select
 import stat
 import sys
-from typing import TYPE_CHECKING, Final
+from typing import Final
+lazy from collections.abc import Callable
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    Data = bytes | memoryview
+type Data = bytes | memoryview
 
 # The errors that indicate that a descriptor does not support RWF_NOWAIT.
 _UNSUPPORTED: Final = {errno.EOPNOTSUPP, errno.EINVAL, errno.ENOSYS, errno.ESPIPE}

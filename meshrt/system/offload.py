@@ -5,10 +5,8 @@ In a program without processes, such calls run directly. While processes run,
 the calling process waits.
 """
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
+lazy from collections.abc import Callable
+lazy from typing import Any
 
 
 def make(function: Callable[..., Any], *arguments: Any) -> Any:

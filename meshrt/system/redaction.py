@@ -20,11 +20,8 @@ Every program loads this module, so it imports `re` only when it meets a possibl
 """
 
 import os
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from re import Match, Pattern
-    from typing import Any
+lazy from re import Match, Pattern
+lazy from typing import Any
 
 # A record of `Log` can be long. The regular expression engine runs signal handlers.
 __mesh_preemptible__ = True

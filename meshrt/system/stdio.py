@@ -14,16 +14,13 @@ This module is not preemptible, because writes from different actors must not in
 import errno
 import os
 import sys
+lazy from collections.abc import Callable
+lazy from typing import Any
 
 from meshrt.system.muting import MUTED
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
-
-    # `(stream, text, report)`. `report` marks a runtime message, for which no process waits.
-    Writer = Callable[[Any, str, bool], None]
+# `(stream, text, report)`. `report` marks a runtime message, for which no process waits.
+type Writer = Callable[[Any, str, bool], None]
 
 
 class StdStream:

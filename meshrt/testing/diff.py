@@ -15,6 +15,9 @@
 Lines with `-` belong to the left value, lines with `+` to the right value, and all others to both.
 """
 
+lazy from collections.abc import Iterator
+lazy from typing import Any
+
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
 from meshrt.testing.exact_printer import format_exactly
@@ -22,11 +25,6 @@ from meshrt.testing.failure_printer import format_for_failure
 from meshrt.values import Map, Set, Struct, Variant, equal
 from meshrt.values.containers import brackets_of, container_of
 from meshrt.values.structural import OWN_EQUALITY
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from typing import Any
 
 __mesh_preemptible__ = True
 

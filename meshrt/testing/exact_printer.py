@@ -5,14 +5,12 @@ whose display omits something provides `mesh_contents()`, which returns its part
 values without comparable content have no exact text: functions, iterators and connections.
 """
 
+lazy from typing import Any, Final
+
 from meshrt.values import Range, display
 from meshrt.values.printer import Printer, format_scalar
 from meshrt.values.python_objects import object_text
 from meshrt.values.sql_strings import NULL, Blob
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, Final
 
 __mesh_preemptible__ = True
 

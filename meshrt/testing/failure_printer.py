@@ -1,10 +1,8 @@
 """The printer for the values in the report of a failed test."""
 
-from meshrt.values.printer import Printer
+lazy from typing import Any, Final
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, Final
+from meshrt.values.printer import Printer
 
 __mesh_preemptible__ = True
 

@@ -7,10 +7,7 @@ value: 0, the empty list, or the first alternative.
 """
 
 from random import Random
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+lazy from collections.abc import Callable, Sequence
 
 __mesh_preemptible__ = True
 

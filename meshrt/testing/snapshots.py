@@ -14,6 +14,8 @@ value starts with `>`, so that no String has the same snapshot as that value.
 import os
 import re
 from typing import NamedTuple
+lazy from collections.abc import Iterable, Iterator
+lazy from typing import Any
 
 from meshrt.system.atomic_files import overwrite
 from meshrt.testing.exact_printer import ExactPrinter
@@ -21,13 +23,7 @@ from meshrt.values import Map, Panic, Set, Struct
 from meshrt.values.collections.iter import Iter
 from meshrt.values.containers import brackets_of, container_of
 from meshrt.values.sql_strings import NULL, Blob
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from typing import Any
-
-    from meshrt.values.containers import Container
+lazy from meshrt.values.containers import Container
 
 __mesh_preemptible__ = True
 

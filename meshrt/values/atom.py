@@ -4,9 +4,7 @@ As on the BEAM, an atom is never freed, so code that creates atoms from a peer's
 their number.
 """
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
+lazy from typing import Any
 
 
 class Atom:

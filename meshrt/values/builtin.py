@@ -1,11 +1,9 @@
 """The built-in sum types: Option, Result and Ordering."""
 
+lazy from typing import Any
+
 from meshrt.values.adt import Variant
 from meshrt.values.structural import order
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 __mesh_preemptible__ = True
 

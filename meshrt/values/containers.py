@@ -6,17 +6,14 @@ container needs one entry. Equality, hashing and `display` use the methods of ea
 """
 
 from itertools import chain
+lazy from collections.abc import Callable, Iterable, Iterator
+lazy from typing import Any, Final
 
 from meshrt.values.adt import Struct, Variant
 from meshrt.values.collections.list import List
 from meshrt.values.collections.map import Map
 from meshrt.values.collections.queue import Queue
 from meshrt.values.collections.set import Set
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-    from typing import Any, Final
 
 __mesh_preemptible__ = True
 

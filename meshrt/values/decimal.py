@@ -5,13 +5,11 @@ a private, exact context. Importing `decimal` takes 10 ms, and is deferred until
 created.
 """
 
+lazy import decimal
+
 from meshrt.values.collections.chunked import strip_text
 from meshrt.values.slots import add_aliases
 from meshrt.values.to_string import WHITE_SPACE
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    import decimal
 
 __mesh_preemptible__ = True
 

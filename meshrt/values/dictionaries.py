@@ -6,13 +6,10 @@ Their default is then a `ClassDictionary`, which selects the impl by the class o
 """
 
 from functools import partial
+lazy from collections.abc import Callable
+lazy from typing import Any
 
 from meshrt.values.panic import MissingType, Panic
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -6,6 +6,9 @@ trait is installed as a Python operator (`meshrt.values.implement`). When the ty
 generated code uses Python's operators and `meshrt.values.number` directly.
 """
 
+lazy from collections.abc import Callable
+lazy from typing import Any
+
 from meshrt.values.number import (
     INT_MAX,
     INT_MIN,
@@ -18,13 +21,7 @@ from meshrt.values.number import (
 )
 from meshrt.values.panic import Panic
 from meshrt.values.structural import at_least, equal
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
-
-    from meshrt.values.dictionaries import ClassDictionary, Dictionary
+lazy from meshrt.values.dictionaries import ClassDictionary, Dictionary
 
 __mesh_preemptible__ = True
 

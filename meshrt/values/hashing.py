@@ -10,15 +10,13 @@ strings therefore defines `mesh_hashed_parts`, and all values that are compared 
 same hash. Only a Python object with its own `__hash__` is outside this guarantee.
 """
 
+lazy from collections.abc import Iterator
+lazy from typing import Any
+
 from meshrt.values.atom import Atom
 from meshrt.values.collections.map import Map
 from meshrt.values.collections.set import Set
 from meshrt.values.number import wrap
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from typing import Any
 
 __mesh_preemptible__ = True
 

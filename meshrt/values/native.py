@@ -4,10 +4,8 @@ These are Ints, Strings, Bools and tuples of native values. Any other value may 
 a user-defined order or equality.
 """
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from typing import Any
+lazy from collections.abc import Sequence
+lazy from typing import Any
 
 __mesh_preemptible__ = True
 

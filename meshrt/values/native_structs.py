@@ -5,10 +5,7 @@ operations on the shared dict, so this module is not preemptible.
 """
 
 from _operator import attrgetter
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
+lazy from typing import Any
 
 
 def install_native_equality(cls: Any, slots: tuple[str, ...]) -> None:

@@ -1,8 +1,6 @@
 """The exceptions for panics and startup failures."""
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
+lazy from typing import Any
 
 
 class Panic(Exception):

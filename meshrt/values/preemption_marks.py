@@ -19,12 +19,9 @@ A function that reaches user code only through such functions is `preemptible_pa
 be preempted inside those calls, but not in its own code.
 """
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from types import CodeType
-    from typing import Any, Final
-
+lazy from collections.abc import Callable
+lazy from types import CodeType
+lazy from typing import Any, Final
 
 PREEMPTIBLE_IN_CALLBACK: Final[set[CodeType]] = set()
 PREEMPTIBLE_PASSTHROUGH: Final[set[CodeType]] = set()

@@ -6,18 +6,14 @@ and shows the content of bytes. The traversal uses an explicit stack, so it hand
 """
 
 from itertools import chain, cycle
+lazy from collections.abc import Callable, Iterable, Iterator
+lazy from typing import Any, Final
 
 from meshrt.values.atom import Atom
 from meshrt.values.containers import COMPOSITE, container_of
 from meshrt.values.structural import LEAVES
 from meshrt.values.to_string import CONTROLS, display, float_text, untyped_text
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-    from typing import Any, Final
-
-    from meshrt.values.containers import Container
+lazy from meshrt.values.containers import Container
 
 __mesh_preemptible__ = True
 

@@ -1,14 +1,11 @@
 """Panics for exceptions that the special methods of Python objects raise."""
 
 import sys
+lazy from collections.abc import Callable
+lazy from types import FrameType
+lazy from typing import Any
 
 from meshrt.values.panic import Panic
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from types import FrameType
-    from typing import Any
 
 # The runtime modules that use values as keys of Python dicts and sets.
 _HASHING = ("meshrt.values.", *(f"meshrt.std.{name}" for name in ("iter", "list", "map", "set")))

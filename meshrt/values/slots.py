@@ -6,9 +6,7 @@ same slot descriptor under a second name, and costs nothing. A `__setattr__` met
 store several times slower.
 """
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
+lazy from collections.abc import Callable
 
 CLASS_HOOKS: list[Callable[[type], object]] = []
 """Functions that `add_aliases` calls with each new class."""

@@ -16,14 +16,11 @@ NaN is not equal to itself, so identical objects cannot be assumed to be equal.
 
 from _contextvars import ContextVar
 from types import NoneType
+lazy from collections.abc import Iterable
+lazy from typing import Any
 
 from meshrt.values.atom import Atom
 from meshrt.values.python_objects import object_panic
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from typing import Any
 
 __mesh_preemptible__ = True
 

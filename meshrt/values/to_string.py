@@ -9,14 +9,11 @@ class outside this package, such as a pid.
 """
 
 from types import NoneType
+lazy from collections.abc import Callable
+lazy from typing import Any
 
 from meshrt.values.atom import Atom
 from meshrt.values.python_objects import object_text
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
 
 __mesh_preemptible__ = True
 

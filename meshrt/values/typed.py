@@ -7,6 +7,8 @@ wraps the parts in turn. It does so one level at a time, so values can have any 
 """
 
 from itertools import cycle
+lazy from collections.abc import Callable, Iterator
+lazy from typing import Any
 
 from meshrt.values.adt import iterate_result, order_by
 from meshrt.values.builtin import Err, Some
@@ -17,11 +19,6 @@ from meshrt.values.containers import container_of
 from meshrt.values.dictionaries import Dictionary, is_default
 from meshrt.values.structural import CUSTOM_EQUALITY, equal
 from meshrt.values.to_string import inspect
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -6,11 +6,9 @@ them. The subclass reports the declared class as its `__class__`, and inherits e
 fields. An update calls `value.mesh_constructor` instead of the class, which passes them on.
 """
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, Final
+lazy from typing import Any, Final
 
-    from meshrt.values.adt import Struct
+lazy from meshrt.values.adt import Struct
 
 __mesh_preemptible__ = True
 

@@ -14,6 +14,7 @@ from meshc.discovery import (
     is_module,
 )
 from meshc.reporting.reporter import Reporter
+lazy from meshc.diagnostics.diagnostic import Diagnostic
 
 
 def check(
@@ -139,8 +140,3 @@ def _with_cached_modules(inputs: Inputs, needs_main: bool) -> list[Diagnostic] |
         return failed.diagnostics
     except ProjectError:
         return None
-
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshc.diagnostics.diagnostic import Diagnostic

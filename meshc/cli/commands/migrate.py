@@ -6,7 +6,8 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from glob import glob
 from itertools import pairwise
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Callable
 
 from meshc.build.cache import fetch, key_of, store
 from meshc.build.program import ENTRY_MODULE, Program
@@ -14,11 +15,7 @@ from meshc.confinement import readable, writable
 from meshc.discovery import InputFile, Inputs, ProjectError, discover
 from meshc.reporting.reporter import Reporter
 from meshrt.system.settings import DATABASE_URL
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from meshrt.program.migrations import Migration
+lazy from meshrt.program.migrations import Migration
 
 FOLDER = "migrations"
 _FILE = re.compile(r"([0-9]+)_(.+)\.mpl")

@@ -2,7 +2,6 @@
 
 import argparse
 import os
-from typing import TYPE_CHECKING
 
 from meshc.cli.output.reports import Rejected, Report
 from meshc.cli.workflows.control import deliver
@@ -19,9 +18,7 @@ from meshrt.durable.workflows.rules.requests import SignalRun
 from meshrt.values.json.decode import JsonMismatch
 from meshrt.values.json.strict_parser import JsonSyntaxError
 from meshrt.values.panic import Panic
-
-if TYPE_CHECKING:
-    from meshc.cli.workflows.project import Project
+lazy from meshc.cli.workflows.project import Project
 
 
 async def signal(store: SqlStore, options: argparse.Namespace) -> Report:

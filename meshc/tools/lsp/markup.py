@@ -5,13 +5,11 @@ The protocol does not require a client to sanitize Markdown, so the server does.
 
 import re
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING
+
+lazy from markdown_it import MarkdownIt
+lazy from markdown_it.token import Token
 
 from meshrt.system.terminal import escape_lines
-
-if TYPE_CHECKING:
-    from markdown_it import MarkdownIt
-    from markdown_it.token import Token
 
 _SAFE_LINK = re.compile(r"https?://|mailto:|[^:]*$", re.IGNORECASE)
 

@@ -4,7 +4,6 @@ import os
 import sys
 from dataclasses import dataclass
 from pathlib import PureWindowsPath
-from typing import TYPE_CHECKING
 from urllib.parse import quote, unquote, urlsplit
 
 from meshc.confinement import find_files
@@ -13,9 +12,7 @@ from meshc.source import Source
 from meshc.tools.ide.workspace import Analysis, Workspace
 from meshc.tools.lsp.positions import UTF_16, Positions
 from meshc.tools.lsp.protocol import INVALID_PARAMS, ResponseError
-
-if TYPE_CHECKING:
-    from meshc.tools.lsp.live_node_info import LiveNodeInfo
+lazy from meshc.tools.lsp.live_node_info import LiveNodeInfo
 
 
 def path_of(uri: str) -> str:

@@ -10,7 +10,7 @@ import json
 import sys
 import traceback
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from meshc.tools.lsp.protocol import (
     CANCELLED,
@@ -23,9 +23,7 @@ from meshc.tools.lsp.protocol import (
     watching,
 )
 from meshc.tools.lsp.transport import Message, Transport
-
-if TYPE_CHECKING:
-    from meshc.tools.lsp.projects import Document, Projects
+lazy from meshc.tools.lsp.projects import Document, Projects
 
 _EDITS_BETWEEN_COLLECTIONS = 100
 _LOG = 4

@@ -8,7 +8,7 @@ import re
 from base64 import b64decode
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshc.types.environment.declarations import (
     BUILT_IN_STRUCTS,
@@ -28,9 +28,7 @@ from meshrt.values.json.decode import JsonMismatch
 from meshrt.values.json.parse import parse
 from meshrt.values.structs.typed_names import Group, Name
 from meshrt.values.structs.workflows import Run, Signal, Stream
-
-if TYPE_CHECKING:
-    from meshc.types.typed import TypedModule
+lazy from meshc.types.typed import TypedModule
 
 Declarations = Mapping[str, StructInfo | SumInfo]
 """The types of a project, by stored name."""

@@ -8,7 +8,7 @@ tool itself, so the peer authenticates the connection and applies its own `MESH_
 """
 
 from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import Any, Final, Protocol
 
 import trio
 
@@ -25,13 +25,11 @@ from meshrt.cluster.wire.messages import (
 from meshrt.process.core.process import PROCESSES
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import QUEUE, scheduler
-
-if TYPE_CHECKING:
-    from meshrt.cluster.clients.gateway.server import ClientServer
-    from meshrt.cluster.state.cluster import Cluster
-    from meshrt.cluster.state.session import Session
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.cluster.wire.transport import TlsConnection
+lazy from meshrt.cluster.clients.gateway.server import ClientServer
+lazy from meshrt.cluster.state.cluster import Cluster
+lazy from meshrt.cluster.state.session import Session
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.wire.transport import TlsConnection
 
 DEADLINE: Final = 10.0
 """The maximum lifetime of an admin connection, in seconds."""
@@ -68,8 +66,8 @@ _ALL_SUBJECTS: Final = frozenset({"repl", "messages", *_OBSERVE_SUBJECTS, *SUBJE
 class Host(Protocol):
     """The part of the node that the admin server uses."""
 
-    cluster: Cluster
-    clients: ClientServer
+    cluster: "Cluster"
+    clients: "ClientServer"
     started_at: float
 
     @property

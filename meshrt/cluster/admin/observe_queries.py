@@ -10,7 +10,7 @@ import time
 from contextlib import suppress
 from heapq import nlargest
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.process.behaviours.definitions import key_title
 from meshrt.process.core.key_pid import KEY_ROUTER, KeyPid
@@ -26,10 +26,8 @@ from meshrt.process.observe.timing import enable_timing
 from meshrt.process.observe.workers import workers
 from meshrt.system.crash.report import recent_reports
 from meshrt.values.structs.typed_names import has_text
-
-if TYPE_CHECKING:
-    from meshrt.cluster.clients.gateway.server import ClientServer
-    from meshrt.cluster.state.cluster import Cluster
+lazy from meshrt.cluster.clients.gateway.server import ClientServer
+lazy from meshrt.cluster.state.cluster import Cluster
 
 # HTTP timing stops this many seconds after the last snapshot.
 _TIMING_SECONDS: Final = 10

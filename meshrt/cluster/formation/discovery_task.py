@@ -3,7 +3,7 @@
 import socket
 from collections.abc import Callable, Collection
 from functools import partial
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 import trio
 
@@ -16,12 +16,9 @@ from meshrt.cluster.wire.names import NodeName
 from meshrt.cluster.wire.peer_log import Reporter, log_line
 from meshrt.system.descriptors import real_cause
 from meshrt.system.settings import DISCOVERY_INTERVAL_MS
-
-if TYPE_CHECKING:
-    from meshrt.cluster.state.cluster import Cluster
-    from meshrt.cluster.wire.dialling import DialFailed, TransportConfig
-    from meshrt.cluster.wire.transport import TlsConnection
-
+lazy from meshrt.cluster.state.cluster import Cluster
+lazy from meshrt.cluster.wire.dialling import DialFailed, TransportConfig
+lazy from meshrt.cluster.wire.transport import TlsConnection
 
 MAX_DIALS = 64
 """The maximum number of concurrent dials. Each one uses a socket."""
@@ -52,7 +49,7 @@ SEED_FILTERS: list[Callable[[str, str], str]] = []
 class Host(Protocol):
     """The part of the node that discovery uses."""
 
-    cluster: Cluster
+    cluster: "Cluster"
 
     def adopt_connection(self, connection: TlsConnection) -> None:
         """Adopt a connection that has completed the handshake."""

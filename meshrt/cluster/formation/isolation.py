@@ -13,13 +13,10 @@ A node whose packets are all dropped cannot be distinguished from a first node.
 from collections.abc import Collection
 from dataclasses import dataclass
 from math import inf
-from typing import TYPE_CHECKING
 
 from meshrt.cluster.state.membership import FIRST_PAUSE, MAX_PEERS, MAX_STATIC_PAUSE
 from meshrt.system.terminal import escape_controls
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.dialling import DialFailed
+lazy from meshrt.cluster.wire.dialling import DialFailed
 
 _MAX_DETAIL = 300
 """The number of characters kept of an error, which can quote an unauthenticated peer."""

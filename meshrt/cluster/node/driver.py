@@ -16,7 +16,7 @@ import time
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import trio
 
@@ -98,18 +98,16 @@ from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CLUSTER_NAME, DISCOVERY_SEED, REVOKED_TOKENS_FILE
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Atom
-
-if TYPE_CHECKING:
-    from meshrt.cluster.state.session import Session
-    from meshrt.cluster.terms.codec import TermCodec
-    from meshrt.cluster.wire.ca_certificates import Contexts
-    from meshrt.cluster.wire.codec import MessageCodec
-    from meshrt.cluster.wire.connection import Connection, PeerInfo
-    from meshrt.cluster.wire.dialling import DialFailed, Listener, TransportConfig
-    from meshrt.cluster.wire.handshake import Rejection
-    from meshrt.cluster.wire.transport import TlsConnection
-    from meshrt.process.core.pid import Pid
-    from meshrt.process.sockets.renewal import Renewable
+lazy from meshrt.cluster.state.session import Session
+lazy from meshrt.cluster.terms.codec import TermCodec
+lazy from meshrt.cluster.wire.ca_certificates import Contexts
+lazy from meshrt.cluster.wire.codec import MessageCodec
+lazy from meshrt.cluster.wire.connection import Connection, PeerInfo
+lazy from meshrt.cluster.wire.dialling import DialFailed, Listener, TransportConfig
+lazy from meshrt.cluster.wire.handshake import Rejection
+lazy from meshrt.cluster.wire.transport import TlsConnection
+lazy from meshrt.process.core.pid import Pid
+lazy from meshrt.process.sockets.renewal import Renewable
 
 _IS_TRACING = is_tracing()
 if _IS_TRACING:

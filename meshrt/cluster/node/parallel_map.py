@@ -12,7 +12,7 @@ from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Generator
 from itertools import chain
 from math import inf
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 import trio
 
@@ -27,9 +27,7 @@ from meshrt.system.settings import NODE_ROLES
 from meshrt.system.stdio import queue_error_line
 from meshrt.values import Err, Panic
 from meshrt.values.collections.list import List
-
-if TYPE_CHECKING:
-    from meshrt.cluster.state.session import Session
+lazy from meshrt.cluster.state.session import Session
 
 # The runs of an item whose nodes are lost. An item that kills its node must not kill all of them.
 _MAX_RUNS: Final = 3
@@ -51,7 +49,7 @@ class _Restriction(NamedTuple):
             an item that kills its node does not take its neighbours with it in every run.
     """
 
-    refused_by: frozenset[Session | None] = frozenset()
+    refused_by: "frozenset[Session | None]" = frozenset()
     is_last_run: bool = False
 
 

@@ -12,7 +12,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import count
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from meshrt.cluster.remote.host import Host
 from meshrt.cluster.remote.responsiveness import enforce_hard_limit
@@ -23,10 +23,8 @@ from meshrt.process import groups
 from meshrt.process.behaviours.subscriptions import FEEDS
 from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.process import Process
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.process.core.pid import Pid
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.process.core.pid import Pid
 
 GroupKey = tuple[str, str]
 
@@ -39,7 +37,7 @@ class _Replica:
     """The members of a group on one peer, by process number or by the pid of a key."""
 
     key: GroupKey
-    members: dict[int | KeyPid, Pid] = field(default_factory=dict)
+    members: "dict[int | KeyPid, Pid]" = field(default_factory=dict)
 
 
 @dataclass(slots=True)

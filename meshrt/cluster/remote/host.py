@@ -1,23 +1,22 @@
 """The interface of the node for this package, which is a lower layer."""
 
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
-if TYPE_CHECKING:
-    import trio
+lazy import trio
 
-    from meshrt.cluster.state.cluster import Cluster
-    from meshrt.cluster.terms.primitives import PidTriple
-    from meshrt.cluster.wire.codec import MessageCodec
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.cluster.wire.messages import Call
-    from meshrt.process.core.pid import Pid
+lazy from meshrt.cluster.state.cluster import Cluster
+lazy from meshrt.cluster.terms.primitives import PidTriple
+lazy from meshrt.cluster.wire.codec import MessageCodec
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.wire.messages import Call
+lazy from meshrt.process.core.pid import Pid
 
 
 class Host(Protocol):
     """The node. `nursery` runs its tasks, and `alarm_at` is the time of the cluster's next tick."""
 
-    cluster: Cluster
-    nursery: trio.Nursery
+    cluster: "Cluster"
+    nursery: "trio.Nursery"
     alarm_at: float
 
     @property

@@ -1,20 +1,18 @@
 """The events of a node, in the style of `trio.abc.Instrument`."""
 
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import Any, Final, Protocol
+lazy from collections.abc import Generator
 
-if TYPE_CHECKING:
-    from collections.abc import Generator
+lazy from meshrt.cluster.state.cluster import Cluster
+lazy from meshrt.cluster.state.session import Session
+lazy from meshrt.cluster.terms.primitives import PidTriple
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.wire.messages import Call, CallReply, Message
+lazy from meshrt.process.core.pid import Pid
+lazy from meshrt.process.groups import Key
 
-    from meshrt.cluster.state.cluster import Cluster
-    from meshrt.cluster.state.session import Session
-    from meshrt.cluster.terms.primitives import PidTriple
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.cluster.wire.messages import Call, CallReply, Message
-    from meshrt.process.core.pid import Pid
-    from meshrt.process.groups import Key
-
-    Exchange = Generator[Any, Any, CallReply]
-    HandlerName = tuple[str, str, str]
+type Exchange = Generator[Any, Any, CallReply]
+type HandlerName = tuple[str, str, str]
 
 
 class NodeInstrument(Protocol):

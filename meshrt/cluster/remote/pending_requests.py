@@ -14,7 +14,7 @@ from dataclasses import replace
 from functools import partial
 from itertools import count
 from math import inf
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 from weakref import WeakKeyDictionary
 
 import trio
@@ -41,12 +41,9 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
-
-if TYPE_CHECKING:
-    from meshrt.cluster.remote.remote_pid import RemotePid
-    from meshrt.cluster.state.session import Session
-    from meshrt.cluster.wire.connection import Connection
-
+lazy from meshrt.cluster.remote.remote_pid import RemotePid
+lazy from meshrt.cluster.state.session import Session
+lazy from meshrt.cluster.wire.connection import Connection
 
 # The outcome of a call that has timed out before the connection had room for it.
 _NOT_SENT: Final = replace(TIMED_OUT)

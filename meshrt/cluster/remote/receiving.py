@@ -4,7 +4,7 @@ The real node, the simulation and the tests all use this module.
 """
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from meshrt.cluster.remote.groups import receive_publication
 from meshrt.cluster.remote.instrument import INSTRUMENTS
@@ -27,10 +27,8 @@ from meshrt.cluster.wire.messages import (
 from meshrt.process.core.entity_runtime import ENTITIES, ENTITY_RECEIVER
 from meshrt.process.core.message_types import portable, with_type
 from meshrt.process.core.process import Process, find_address
-
-if TYPE_CHECKING:
-    from meshrt.cluster.state.cluster import Cluster
-    from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.state.cluster import Cluster
+lazy from meshrt.cluster.wire.connection import Connection
 
 
 class Receiver(Protocol):
@@ -46,7 +44,7 @@ class Receiver(Protocol):
 class Host(Protocol):
     """The part of the node that message dispatch uses."""
 
-    cluster: Cluster
+    cluster: "Cluster"
 
     @property
     def now(self) -> float:

@@ -6,7 +6,8 @@ the local process. A pid from an earlier incarnation of this node behaves like a
 """
 
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, Protocol, cast
+from typing import Any, Protocol, cast
+lazy from collections.abc import Callable, Generator
 
 from meshrt.cluster.remote.instrument import INSTRUMENTS
 from meshrt.cluster.terms.primitives import PidTriple
@@ -19,12 +20,7 @@ from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, local
 from meshrt.process.core.reason import KINDS, PROGRAM_END, Kind, Reason
 from meshrt.system.redaction import abbreviate
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-
-    from meshrt.cluster.state.cluster import Cluster
-
+lazy from meshrt.cluster.state.cluster import Cluster
 
 MAX_REASON_LENGTH = 4096
 """The maximum length in characters of an exit reason that is sent to or received from a node.
@@ -39,7 +35,7 @@ _STOP = "stop"
 class Router(Protocol):
     """The part of the node that remote pids use."""
 
-    cluster: Cluster
+    cluster: "Cluster"
 
     def send(self, pid: RemotePid, message: object) -> None:
         """Send a message on behalf of the running process."""

@@ -5,14 +5,12 @@ uses this faster check to stop waiting for one of them. The peer stays connected
 stay queued, so a false alarm loses nothing.
 """
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from weakref import WeakKeyDictionary
 
 from meshrt.cluster.remote.host import Host
 from meshrt.cluster.wire.messages import Ping
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.wire.connection import Connection
 
 PING_TIMEOUT: Final = 1.0
 """The seconds of silence after a ping that make a peer unresponsive."""

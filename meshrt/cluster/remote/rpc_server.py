@@ -10,7 +10,7 @@ from the peer, so the replies to a hung peer cannot accumulate indefinitely.
 
 from collections.abc import Callable, Generator
 from types import GeneratorType
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import Any, Final, Protocol
 
 import trio
 
@@ -40,10 +40,8 @@ from meshrt.process.core.trio_call import exit_of
 from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.process.core.pid import Pid
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.process.core.pid import Pid
 
 _IS_TRACING = is_tracing()
 if _IS_TRACING:

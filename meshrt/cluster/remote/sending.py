@@ -14,7 +14,7 @@ on sending to each other therefore continue to read, and cannot deadlock.
 
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from meshrt.cluster.remote.host import Host
 from meshrt.cluster.wire.messages import MAX_MESSAGE, Message, Request, Send, TooLarge, TypedSend
@@ -22,10 +22,8 @@ from meshrt.process.core.message_types import TypedMessage, portable, without_ty
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
-
-if TYPE_CHECKING:
-    from meshrt.cluster.remote.remote_pid import RemotePid
-    from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.remote.remote_pid import RemotePid
+lazy from meshrt.cluster.wire.connection import Connection
 
 
 class Sender:

@@ -8,7 +8,7 @@ next request thus cannot overtake it, even through another gateway, and a flood 
 from collections.abc import Callable, Generator
 from math import ceil, inf
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.cluster.remote.failures import failure_reply
 from meshrt.cluster.remote.remote_pid import RemotePid
@@ -35,9 +35,7 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.structs.typed_names import global_name
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.wire.connection import Connection
 
 _IS_TRACING = is_tracing()
 if _IS_TRACING:

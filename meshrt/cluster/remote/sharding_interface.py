@@ -4,16 +4,14 @@
 """
 
 from collections.abc import Callable, Generator
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import Any, Final, Protocol
 
 from meshrt.process.core.run_state import RunLocal
-
-if TYPE_CHECKING:
-    from meshrt.cluster.state.session import Session
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.cluster.wire.messages import CallReply, Request, ShardMessage
-    from meshrt.process.core.pid import Pid
-    from meshrt.process.core.process import Process
+lazy from meshrt.cluster.state.session import Session
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.wire.messages import CallReply, Request, ShardMessage
+lazy from meshrt.process.core.pid import Pid
+lazy from meshrt.process.core.process import Process
 
 
 class Sharding(Protocol):

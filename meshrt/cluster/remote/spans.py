@@ -6,7 +6,7 @@ Only peers with the flag `TRACING` get a context.
 from collections.abc import Callable, Generator
 from dataclasses import fields
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from meshrt.cluster.remote.pending_requests import Requests
 from meshrt.cluster.remote.sending import Sender
@@ -31,11 +31,9 @@ from meshrt.process.observe.tracing.spans import (
     run_in,
     start_trace,
 )
-
-if TYPE_CHECKING:
-    from meshrt.cluster.remote.remote_pid import RemotePid
-    from meshrt.cluster.state.session import Session
-    from meshrt.process.core.process import Process
+lazy from meshrt.cluster.remote.remote_pid import RemotePid
+lazy from meshrt.cluster.state.session import Session
+lazy from meshrt.process.core.process import Process
 
 
 class TracedRequests(Requests):

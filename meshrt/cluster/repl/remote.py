@@ -13,7 +13,7 @@ import marshal
 import sys
 import zlib
 from importlib.util import MAGIC_NUMBER
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import trio
 
@@ -28,9 +28,7 @@ from meshrt.process.core.spawning import spawn
 from meshrt.system import log
 from meshrt.system.loading.loader import BUILD_ATTRIBUTE, PACKAGE
 from meshrt.system.stdio import ERROR, OUTPUT
-
-if TYPE_CHECKING:
-    from meshrt.system.stdio import Writer
+lazy from meshrt.system.stdio import Writer
 
 HEARTBEAT_SECONDS = 5.0
 """The interval of the client's heartbeats, and of the node's checks for them."""

@@ -10,14 +10,12 @@ peer has a marker, the node therefore sends its own, and waits a moment before i
 
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from meshrt.cluster.state.joins import abbreviate_nodes
-
-if TYPE_CHECKING:
-    from meshrt.cluster.node.driver import Node
-    from meshrt.cluster.state.session import Session
-    from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.node.driver import Node
+lazy from meshrt.cluster.state.session import Session
+lazy from meshrt.cluster.wire.connection import Connection
 
 MARKER_TIMEOUT: Final = 1.0
 """The seconds in which the first marker of a new peer must arrive."""

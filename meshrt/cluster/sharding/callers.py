@@ -5,7 +5,6 @@ open is in the node's `OpenCalls`, so that a `Cancel` or the loss of the caller'
 """
 
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from meshrt.cluster.remote.remote_pid import text_to_wire
 from meshrt.cluster.remote.rpc_server import Caller
@@ -17,10 +16,8 @@ from meshrt.process.behaviours.service import DeferredRequest
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import CALL_ADDRESS, dead, local
 from meshrt.process.core.reason import NOCONNECTION, Reason
-
-if TYPE_CHECKING:
-    from meshrt.cluster.node.driver import Node
-    from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.node.driver import Node
+lazy from meshrt.cluster.wire.connection import Connection
 
 
 class KeyCaller(Caller):

@@ -8,7 +8,7 @@ it also waits for the processes that its keys have started, whose results follow
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from math import inf
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import trio
 
@@ -24,9 +24,7 @@ from meshrt.cluster.sharding.protocol.agreement import Agreement
 from meshrt.cluster.wire.peer_log import Reporter
 from meshrt.process.core.scheduler import scheduler
 from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS
-
-if TYPE_CHECKING:
-    from meshrt.cluster.node.driver import Node
+lazy from meshrt.cluster.node.driver import Node
 
 HURRY_SHARE: Final = 0.6
 """The part of the shutdown timeout in which handlers can finish before their keys move."""

@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from meshrt.cluster.remote.rpc_server import Caller
 from meshrt.cluster.sharding.admission import Admission
@@ -43,12 +43,10 @@ from meshrt.process.observe.runtime_metrics import SHARDED_ROUNDS
 from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.collections.list import List
-
-if TYPE_CHECKING:
-    from meshrt.cluster.node.driver import Node
-    from meshrt.cluster.state.session import Session
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.process.core.timers import Timer
+lazy from meshrt.cluster.node.driver import Node
+lazy from meshrt.cluster.state.session import Session
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.process.core.timers import Timer
 
 # The seconds between two attempts to send slots on a busy connection.
 _SEND_INTERVAL: Final = 0.002
@@ -81,7 +79,7 @@ if is_tracing():
 class _Peer:
     """A connected node. `serial` is the number of its last publication that has arrived."""
 
-    session: Session
+    session: "Session"
     incarnation: wire.Incarnation
     sender: SlotSender
     receiver: SlotReceiver

@@ -4,7 +4,7 @@ A *dormant* key has arrived while it was idle. It gets its process at its first 
 *blocked* key has a state that this build cannot read, and only keeps the bytes.
 """
 
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from meshrt.cluster.sharding.callers import OpenMonitor
 from meshrt.cluster.sharding.images import (
@@ -28,9 +28,7 @@ from meshrt.cluster.sharding.trial import Trial
 from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.reason import Reason
 from meshrt.process.core.scheduler import scheduler
-
-if TYPE_CHECKING:
-    from meshrt.cluster.node.driver import Node
+lazy from meshrt.cluster.node.driver import Node
 
 CONFLICT = Reason("custom", "conflict")
 """The exit reason of a key that has lost its state after a partition."""
@@ -56,7 +54,7 @@ class KeyInstance(Instance, Protocol):
 class KeyHost(Protocol):
     """The host of a region, as its instances see it."""
 
-    node: Node
+    node: "Node"
     agreement: Agreement
     router: Router
     trial: Trial

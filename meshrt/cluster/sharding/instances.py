@@ -5,7 +5,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from time import monotonic, time_ns
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from meshrt.cluster.remote.service_requests import (
     MAX_BACKLOG,
@@ -44,9 +44,7 @@ from meshrt.process.core.reason import NOCONNECTION, NOPROC, NORMAL, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.system_messages import SystemMessage
 from meshrt.process.core.unique_ids import new_id
-
-if TYPE_CHECKING:
-    from meshrt.cluster.node.driver import Node
+lazy from meshrt.cluster.node.driver import Node
 
 # The number of keys that the search for idle ones visits before other processes run.
 _SWEEP_BATCH: Final = 2000

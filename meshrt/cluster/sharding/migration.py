@@ -4,7 +4,7 @@ from collections.abc import Generator, Iterable, Mapping, Sequence
 from functools import partial
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.cluster.node import api
 from meshrt.cluster.sharding import images
@@ -32,9 +32,7 @@ from meshrt.process.core.reason import Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.timers import Timer
 from meshrt.values.panic import Panic
-
-if TYPE_CHECKING:
-    from meshrt.cluster.node.driver import Node
+lazy from meshrt.cluster.node.driver import Node
 
 # The milliseconds between two queries for the members of a group, after one has failed.
 _QUERY_PAUSE: Final = 1000

@@ -1,7 +1,7 @@
 """The operations on the pids of keys. Each becomes an entry, for which no key starts."""
 
 from collections.abc import Generator, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from meshrt.cluster.remote.remote_pid import text_to_wire
 from meshrt.cluster.remote.sending import unsendable_message
@@ -26,9 +26,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.reason import NOPROC, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
-
-if TYPE_CHECKING:
-    from meshrt.cluster.node.driver import Node
+lazy from meshrt.cluster.node.driver import Node
 
 
 class KeyPids:

@@ -6,7 +6,6 @@ different programs, so a service that a build lacks is not evidence of a rename 
 """
 
 from collections.abc import Collection
-from typing import TYPE_CHECKING
 
 from meshrt.cluster.formation.bootstrap import LAUNCHED
 from meshrt.cluster.sharding.services import SERVICES, Sharded
@@ -16,9 +15,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.system import log
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.values.panic import StartupFailure
-
-if TYPE_CHECKING:
-    from meshrt.cluster.node.driver import Node
+lazy from meshrt.cluster.node.driver import Node
 
 
 def check_names(node: Node, peer: str, marker: ShardView) -> None:

@@ -12,7 +12,7 @@ from collections.abc import Callable, Generator
 from functools import partial
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from meshrt.cluster.remote.failures import failure_reason, failure_reply
 from meshrt.cluster.remote.sending import unsendable_message
@@ -37,12 +37,10 @@ from meshrt.process.core.reason import NOCONNECTION, Reason
 from meshrt.process.core.reply_address import ReplyAddress
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
-
-if TYPE_CHECKING:
-    from meshrt.cluster.node.driver import Node
-    from meshrt.cluster.sharding.protocol.agreement import Agreement
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.process.core.timers import Timer
+lazy from meshrt.cluster.node.driver import Node
+lazy from meshrt.cluster.sharding.protocol.agreement import Agreement
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.process.core.timers import Timer
 
 
 class PendingCall:

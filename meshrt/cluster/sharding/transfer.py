@@ -10,7 +10,7 @@ keys, and the markers of the next round, would wait behind all of it.
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from meshrt.cluster.sharding.instances import Instances
 from meshrt.cluster.sharding.operation_codec import decode_operation, encode_operation
@@ -24,10 +24,8 @@ from meshrt.cluster.wire import messages as wire
 from meshrt.process.behaviours.call_failure import Refusal
 from meshrt.process.core.dead_letters import DEAD_LETTERS
 from meshrt.process.observe.runtime_metrics import SHARDED_MOVES
-
-if TYPE_CHECKING:
-    from meshrt.cluster.node.driver import Node
-    from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.node.driver import Node
+lazy from meshrt.cluster.wire.connection import Connection
 
 # The bytes of slots that may be queued on a connection, and the limit of one `ShardEntries`. Only a
 # single state or entry exceeds them.

@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import replace
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import Final, Protocol
 
 from meshrt.cluster.formation.bootstrap import LAUNCHED
 from meshrt.cluster.sharding.protocol.agreement import Agreement
@@ -24,9 +24,7 @@ from meshrt.cluster.sharding.services import Sharded
 from meshrt.cluster.wire.peer_log import PREFIX, Reporter, printable
 from meshrt.process.observe.health import NotReady, Readiness
 from meshrt.system import log
-
-if TYPE_CHECKING:
-    from meshrt.cluster.node.driver import Node
+lazy from meshrt.cluster.node.driver import Node
 
 PATIENCE: Final = 10.0
 """The seconds for which a new node waits for keys that do not arrive, or whose `resume` panics."""

@@ -5,7 +5,7 @@ A subscription is an ordinary watcher of the gateway, so it shares a feed with t
 
 from collections.abc import Generator
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.cluster.clients.gateway.operations import RequestFailed, malformed, operation
 from meshrt.cluster.clients.gateway.permissions import Action, Value, authorize
@@ -25,9 +25,7 @@ from meshrt.process.core.run_state import per_run
 from meshrt.system.terminal import safe_line
 from meshrt.values.panic import CallPanic, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.wire.connection import Connection
 
 Steps = Generator[Any, Any, Any]
 

@@ -5,13 +5,11 @@ and at most once. No message arrives after `closed`.
 """
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from meshrt.cluster.wire.messages import Message
 from meshrt.cluster.wire.outbox import Outbox
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.tokens import Claims
+lazy from meshrt.cluster.wire.tokens import Claims
 
 TOOL = 1
 """The handshake flag of an admin tool, which sends one query and does not join the cluster."""
@@ -42,7 +40,7 @@ class PeerInfo:
     flags: int = 0
     version: int = 1
     dialled: bool = False
-    claims: Claims | None = None
+    claims: "Claims | None" = None
 
     @property
     def is_tool(self) -> bool:

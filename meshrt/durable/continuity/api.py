@@ -5,7 +5,7 @@ import secrets
 from collections.abc import Callable, Generator
 from hashlib import sha256
 from math import inf
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from meshrt.cluster.admin.admin_server import QUERY_HANDLERS
 from meshrt.cluster.node.api import self_name
@@ -35,9 +35,7 @@ from meshrt.values.structs.continuity import (
     ContinuityRecord,
     ContinuitySubmitDecision,
 )
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
+lazy from meshrt.process.core.process import Process
 
 _IS_TRACING = is_tracing()
 if _IS_TRACING:

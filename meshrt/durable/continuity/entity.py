@@ -8,7 +8,7 @@ from collections.abc import Callable, Generator
 from functools import partial
 from math import inf
 from time import monotonic, time
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from meshrt.cluster.terms.stored import encode_term
 from meshrt.cluster.wire.statuses import UNAVAILABLE
@@ -30,10 +30,8 @@ from meshrt.durable.workflows.rules.record import TYPE_PREFIX, Address, Parent
 from meshrt.durable.workflows.rules.requests import ForgetCrashes, Request, StartRun
 from meshrt.process.core.run_state import per_run
 from meshrt.system import log
-
-if TYPE_CHECKING:
-    from meshrt.durable.entities.interface.runtime import Driver
-    from meshrt.process.core.process import Process
+lazy from meshrt.durable.entities.interface.runtime import Driver
+lazy from meshrt.process.core.process import Process
 
 RETENTION: Final = 86_400_000
 """The time for which a finished record is kept, or a key is held, in milliseconds."""

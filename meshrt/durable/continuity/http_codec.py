@@ -3,16 +3,14 @@
 from collections.abc import Callable, Generator
 from itertools import chain
 from types import GeneratorType, SimpleNamespace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from meshrt.values import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.request_parser import BadRequest, Head, Request, Target
 from meshrt.web.http.response import Deferred, Response, encode_text
 from meshrt.web.http.response_writer import rejection
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
+lazy from meshrt.process.core.process import Process
 
 
 def request_to_wire(request: Request) -> tuple[Any, ...]:

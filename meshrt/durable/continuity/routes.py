@@ -8,7 +8,7 @@ other node offers it.
 from collections.abc import Callable, Generator
 from itertools import count as numbers
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.cluster.admin.admin_server import QUERY_HANDLERS
 from meshrt.cluster.node import api
@@ -25,10 +25,8 @@ from meshrt.process.core.spawning import FUNCTIONS, spawn
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Response
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
-    from meshrt.web.http.request_parser import Request
+lazy from meshrt.process.core.process import Process
+lazy from meshrt.web.http.request_parser import Request
 
 # The name, arity, signature and result type under which peers call `_handle`.
 _FUNCTION: Final = ("HTTP.clustered", 3, "(String, Bool, Request)", "Response")

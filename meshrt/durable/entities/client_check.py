@@ -7,7 +7,7 @@ call schema is cached, so a further call costs one lookup per member.
 import time
 from collections.abc import Generator
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 from weakref import WeakKeyDictionary
 
 from meshrt.cluster.clients.gateway.operations import RequestFailed, malformed
@@ -21,14 +21,12 @@ from meshrt.durable.schema.model import InvalidSchema, Schema
 from meshrt.durable.schema.registry import current_schema
 from meshrt.durable.store.interface import Member, StoreUnavailable
 from meshrt.durable.store.queries.schema_table import member_digests
-
-if TYPE_CHECKING:
-    from meshrt.cluster.terms.type_check import FieldTypes
-    from meshrt.cluster.wire.messages import ClientRequest
-    from meshrt.durable.entities.driver import Driver
-    from meshrt.durable.entities.rules.membership import Membership
-    from meshrt.durable.store.tables import SqlStore
-    from meshrt.process.core.process import Process
+lazy from meshrt.cluster.terms.type_check import FieldTypes
+lazy from meshrt.cluster.wire.messages import ClientRequest
+lazy from meshrt.durable.entities.driver import Driver
+lazy from meshrt.durable.entities.rules.membership import Membership
+lazy from meshrt.durable.store.tables import SqlStore
+lazy from meshrt.process.core.process import Process
 
 # The total length of the call schemas and conflicts at which the cache of a build is cleared.
 _MAX_CACHED: Final = 16 << 20

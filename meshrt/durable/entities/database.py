@@ -4,7 +4,8 @@ Its connections are separate from the writer's, so a slow query delays no commit
 creates a store nor joins one. Only a program that hosts entity types may first start its runtime.
 """
 
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
+lazy from collections.abc import Callable, Generator, Sequence
 
 from meshrt.durable.entities import runtime
 from meshrt.durable.entities.view_waits import ViewWaits
@@ -17,13 +18,9 @@ from meshrt.system.settings import QUERY_TIMEOUT_MS, STORE, InvalidSetting
 from meshrt.values import Err
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Sequence
-
-    from meshrt.process.api import Process
-    from meshrt.sql.database import Connection, Dialect
-    from meshrt.sql.instrument import Steps
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.database import Connection, Dialect
+lazy from meshrt.sql.instrument import Steps
 
 _CONNECTIONS: Final = 8
 

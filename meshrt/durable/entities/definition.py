@@ -13,7 +13,7 @@ place. A failed call raises `EntityCallFailed`.
 
 import time
 from collections.abc import Callable, Generator, Mapping
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.cluster.clients.client.current import Client, current_client, exchange
 from meshrt.cluster.clients.client.requests import Delivery, Request
@@ -53,6 +53,7 @@ from meshrt.values import Some
 from meshrt.values.collections.list import List
 from meshrt.values.panic import NoStorePanic, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
+lazy from meshrt.durable.entities.rules.view import View
 
 # A node that has a schema repeats its check after an eviction.
 __mesh_preload__ = (
@@ -61,8 +62,6 @@ __mesh_preload__ = (
     "meshrt.durable.entities.schemas.unhosted",
 )
 
-if TYPE_CHECKING:
-    from meshrt.durable.entities.rules.view import View
 
 if is_tracing():
     from meshrt.durable.entities import spans

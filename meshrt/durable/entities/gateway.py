@@ -6,7 +6,7 @@ reply stay serialized, so the node's build need not have their types.
 
 import time
 from collections.abc import Generator, Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.cluster.clients.gateway.operations import (
     RequestFailed,
@@ -37,10 +37,8 @@ from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.process import Process
 from meshrt.values.collections.list import List
 from meshrt.values.panic import Panic
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.cluster.wire.messages import ClientRequest, Incarnation
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.wire.messages import ClientRequest, Incarnation
 
 __mesh_preload__ = ("meshrt.durable.entities.client_check", "meshrt.durable.schema.comparison")
 

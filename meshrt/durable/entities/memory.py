@@ -7,16 +7,14 @@ one, and it scales a sample of the others (a ratio estimator; Cochran, "Sampling
 from collections.abc import Iterable
 from heapq import nlargest
 from operator import attrgetter, itemgetter
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from trio.lowlevel import checkpoint
 
 from meshrt.durable.entities.rules.activation import Activation
 from meshrt.durable.entities.rules.failure_log import key_text
 from meshrt.process.observe.runtime_metrics import batches
-
-if TYPE_CHECKING:
-    from meshrt.process.observe.memory import Meter
+lazy from meshrt.process.observe.memory import Meter
 
 # For each type, the number of entities that are listed, and the size of the sample of the others.
 _LARGEST: Final = 5

@@ -5,7 +5,8 @@ The catalogue is read through connections of its own, so that no waiting query d
 
 import re
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
+lazy from collections.abc import Generator
 
 import trio
 
@@ -15,14 +16,9 @@ from meshrt.durable.schema.source_names import type_title
 from meshrt.durable.store.pools import ViewVersion, may_lack_view, read_views
 from meshrt.durable.store.queries.view_catalogue import version_of
 from meshrt.values import Err
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
-
-    from meshrt.process.api import Process
-    from meshrt.sql.pool import Pool
-    from meshrt.sql.read_only.session import FailedQuery
-
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.pool import Pool
+lazy from meshrt.sql.read_only.session import FailedQuery
 
 # The first and the longest interval between two reads of the catalogue, in seconds.
 _FIRST_INTERVAL: Final = 0.01

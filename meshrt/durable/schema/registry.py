@@ -4,10 +4,8 @@ Generated code registers a JSON string, which is parsed only if the program open
 """
 
 from functools import lru_cache
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from meshrt.durable.schema.model import Schema
+lazy from meshrt.durable.schema.model import Schema
 
 SCHEMA_TEXTS: dict[str, str] = {}
 """The JSON text of each module's schema, by the module's Python name, in order of definition."""

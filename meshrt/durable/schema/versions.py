@@ -6,10 +6,9 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from hashlib import blake2b
 from operator import ne
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
-if TYPE_CHECKING:
-    from meshrt.durable.schema.evidence import Evidence
+lazy from meshrt.durable.schema.evidence import Evidence
 
 ADMITTED: Final = "admitted"
 """The kind of the mark for a version of the workflow `name`. `detail` has its number and text."""

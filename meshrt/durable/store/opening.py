@@ -12,7 +12,7 @@ from typing import Final
 import trio
 
 from meshrt.durable.store.distributed.store import DistributedStore
-from meshrt.durable.store.interface import Commit, Receipt, StoreError, StoreFailure
+from meshrt.durable.store.interface import Commit, Receipt, StoreFailure
 from meshrt.durable.store.postgres.store import PostgresStore
 from meshrt.durable.store.sqlite.database import MEMORY
 from meshrt.durable.store.sqlite.store import SqliteProcessStore, SqliteStore
@@ -147,7 +147,7 @@ async def existing_store(setting: str | None, *, read_only: bool) -> SqlStore:
     store = command_store(setting, read_only=read_only)
     try:
         await store.open()
-    except StoreError:
+    except BaseException:
         await store.aclose()
         raise
     return store

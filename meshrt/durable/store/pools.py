@@ -1,7 +1,8 @@
 """Read-only pools on the database of a store, for a program's own queries of views."""
 
 import re
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
+lazy from collections.abc import Generator, Iterable
 
 from meshrt.durable.store.interface import StoreError
 from meshrt.durable.store.opening import MemoryStore, existing_file, is_distributed, postgres_url
@@ -10,17 +11,12 @@ from meshrt.sql.read_only.pool import ReadOnlyPool
 from meshrt.sql.read_only.postgres import PrimaryOpener
 from meshrt.sql.read_only.sqlite import CopyOpener, FileOpener
 from meshrt.values import Err
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable
-
-    from meshrt.durable.store.interface import ViewDefinition
-    from meshrt.process.api import Process
-    from meshrt.sql.database import Dialect
-    from meshrt.sql.instrument import Steps
-    from meshrt.sql.pool import Opener, Pool
-    from meshrt.sql.read_only.session import Policy
-
+lazy from meshrt.durable.store.interface import ViewDefinition
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.database import Dialect
+lazy from meshrt.sql.instrument import Steps
+lazy from meshrt.sql.pool import Opener, Pool
+lazy from meshrt.sql.read_only.session import Policy
 
 _CATALOGUE: Final = """
 SELECT type, name, version, complete FROM _mesh_store_views WHERE version IS NOT NULL"""

@@ -26,7 +26,7 @@ that this module relies on.
 import types
 from collections.abc import Generator
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import outcome
 import trio
@@ -41,9 +41,7 @@ from meshrt.process.core.spawning import STOP_DEADLINES
 from meshrt.system.crash.report import check_end, crash_site, report
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
+lazy from meshrt.process.core.process import Process
 
 GENERATOR: Final = types.GeneratorType
 

@@ -7,12 +7,10 @@ import sys
 from collections import Counter
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Final, Literal
+from typing import Final, Literal
 
 from meshrt.process.core.run_state import RunLocal, per_run
-
-if TYPE_CHECKING:
-    from meshrt.process.core.pid import Pid
+lazy from meshrt.process.core.pid import Pid
 
 Cause = Literal[
     "null_pid",

@@ -6,14 +6,12 @@ sends its signals in batches from the background queue, so that other processes 
 
 from collections.abc import Iterable, Iterator
 from time import monotonic
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from meshrt.process.core.scheduler import Posted, scheduler
-
-if TYPE_CHECKING:
-    from meshrt.process.core.monitors import Monitors
-    from meshrt.process.core.pid import Pid
-    from meshrt.process.core.reason import Reason
+lazy from meshrt.process.core.monitors import Monitors
+lazy from meshrt.process.core.pid import Pid
+lazy from meshrt.process.core.reason import Reason
 
 # The number of signals between two clock checks, and the length of one batch in seconds.
 _SIGNALS: Final = 50

@@ -4,7 +4,8 @@ It consists of the service, the key, and the ID that the key got in `init`. It n
 is valid on every node and in every build. Each operation on it goes to the `KeyRouter`.
 """
 
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import Any, Final, Protocol
+lazy from collections.abc import Generator, Sequence
 
 from meshrt.process.core.dead_letters import record_dead_letter
 from meshrt.process.core.instrument import preemption_point
@@ -14,9 +15,6 @@ from meshrt.process.core.process import Process, current
 from meshrt.process.core.reason import NOPROC, Reason
 from meshrt.process.core.run_state import RunLocal
 from meshrt.values.panic import Panic
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Sequence
 
 
 class PassiveKey(Protocol):

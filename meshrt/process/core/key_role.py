@@ -4,16 +4,13 @@ A key outlives its process when it moves. Links, timers, groups, subscriptions a
 tell the role about themselves, so that it can take them along or close them.
 """
 
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import Any, Final, Protocol
+lazy from collections.abc import Callable
 
 from meshrt.process.core.run_state import per_run
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from meshrt.process.core.pid import Pid
-    from meshrt.process.core.reason import Reason
-    from meshrt.process.core.timers import Timer
+lazy from meshrt.process.core.pid import Pid
+lazy from meshrt.process.core.reason import Reason
+lazy from meshrt.process.core.timers import Timer
 
 FOREIGN_LINK: Final = (
     "cannot link {key} with {other}, because a key can be linked only with processes that it has "

@@ -5,12 +5,9 @@ reason `shutdown` does not propagate to linked processes.
 """
 
 from enum import Enum
-from typing import TYPE_CHECKING
 
 from meshrt.process.core.reason import Reason, linked_reason
-
-if TYPE_CHECKING:
-    from meshrt.process.core.pid import Pid
+lazy from meshrt.process.core.pid import Pid
 
 
 class Effect(Enum):

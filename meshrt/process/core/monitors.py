@@ -5,12 +5,9 @@ its own node, so a monitor is identified by the pair (watcher, reference).
 """
 
 from itertools import count
-from typing import TYPE_CHECKING
 
 from meshrt.process.core.system_messages import NO_REPLACEMENT
-
-if TYPE_CHECKING:
-    from meshrt.process.core.pid import Pid
+lazy from meshrt.process.core.pid import Pid
 
 _references = count(1)
 

@@ -13,13 +13,11 @@ from contextlib import suppress
 from functools import partial
 from threading import get_ident
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
+lazy from meshrt.process.core.process import Process
 
 # The keys are the numbers of processes, because `Process.__hash__` would slow down every job.
 _unfinished: Final[dict[int, int]] = per_run({})

@@ -8,7 +8,8 @@ It exits with the reason `normal` when it gets the reply, and with `shutdown` wh
 waiting. Neither reason crashes a linked process.
 """
 
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import Any, Final, Protocol
+lazy from collections.abc import Generator
 
 from meshrt.process.core.dead_letters import record_dead_letter
 from meshrt.process.core.instrument import preemption_point
@@ -18,9 +19,6 @@ from meshrt.process.core.process import ADDRESSES, NAMES, OBSERVERS, Process
 from meshrt.process.core.reason import NORMAL, SHUTDOWN, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import reserve_number
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
 
 _initialize: Final = Process.__init__
 

@@ -16,17 +16,15 @@ from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import Any, Final, Protocol
+
+lazy import trio
+lazy from greenlet import greenlet
 
 from meshrt.process.core.instrument import POLICY
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.timers import Timer, Timers
-
-if TYPE_CHECKING:
-    import trio
-    from greenlet import greenlet
-
-    from meshrt.process.core.pid import Pid
+lazy from meshrt.process.core.pid import Pid
 
 QUEUE: Final[deque[Any]] = per_run(POLICY[0].new_run_queue() if POLICY else deque())
 ready: Final = QUEUE.append

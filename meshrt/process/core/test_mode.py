@@ -1,13 +1,11 @@
 """The test mode, which `meshc test`, the pytest plugin and the simulator switch on."""
 
 from collections.abc import Callable, Generator
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import Any, Final, Protocol
 
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.timers import Timers
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
+lazy from meshrt.process.core.process import Process
 
 
 class SimulatedCluster(Protocol):

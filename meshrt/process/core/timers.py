@@ -11,10 +11,8 @@ delivers a message to a live process. The timers of a receiver are cancelled whe
 from collections.abc import Callable
 from heapq import heapify, heappop, heappush
 from itertools import count
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from meshrt.process.core.pid import Pid
+lazy from meshrt.process.core.pid import Pid
 
 # A heap of up to this size is not rebuilt to remove cancelled timers.
 _SMALL = 64

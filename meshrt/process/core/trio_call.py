@@ -8,7 +8,7 @@ variables.
 
 from collections.abc import Callable, Generator
 from contextvars import copy_context
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import outcome
 import trio
@@ -18,9 +18,7 @@ from meshrt.process.core.carrier import park
 from meshrt.process.core.quiescence import begin_work, end_work, when_quiescent
 from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.scheduler import ready, scheduler
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
+lazy from meshrt.process.core.process import Process
 
 
 async def exit_of(process: Process) -> None:

@@ -8,7 +8,7 @@ import sys
 from collections import deque
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import trio
 
@@ -20,9 +20,7 @@ from meshrt.system.cores import usable_cores
 from meshrt.system.descriptors import is_exhausted
 from meshrt.system.os_processes import WORKER_LISTS
 from meshrt.system.wall_clock import wall_clock
-
-if TYPE_CHECKING:
-    from meshrt.process.multicore.fork_server import ForkServer, Worker
+lazy from meshrt.process.multicore.fork_server import ForkServer, Worker
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = (

@@ -1,11 +1,10 @@
 """The providers of data about entities, leases and workflows, which belong to higher layers."""
 
 from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
-    from meshrt.process.observe.memory import Meter
+lazy from meshrt.process.core.process import Process
+lazy from meshrt.process.observe.memory import Meter
 
 
 class _Providers:

@@ -26,7 +26,7 @@ import threading
 from collections import deque
 from collections.abc import Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import Any, Final, Protocol
 
 import trio
 from trio.lowlevel import notify_closing, wait_writable
@@ -41,9 +41,7 @@ from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.stalled_output import DISCARDED
 from meshrt.system.stdio import ERROR, OUTPUT, STARTUP_BYTES, exit_on_write_error, write_now
 from meshrt.system.terminal import ERASE_TO_END_OF_LINE
-
-if TYPE_CHECKING:
-    from meshrt.system.stdio import StdStream
+lazy from meshrt.system.stdio import StdStream
 
 # The maximum size in bytes of queued writes that no process is waiting for.
 MAX_UNATTENDED: Final = 1 << 20

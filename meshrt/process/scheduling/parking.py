@@ -10,7 +10,7 @@ Code in this module is not preemptible.
 
 import sys
 import threading
-from typing import TYPE_CHECKING
+lazy from types import FrameType
 
 from greenlet import getcurrent
 
@@ -18,9 +18,6 @@ from meshrt.library.functions import PARKS
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.preemption import is_safepoint, preempt
-
-if TYPE_CHECKING:
-    from types import FrameType
 
 
 def parkable() -> Process | None:

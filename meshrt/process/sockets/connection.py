@@ -11,7 +11,8 @@ import sys
 from contextlib import suppress
 from itertools import accumulate
 from time import monotonic
-from typing import TYPE_CHECKING, Any, ClassVar, Final
+from typing import Any, ClassVar, Final
+lazy from collections.abc import Callable
 
 import trio
 
@@ -25,8 +26,6 @@ if sys.platform == "linux":
     import fcntl
     import termios
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 CHUNK: Final = 65536
 """The maximum number of bytes in one read."""

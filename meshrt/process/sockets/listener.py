@@ -8,7 +8,7 @@ import sys
 from collections.abc import Callable
 from functools import partial
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import trio
 
@@ -19,10 +19,8 @@ from meshrt.system import log
 from meshrt.system.descriptors import connection_limit, is_exhausted
 from meshrt.system.os_errors import system_text
 from meshrt.values.panic import StartupFailure
-
-if TYPE_CHECKING:
-    from meshrt.process.sockets.renewal import Renewable
-    from meshrt.process.sockets.rotation import Rotation
+lazy from meshrt.process.sockets.renewal import Renewable
+lazy from meshrt.process.sockets.rotation import Rotation
 
 # The length of the accept queue, and the maximum number of connections accepted per event.
 _BACKLOG: Final = 1024

@@ -8,16 +8,14 @@ import ssl
 from collections.abc import Callable
 from functools import partial
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.process.sockets.reactor import READ, WRITE, Reactor
 from meshrt.system import log
 from meshrt.system.os_errors import system_text
 from meshrt.system.tls_errors import clear_tls_errors
 from meshrt.values.panic import StartupFailure
-
-if TYPE_CHECKING:
-    from meshrt.process.sockets.renewal import Renewable
+lazy from meshrt.process.sockets.renewal import Renewable
 
 HANDSHAKE: Final = 10.0
 """The TLS handshake timeout, in seconds."""

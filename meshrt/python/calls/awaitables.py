@@ -5,13 +5,10 @@ A program imports asyncio when it meets the first such value.
 """
 
 import sys
+lazy from collections.abc import Callable, Iterator
+lazy from typing import Any
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from typing import Any
-
-    from meshrt.python.calls.event_loop import Portal
+lazy from meshrt.python.calls.event_loop import Portal
 
 # The classes for which emitted code skips `to_unit`, and those for which it skips `awaited`.
 SCALAR_CLASSES = frozenset({type(None), bool, int, float, str, bytes})

@@ -6,15 +6,13 @@ A panic propagates even if the manager suppresses the exception, because the cal
 return.
 """
 
+lazy from collections.abc import Callable
+lazy from contextlib import AbstractContextManager
+lazy from typing import Any
+
 from meshrt.python.calls.awaitables import to_manager
 from meshrt.python.exception_mapping import own_panic
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from contextlib import AbstractContextManager
-    from typing import Any
 
 
 @preemptible_in_callback

@@ -6,16 +6,13 @@ no class.
 """
 
 import sys
+lazy from typing import Any
 
 from meshrt.python.conversion.convert import wrong
 from meshrt.python.errors import Mismatch
 from meshrt.python.exception_mapping import text_of
 from meshrt.python.imports.name_lookup import declared_class
 from meshrt.values import TYPES, Panic, Some
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 _BINDINGS: dict[type, Binding | DataBinding] = {}
 

@@ -9,16 +9,13 @@ import sys
 from array import array
 from collections import deque
 from operator import countOf, index
+lazy from collections.abc import Callable, Mapping, Sequence
+lazy from typing import Any, NoReturn
 
 from meshrt.python.calls.awaitables import blocking_items
 from meshrt.python.errors import Mismatch
 from meshrt.system.redaction import abbreviate
 from meshrt.values import INT_MAX, INT_MIN, Atom, Err, Map, Ok
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-    from typing import Any, NoReturn
 
 __mesh_preemptible__ = True
 

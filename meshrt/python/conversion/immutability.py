@@ -16,14 +16,11 @@ from ctypes import (
     py_object,
     pythonapi,
 )
+lazy from typing import Any
 
 from meshrt.values.adt import Struct, Variant
 from meshrt.values.decimal import Decimal
 from meshrt.values.slots import CLASS_HOOKS, alias_of
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 # `Py_tp_members` and `Py_READONLY` of the stable ABI.
 _TP_MEMBERS = 72

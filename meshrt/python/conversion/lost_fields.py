@@ -4,17 +4,15 @@ A copy of a bound struct cannot be told from a new instance. If a call receives 
 fields, it may therefore return only those values of the struct that it has received.
 """
 
+lazy from collections.abc import Iterator
+lazy from typing import Any
+
 from meshrt.python.errors import Mismatch
 from meshrt.values.containers import container_of
 from meshrt.values.unknown_fields import EXTENDED_CLASSES
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from typing import Any
-
-    # By struct: the key of an unknown field, and the arguments that have no such field.
-    Sent = dict[Any, tuple[str, list[Any]]]
+# By struct: the key of an unknown field, and the arguments that have no such field.
+type Sent = dict[Any, tuple[str, list[Any]]]
 
 __mesh_preemptible__ = True
 

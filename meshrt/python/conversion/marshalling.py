@@ -17,6 +17,8 @@ compiler therefore describes each type as a constant (`meshc.lower.foreign.descr
 
 from collections import deque
 from functools import partial
+lazy from collections.abc import Sequence
+lazy from typing import Any, ClassVar
 
 from meshrt.python.calls.awaitables import SCALAR_CLASSES, awaited
 from meshrt.python.conversion import convert
@@ -30,14 +32,10 @@ from meshrt.python.imports.name_lookup import declared_class
 from meshrt.values import NONE, TYPES, Atom, Err, List, Map, Ok, Queue, Set, Some
 from meshrt.values.collections.iter import Iter
 from meshrt.values.decimal import Decimal
+lazy from meshrt.process.core.pid import Pid
+lazy from meshrt.python.conversion.pid_handle import PidHandle
 
 TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from typing import Any, ClassVar
-
-    from meshrt.process.core.pid import Pid
-    from meshrt.python.conversion.pid_handle import PidHandle
 
 __mesh_preemptible__ = True
 

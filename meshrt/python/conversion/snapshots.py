@@ -2,15 +2,12 @@
 
 from collections import deque
 from operator import is_
+lazy from collections.abc import Iterable
+lazy from typing import Any
 
 from meshrt.python.conversion.bound_classes import BOUND_ATTRIBUTES, DECODED_CLASSES
 from meshrt.values import Err, Ok, Some
 from meshrt.values.structural import LEAVES
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -5,10 +5,7 @@ A context belongs to one thread or task, but steps run in others. Those start wi
 """
 
 import sys
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, Final
+lazy from typing import Any, Final
 
 # The documented values of `decimal.DefaultContext`.
 _DEFAULTS: Final[dict[str, Any]] = {

@@ -3,12 +3,9 @@
 import os
 import sys
 from importlib.machinery import FileFinder, ModuleSpec, SourceFileLoader
+lazy from types import CodeType
 
 from meshrt.system.ownership import is_planted, is_shared
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from types import CodeType
 
 
 def add_project(root: str) -> None:

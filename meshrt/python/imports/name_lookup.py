@@ -11,6 +11,9 @@ from _thread import RLock
 from importlib import import_module
 from importlib.machinery import all_suffixes
 from importlib.util import module_from_spec
+lazy from collections.abc import Callable, Sequence
+lazy from types import ModuleType
+lazy from typing import Any, Final
 
 from meshrt.python.exception_mapping import text_with_advice
 from meshrt.python.imports.decimal_context import SharedDecimalChanges
@@ -29,12 +32,6 @@ from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import DJANGO_DATABASES
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from types import ModuleType
-    from typing import Any, Final
 
 _setting_up: Final = RLock()
 _finished_setups: Final[set[str]] = set()

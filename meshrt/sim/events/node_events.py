@@ -34,12 +34,12 @@ from meshrt.sim.events.recording import (
     show,
 )
 from meshrt.sim.kernel import Incarnation, sim
+lazy from meshrt.cluster.state.cluster import Cluster
+lazy from meshrt.cluster.state.session import Session
+lazy from meshrt.cluster.terms.primitives import PidTriple
 
 if TYPE_CHECKING:
     from meshrt.cluster.remote.instrument import Exchange, HandlerName
-    from meshrt.cluster.state.cluster import Cluster
-    from meshrt.cluster.state.session import Session
-    from meshrt.cluster.terms.primitives import PidTriple
     from meshrt.cluster.wire.connection import Connection
     from meshrt.cluster.wire.transport import TlsConnection
     from meshrt.process.api import Pid

@@ -14,6 +14,7 @@ from difflib import get_close_matches
 from typing import TYPE_CHECKING, Any, Final
 
 import trio
+lazy from httpx2 import Response
 
 from meshrt.sim import addresses, boundaries, patches
 from meshrt.sim.kernel import Incarnation, mesh_position, sim
@@ -22,8 +23,6 @@ from meshrt.sim.world import external, guard, network
 from meshrt.sim.world.http_messages import HttpSocket, request_text
 
 if TYPE_CHECKING:
-    from httpx2 import Response
-
     from meshrt.web.client.instrument import Send
     from meshrt.web.client.requests import Request
 

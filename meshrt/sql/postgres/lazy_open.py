@@ -6,13 +6,11 @@ import sys
 from collections.abc import Generator
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from meshrt.values import Err, Ok, Variant
-
-if TYPE_CHECKING:
-    from meshrt.process.api import Process
-    from meshrt.sql.postgres.session import PostgresSession
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.postgres.session import PostgresSession
 
 NOT_INSTALLED: Final = (
     "PostgreSQL needs the package psycopg, which is not installed: "

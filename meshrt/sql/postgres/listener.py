@@ -2,7 +2,7 @@
 
 import os
 from collections.abc import Callable, Generator, Sequence
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.process.api import TIMEOUT, Pid, Process, scheduler, spawn
 from meshrt.process.core.reason import KILLED
@@ -12,9 +12,7 @@ from meshrt.sql.handle import message
 from meshrt.sql.postgres.lazy_open import open_session
 from meshrt.values import Err, Ok, Panic, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-if TYPE_CHECKING:
-    from meshrt.sql.postgres.session import PostgresSession
+lazy from meshrt.sql.postgres.session import PostgresSession
 
 # The milliseconds without a notification after which the listener tests its connection.
 _HEARTBEAT_MS: Final = 15_000

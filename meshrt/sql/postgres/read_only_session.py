@@ -7,7 +7,7 @@ back. The additional statements share its round trip, in libpq's pipeline mode.
 
 from collections.abc import Callable, Generator
 from math import ceil
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from psycopg import pq
 
@@ -15,10 +15,8 @@ from meshrt.process.api import scheduler
 from meshrt.sql.postgres.connecting import address_of
 from meshrt.sql.postgres.failover import READERS, REJECT_STANDBY, avoid
 from meshrt.sql.postgres.session import EXACT_FLOATS, PostgresSession
-
-if TYPE_CHECKING:
-    from meshrt.process.api import Process
-    from meshrt.values import Variant
+lazy from meshrt.process.api import Process
+lazy from meshrt.values import Variant
 
 _BEGIN: Final = b"BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"
 _STANDBY_CHECK: Final = f"SELECT {REJECT_STANDBY}".encode()

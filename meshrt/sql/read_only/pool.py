@@ -2,20 +2,17 @@
 
 from math import ceil
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
+lazy from collections.abc import Sequence
 
 from meshrt.sql.pool import Pool
 from meshrt.sql.read_only.session import FailedQuery, Policy, ReadOnlySession
 from meshrt.values import Err, Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from meshrt.process.api import Process
-    from meshrt.sql.database import Dialect
-    from meshrt.sql.instrument import Steps
-    from meshrt.sql.pool import Opener
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.database import Dialect
+lazy from meshrt.sql.instrument import Steps
+lazy from meshrt.sql.pool import Opener
 
 # The limit on the connections that one query may lose, because it may be what crashes the server.
 _MAX_LOSSES: Final = 3

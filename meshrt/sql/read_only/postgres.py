@@ -1,17 +1,15 @@
 """Read-only connections to the primary PostgreSQL server. A standby may lack recent commits."""
 
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import trio
 
 from meshrt.sql.postgres.failover import FAST_FAILURE, avoid, is_misconfigured
 from meshrt.sql.postgres.lazy_open import NOT_INSTALLED, ReadOnly, open_session
 from meshrt.values import Err
-
-if TYPE_CHECKING:
-    from meshrt.process.api import Process
-    from meshrt.sql.instrument import Steps
+lazy from meshrt.process.api import Process
+lazy from meshrt.sql.instrument import Steps
 
 # Unlike `read-write`, `primary` accepts a role whose transactions are read-only by default.
 _DEFAULTS: Final = FAST_FAILURE | {

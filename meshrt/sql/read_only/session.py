@@ -7,7 +7,8 @@ from reusing space.
 import re
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
+lazy from collections.abc import Callable, Generator, Sequence
 
 import trio
 
@@ -15,16 +16,12 @@ from meshrt.process.api import scheduler
 from meshrt.sql.read_only.statements import Kind, kind_of
 from meshrt.values import Err
 from meshrt.values.preemption_marks import preemptible_in_callback
+lazy from meshrt.process.api import Process
+lazy from meshrt.process.core.timers import Timer
+lazy from meshrt.sql.database import Dialect, Session
+lazy from meshrt.sql.instrument import Steps
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Sequence
-
-    from meshrt.process.api import Process
-    from meshrt.process.core.timers import Timer
-    from meshrt.sql.database import Dialect, Session
-    from meshrt.sql.instrument import Steps
-
-    Method = Callable[[Process, str, Sequence[str]], Steps]
+type Method = Callable[[Process, str, Sequence[str]], Steps]
 
 _BEGIN: Final = {"postgresql": "BEGIN", "sqlite": "BEGIN DEFERRED"}
 
@@ -74,8 +71,8 @@ class Policy(NamedTuple):
     timeout: float
     refusal: Err
     expiry: Err
-    recover: Callable[[Process, FailedQuery], Generator[Any, Any, Err | None]]
-    checks: Callable[[str, Dialect], Sequence[str]] = lambda _sql, _dialect: ()
+    recover: "Callable[[Process, FailedQuery], Generator[Any, Any, Err | None]]"
+    checks: "Callable[[str, Dialect], Sequence[str]]" = lambda _sql, _dialect: ()
 
     def treat(self, me: Process, query: FailedQuery) -> Generator[Any, Any, Err | None]:
         """Apply `recover`, unless the error is transient and the query can be repeated in time."""

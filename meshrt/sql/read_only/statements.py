@@ -7,12 +7,10 @@ which it would accept although they take locks, create files or change settings.
 import re
 from enum import Enum, auto
 from functools import lru_cache
-from typing import TYPE_CHECKING, Final
+from typing import Final
+lazy from collections.abc import Iterator
 
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from meshrt.sql.database import Dialect
+lazy from meshrt.sql.database import Dialect
 
 _QUERIES: Final = frozenset(("select", "with", "values", "table", "show", "("))
 

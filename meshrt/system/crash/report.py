@@ -15,7 +15,9 @@ the report is `Error: e`.
 import sys
 import time
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
+lazy from collections.abc import Callable, Iterator
+lazy from types import CodeType, FrameType, TracebackType
 
 from meshrt.system.crash.history import CrashHistory
 from meshrt.system.crash_mode import crash_mode, shows_tracebacks
@@ -27,13 +29,7 @@ from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import FOREIGN, preemptible_in_callback
 from meshrt.values.python_objects import is_from_key
 from meshrt.values.to_string import error_text
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from types import CodeType, FrameType, TracebackType
-
-    from meshrt.system.crash.portable_exceptions import Chain
-
+lazy from meshrt.system.crash.portable_exceptions import Chain
 
 EXAMINE: list[Callable[[BaseException], object]] = []
 """Hooks that are called with each reported failure, such as the post-mortem debugger."""

@@ -11,18 +11,16 @@ import marshal
 import os
 import sys
 from _frozen_importlib import ModuleSpec  # `importlib.machinery` is slower to import.
+lazy from collections.abc import Callable, Mapping, Sequence
+lazy from types import CodeType, ModuleType
+lazy from typing import Any
 
 from meshrt.system import settings
 from meshrt.system.run_mode import RUN_MODE
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-    from types import CodeType, ModuleType
-    from typing import Any
+type PythonSetup = tuple[str, tuple[str, ...], str, str]
+"""A project's directory, or "" in a build, and `[python] path`, `django` and `setup`."""
 
-    PythonSetup = tuple[str, tuple[str, ...], str, str]
-    """A project's directory, or "" in a build, and `[python] path`, `django` and `setup`."""
 
 PACKAGE = "mesh"
 

@@ -4,11 +4,9 @@ Day 0 is 1970-01-01. Internally, years start in March (H. Hinnant, "chrono-Compa
 Algorithms", 2013).
 """
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.values.calendar.precise_instant import PreciseInstant
+lazy from meshrt.values.calendar.precise_instant import PreciseInstant
 
-    Instant = int | PreciseInstant
+type Instant = int | PreciseInstant
 
 __mesh_preemptible__ = True
 

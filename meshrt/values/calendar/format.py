@@ -1,15 +1,12 @@
 """Formatting of instants with `strftime`-style patterns."""
 
+lazy from collections.abc import Callable
+
 from meshrt.values.calendar.civil import year_text
 from meshrt.values.calendar.format_codes import MONTHS, NUMBERS, WEEKDAYS, pieces
 from meshrt.values.calendar.local_time import Moment
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from meshrt.values.calendar.civil import Instant
-    from meshrt.values.calendar.zones import Zone
+lazy from meshrt.values.calendar.civil import Instant
+lazy from meshrt.values.calendar.zones import Zone
 
 __mesh_preemptible__ = True
 

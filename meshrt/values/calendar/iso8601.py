@@ -10,10 +10,7 @@ from meshrt.values.calendar.civil import (
     to_microseconds,
     year_text,
 )
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.values.calendar.civil import Instant
+lazy from meshrt.values.calendar.civil import Instant
 
 __mesh_preemptible__ = True
 

@@ -1,10 +1,7 @@
 """Broken-down local time."""
 
 from meshrt.values.calendar.civil import DAY, civil_from_days, days_from_civil, to_microseconds
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.values.calendar.civil import Instant
+lazy from meshrt.values.calendar.civil import Instant
 
 __mesh_preemptible__ = True
 

@@ -4,15 +4,12 @@ Leading zeros are optional, and names are case-insensitive. Missing fields defau
 1970-01-01T00:00:00.
 """
 
+lazy from typing import Any
+
 from meshrt.values.calendar.civil import DAY, days_from_civil, from_microseconds, in_range, is_date
 from meshrt.values.calendar.format_codes import MONTHS, NUMBERS, WEEKDAYS, pieces
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
-
-    from meshrt.values.calendar.civil import Instant
-    from meshrt.values.calendar.zones import Zone
+lazy from meshrt.values.calendar.civil import Instant
+lazy from meshrt.values.calendar.zones import Zone
 
 __mesh_preemptible__ = True
 

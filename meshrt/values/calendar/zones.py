@@ -5,10 +5,7 @@ from zoneinfo import ZoneInfo, available_timezones
 
 from meshrt.values.calendar.civil import DAY, days_from_civil
 from meshrt.values.calendar.local_time import Moment
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.values.calendar.civil import Instant
+lazy from meshrt.values.calendar.civil import Instant
 
 __mesh_preemptible__ = True
 

@@ -5,11 +5,8 @@ input of up to two chunks is processed in a single call.
 """
 
 from itertools import islice
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-    from typing import Any
+lazy from collections.abc import Callable, Iterable, Sequence
+lazy from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -11,12 +11,10 @@ use or reroot the dict during the first or last step.
 Most programs have no computed keys, so this module is imported on first use.
 """
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
+lazy from typing import Any
 
-    type Tokens = dict[int, list[KeyHandle]]
-    """All tokens that a dict has ever contained, by the hash of their keys."""
+type Tokens = dict[int, list[KeyHandle]]
+"""All tokens that a dict has ever contained, by the hash of their keys."""
 
 
 class KeyHandle:

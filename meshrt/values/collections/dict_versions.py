@@ -24,12 +24,9 @@ that safe, and none of them blocks:
 
 from sys import getrefcount
 from time import sleep
+lazy from typing import Any, Final, Self
 
 from meshrt.values.collections.undo_log import ABSENT, UndoLog
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, Final, Self
 
 WRITER_REFERENCES: Final = 3
 """The result of `getrefcount(version.entries)` if only the writer's variable shares the dict."""

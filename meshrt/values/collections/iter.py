@@ -8,13 +8,11 @@ Python's `iter` works on every Mesh iterable, including user types, for which `i
 `__iter__`. Maps are the exception: `iter` yields their keys, whereas `cursor_of` yields pairs.
 """
 
+lazy from collections.abc import Iterator
+lazy from typing import Any
+
 from meshrt.values.adt import CURSORS
 from meshrt.values.panic import Panic
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from typing import Any
 
 __mesh_preemptible__ = True
 

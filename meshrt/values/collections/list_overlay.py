@@ -13,13 +13,11 @@ consecutive writes to nearby slots take O(1). Other reads and writes take O(log 
 The base is always a Python list, so overlays never form chains.
 """
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from typing import Any, Final
+lazy from collections.abc import Iterator
+lazy from typing import Any, Final
 
-    # The base, the root, the shift of each level's keys from the root down, and a counter.
-    type Trie = tuple[list[Any], dict[int, Any], tuple[int, ...], list[int]]
+# The base, the root, the shift of each level's keys from the root down, and a counter.
+type Trie = tuple[list[Any], dict[int, Any], tuple[int, ...], list[int]]
 
 # The value of a slot that belongs to no list.
 GAP: Final = type("Gap", (), {"__slots__": ()})()

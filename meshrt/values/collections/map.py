@@ -1,5 +1,8 @@
 """`Map`: an immutable map that preserves insertion order."""
 
+lazy from collections.abc import Iterable, Iterator, Sequence
+lazy from typing import Any, ClassVar
+
 from meshrt.values.adt import CURSORS
 from meshrt.values.collections.chunked import CHUNK_SIZE, build_dict
 from meshrt.values.collections.persistent_dict import PersistentDict
@@ -9,11 +12,6 @@ from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible, preemptible_in_callback
 from meshrt.values.structural import equal
 from meshrt.values.to_string import error_text
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-    from typing import Any, ClassVar
 
 
 class KeyNotFound(Panic, KeyError):

@@ -26,6 +26,8 @@ is false. Checking every match for NaN would make `get` 2.2 times slower for tup
 
 from itertools import chain, filterfalse, islice
 from sys import getrefcount
+lazy from collections.abc import Iterable, Iterator
+lazy from typing import Any, Self
 
 from meshrt.values.collections.chunked import CHUNK_SIZE, build_dict
 from meshrt.values.collections.dict_versions import WRITER_REFERENCES, DictVersion
@@ -37,13 +39,7 @@ from meshrt.values.preemption_marks import (
     preemptible_passthrough,
 )
 from meshrt.values.structural import OWN_EQUALITY, PLAIN, distinct, is_computed
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from typing import Any, Self
-
-    from meshrt.values.collections.custom_keys import KeyHandle
+lazy from meshrt.values.collections.custom_keys import KeyHandle
 
 # Up to this size, copying the dict on every change is as fast as logging the change.
 _SMALL = 12

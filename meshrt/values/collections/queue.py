@@ -1,12 +1,10 @@
 """`Queue`: a persistent first-in, first-out queue, implemented as a `List`."""
 
+lazy from collections.abc import Iterator
+lazy from typing import Any, ClassVar
+
 from meshrt.values.collections.list import EMPTY_LIST, List
 from meshrt.values.to_string import separated_tokens
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from typing import Any, ClassVar
 
 __mesh_preemptible__ = True
 

@@ -1,11 +1,9 @@
 """`Range`: the Ints from `start` up to, but not including, `stop`."""
 
-from meshrt.values.collections.list import List
+lazy from collections.abc import Iterator
+lazy from typing import ClassVar
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from typing import ClassVar
+from meshrt.values.collections.list import List
 
 __mesh_preemptible__ = True
 

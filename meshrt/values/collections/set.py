@@ -3,16 +3,14 @@
 This module is preemptible, because all shared state belongs to `PersistentDict`, which protects it.
 """
 
+lazy from collections.abc import Iterable, Iterator
+lazy from typing import Any, ClassVar
+
 from meshrt.values.adt import CURSORS
 from meshrt.values.collections.chunked import CHUNK_SIZE, dict_from_keys
 from meshrt.values.collections.persistent_dict import PersistentDict
 from meshrt.values.native import are_plain
 from meshrt.values.to_string import separated_tokens
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from typing import Any, ClassVar
 
 __mesh_preemptible__ = True
 

@@ -7,15 +7,12 @@ its fields, and a variant becomes its tag followed by its payload.
 
 from _operator import attrgetter, itemgetter
 from math import isnan
+lazy from typing import Any, Final
 
 from meshrt.values.adt import Struct, Variant
 from meshrt.values.collections.chunked import CHUNK_SIZE
 from meshrt.values.collections.list import List
 from meshrt.values.native import is_plain
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, Final
 
 __mesh_preemptible__ = True
 

@@ -5,15 +5,12 @@ A sort puts NaN after every number. A minimum or maximum prefers every number to
 
 # `functools` itself takes two milliseconds to load.
 from _functools import cmp_to_key, partial  # type: ignore[import-not-found]
+lazy from collections.abc import Callable
+lazy from typing import Any
 
 from meshrt.values.collections.chunked import CHUNK_SIZE, sorted_in_chunks
 from meshrt.values.collections.sort_keys import in_c_order
 from meshrt.values.structural import NanRank, order
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -4,11 +4,9 @@ A *change* consists of a key, its new value or `ABSENT` to delete it, and its fo
 `UndoLog.places` or None.
 """
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, Final
+lazy from typing import Any, Final
 
-    from meshrt.values.collections.custom_keys import Tokens
+lazy from meshrt.values.collections.custom_keys import Tokens
 
 ABSENT: Final = type("Absent", (), {"__slots__": ()})()
 

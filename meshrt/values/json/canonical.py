@@ -1,12 +1,10 @@
 """Serialization of parsed documents as canonical JSON."""
 
+lazy from typing import Any
+
 from meshrt.values.collections.chunked import CHUNK_SIZE, join_values, sorted_in_chunks
 from meshrt.values.json.encode import json_float, json_string
 from meshrt.values.json.numerals import Numeral, canonical_numeral
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -16,17 +16,14 @@ Only the last two create a new value, and they never occur inside a container.
 """
 
 from itertools import repeat
+lazy from collections.abc import Callable, Generator, Sequence
+lazy from typing import Any
 
 from meshrt.values import Panic
 from meshrt.values.collections.iter import Iter
 from meshrt.values.json.validate import string_to_json
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Sequence
-    from typing import Any
-
-    Plan = tuple[Any, ...] | None
+type Plan = tuple[Any, ...] | None
 
 __mesh_preemptible__ = True
 

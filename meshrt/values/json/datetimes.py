@@ -1,13 +1,10 @@
 """The JSON encoder and decoder for `DateTime`, which is a string in the format of RFC 3339."""
 
+lazy from typing import Any
+
 from meshrt.values.calendar.iso8601 import format_instant, parse_instant
 from meshrt.values.json.decode import JsonMismatch
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
-
-    from meshrt.values.calendar.civil import Instant
+lazy from meshrt.values.calendar.civil import Instant
 
 __mesh_preemptible__ = True
 

@@ -1,12 +1,10 @@
 """The JSON decoder for `Decimal`."""
 
+lazy from typing import Any
+
 from meshrt.values.decimal import MAX_PARSED_LENGTH, Decimal, decimal_of
 from meshrt.values.json.decode import OUT_OF_RANGE, JsonMismatch
 from meshrt.values.json.numerals import Numeral, written_exponent
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 __mesh_preemptible__ = True
 

@@ -9,6 +9,9 @@ Programs can observe the error messages, so they must stay stable. An error in a
 prefixed with its path: `$.items[2].price: expected Float`.
 """
 
+lazy from collections.abc import Callable
+lazy from typing import Any
+
 from meshrt.values import NONE, Err, List, Map, Ok, Panic, Some, Variant
 from meshrt.values.json.canonical import canonical
 from meshrt.values.json.encode import json_string
@@ -16,12 +19,7 @@ from meshrt.values.json.numerals import Numeral, exact_int
 from meshrt.values.json.parse import parse
 from meshrt.values.json.strict_parser import JsonSyntaxError
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
-
-    Decoder = Callable[[Any], Any]
+type Decoder = Callable[[Any], Any]
 
 __mesh_preemptible__ = True
 

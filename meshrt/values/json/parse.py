@@ -6,16 +6,13 @@ the rest and reports all errors.
 """
 
 from itertools import accumulate
+lazy from collections.abc import Callable
+lazy from typing import Any
 
 from meshrt.values.json.numerals import integer_or_numeral
 from meshrt.values.json.strict_parser import MAX_DEPTH, Reader
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
-
-    Scanner = Callable[[str, int], tuple[Any, int]]
+type Scanner = Callable[[str, int], tuple[Any, int]]
 
 __mesh_preemptible__ = True
 

@@ -1,15 +1,12 @@
 """JSON Pointer (RFC 6901) lookups."""
 
+lazy from typing import Any
+
 from meshrt.values import NONE, Panic, Some, Variant
 from meshrt.values.json.decode import JsonMismatch
 from meshrt.values.json.parse import parse
 from meshrt.values.json.strict_parser import JsonSyntaxError
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
-
-    from meshrt.values.json.decode import Decoder
+lazy from meshrt.values.json.decode import Decoder
 
 __mesh_preemptible__ = True
 

@@ -5,11 +5,9 @@ accept invalid JSON. Messages and positions match Rust's serde_json, in which th
 number of bytes consumed on the line.
 """
 
-from meshrt.values.json.numerals import integer_or_numeral
+lazy from typing import Any, NoReturn
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, NoReturn
+from meshrt.values.json.numerals import integer_or_numeral
 
 __mesh_preemptible__ = True
 

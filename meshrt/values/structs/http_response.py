@@ -1,10 +1,7 @@
 """`HttpResponse` and `HttpBytesResponse`: the responses of the HTTP client."""
 
 from meshrt.values.adt import Struct
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.values.collections.map import Map
+lazy from meshrt.values.collections.map import Map
 
 
 class HttpResponse(Struct):

@@ -1,12 +1,10 @@
 """`Run<T>`, `Signal<T>`, `Stream<T>` and `RunStatus`: the structs of the `Workflow` functions."""
 
+lazy from typing import ClassVar
+
 from meshrt.values.adt import Struct, Variant
 from meshrt.values.structs.typed_names import show_typed_name
 from meshrt.values.to_string import inspect
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import ClassVar
 
 _DERIVES = frozenset({"Eq", "Hash", "Display", "Debug"})
 

@@ -1,13 +1,13 @@
 """The events of the HTTP client, in the style of `trio.abc.Instrument`."""
 
 from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import Final, Protocol
+
+lazy import httpx2
+
+lazy from meshrt.web.client.requests import Request
 
 # The WebSocket client imports this module, and does not need `httpx2`.
-if TYPE_CHECKING:
-    import httpx2
-
-    from meshrt.web.client.requests import Request
 
 Send = Callable[["Request"], Awaitable["httpx2.Response"]]
 """A function that sends a request, and returns when the head of the last response has arrived."""

@@ -10,7 +10,9 @@ next handler, so the process exits and the next request starts another.
 import types
 from collections.abc import Callable, Generator
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
+
+lazy import trio
 
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.process import Process
@@ -26,12 +28,8 @@ from meshrt.web.http.body_parser import Body, Chunked, FixedLengthBody
 from meshrt.web.http.request_parser import BODY, CHUNKED, Head, HttpError, Request
 from meshrt.web.http.response import Deferred, Response, WrongResponse
 from meshrt.web.http.response_writer import failure_response, plain, protocol_error_response, render
-
-if TYPE_CHECKING:
-    import trio
-
-    from meshrt.process.sockets.reactor import Reactor
-    from meshrt.web.http.request_parser import RequestParser
+lazy from meshrt.process.sockets.reactor import Reactor
+lazy from meshrt.web.http.request_parser import RequestParser
 
 IDLE: Final = 30.0
 """The idle timeout before the first byte and between two requests, in seconds."""

@@ -10,18 +10,16 @@ closes idle connections at once, and relies on clients that retry.
 
 import signal
 from time import monotonic
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import trio
 
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.sockets.reactor import READ
 from meshrt.system.settings import HTTP_DRAIN_MS
-
-if TYPE_CHECKING:
-    from meshrt.process.sockets.listener import Listener
-    from meshrt.process.sockets.tls import Handshake
-    from meshrt.web.http.connection import HttpConnection, Server
+lazy from meshrt.process.sockets.listener import Listener
+lazy from meshrt.process.sockets.tls import Handshake
+lazy from meshrt.web.http.connection import HttpConnection, Server
 
 # The maximum grace period after Ctrl-C, in seconds. A browser keeps idle connections open, and
 # would otherwise delay every restart during development.

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Generator
 from io import BytesIO
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from multipart import (  # type: ignore[import-untyped]
     MultipartError,
@@ -17,9 +17,7 @@ from trio import to_thread
 from meshrt.values import NONE, Map, Panic, Some, Variant
 from meshrt.values.structs.form_part import FormPart
 from meshrt.web.http.request_parser import BODY, HEAD, BadRequest, Request, valid_text
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
+lazy from meshrt.process.core.process import Process
 
 PARTS: Final = 10_000
 """The maximum number of fields and files in a form."""

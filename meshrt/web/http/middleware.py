@@ -3,7 +3,7 @@
 import gzip
 from collections.abc import Callable, Generator
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from trio import to_thread
 
@@ -14,10 +14,8 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Response, encode_text
 from meshrt.web.http.response_writer import GZIP_FIELDS, SWITCHING
 from meshrt.web.http.static_files import TEXTS, FileResponse
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
-    from meshrt.web.http.request_parser import Request
+lazy from meshrt.process.core.process import Process
+lazy from meshrt.web.http.request_parser import Request
 
 # Body sizes in bytes. Compressing a body below the first size saves no packets. From the second
 # size on, compression runs in a thread, because it would delay other processes.

@@ -14,14 +14,12 @@ first only validates the fields, and runs again with callbacks when the program 
 import re
 from contextlib import suppress
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
+lazy from collections.abc import Callable, Mapping
 
 from httptools import HttpParserError, HttpParserUpgrade, HttpRequestParser
 
 from meshrt.values import Panic
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 HEAD: Final = 8192
 """The maximum size of the request line and the header fields together, in bytes."""
@@ -83,7 +81,7 @@ class Target(NamedTuple):
     """
 
     handler: Any
-    parameters: Mapping[str, str]
+    parameters: "Mapping[str, str]"
     upload: int = 0
     path: str = ""
     route: str = ""

@@ -3,16 +3,12 @@
 This module has few imports, so that a program that only creates responses does not load the server.
 """
 
+lazy from collections.abc import Generator
+lazy from typing import Any
+
 from meshrt.values import Panic
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Generator
-    from typing import Any
-
-    from meshrt.process.core.process import Process
-    from meshrt.web.http.request_parser import Request
-
+lazy from meshrt.process.core.process import Process
+lazy from meshrt.web.http.request_parser import Request
 
 Fields = tuple[tuple[str, str], ...]
 """Header fields as ordered `(name, value)` pairs."""

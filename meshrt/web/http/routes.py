@@ -6,17 +6,15 @@ Exact patterns take precedence over patterns with parameters, and those over pat
 
 import re
 from collections.abc import Callable, Generator, Mapping
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.request_parser import HttpError, Target
 from meshrt.web.http.response_writer import failure_response, plain
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
-    from meshrt.web.http.request_parser import Request
-    from meshrt.web.http.response import Response
+lazy from meshrt.process.core.process import Process
+lazy from meshrt.web.http.request_parser import Request
+lazy from meshrt.web.http.response import Response
 
 Handler = Callable[..., Any]
 Route = tuple[str | None, str, Handler, int]

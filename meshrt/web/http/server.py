@@ -4,7 +4,7 @@ import ssl
 from collections.abc import Generator
 from contextlib import ExitStack
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from meshrt.process.cluster_functions import DECLARED, offering
 from meshrt.process.core.scheduler import scheduler
@@ -17,10 +17,8 @@ from meshrt.web.http.drain import Drain, grace_period
 from meshrt.web.http.metrics import measure
 from meshrt.web.http.request_parser import RequestParser
 from meshrt.web.http.routes import Router, Routes
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
-    from meshrt.process.sockets.renewal import Renewable
+lazy from meshrt.process.core.process import Process
+lazy from meshrt.process.sockets.renewal import Renewable
 
 _IS_TRACING = is_tracing()
 if _IS_TRACING:

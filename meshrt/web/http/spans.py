@@ -3,17 +3,15 @@
 from collections.abc import Callable, Generator
 from functools import partial
 from http import HTTPMethod
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.process.observe.tracing.spans import SERVER, Span, parse_headers, run_in, start_trace
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.request_parser import HttpError
 from meshrt.web.http.response_writer import failure_response
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
-    from meshrt.web.http.request_parser import Request, Target
+lazy from meshrt.process.core.process import Process
+lazy from meshrt.web.http.request_parser import Request, Target
 
 
 def traced_routes(find: Callable[[str, str], Target]) -> Callable[[str, str], Target]:

@@ -14,7 +14,7 @@ from collections.abc import Generator
 from copy import copy
 from datetime import UTC
 from email.utils import formatdate, parsedate_to_datetime
-from typing import TYPE_CHECKING, Any, BinaryIO, Final
+from typing import Any, BinaryIO, Final
 from urllib.parse import quote, unquote_to_bytes
 
 from trio import to_thread
@@ -25,11 +25,9 @@ from meshrt.system.offload import OFFLOAD
 from meshrt.system.platforms import require_posix
 from meshrt.web.http.response import Deferred, Response
 from meshrt.web.http.response_writer import GZIP_FIELDS, plain, start_of
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
-    from meshrt.web.http.connection import HttpConnection
-    from meshrt.web.http.request_parser import Request
+lazy from meshrt.process.core.process import Process
+lazy from meshrt.web.http.connection import HttpConnection
+lazy from meshrt.web.http.request_parser import Request
 
 # The number of bytes to read at a time.
 _CHUNK_SIZE: Final = 1 << 18

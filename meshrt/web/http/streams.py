@@ -5,7 +5,7 @@ blocks while the client is reading too slowly. The process exits if the client d
 """
 
 from collections.abc import Callable, Generator
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.suspending import Suspending, call
@@ -14,11 +14,9 @@ from meshrt.system.crash.report import report
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import BODILESS, Deferred, Fields, Response, encode_text
 from meshrt.web.http.response_writer import start_of
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
-    from meshrt.web.http.connection import HttpConnection
-    from meshrt.web.http.request_parser import Request
+lazy from meshrt.process.core.process import Process
+lazy from meshrt.web.http.connection import HttpConnection
+lazy from meshrt.web.http.request_parser import Request
 
 # The high-water mark: `write` blocks when more than this many bytes are buffered.
 _HIGH_WATER_MARK: Final = 65536

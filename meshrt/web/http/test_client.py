@@ -1,7 +1,7 @@
 """An in-process HTTP client for testing routes without a socket."""
 
 from collections.abc import Generator
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, Protocol
+from typing import Any, Final, NamedTuple, Protocol
 
 from meshrt.process.core.suspending import call
 from meshrt.values import Map, Panic
@@ -12,9 +12,7 @@ from meshrt.web.http.request_parser import BadRequest, Head, HttpError, Request,
 from meshrt.web.http.response import Deferred, Response, WrongResponse
 from meshrt.web.http.response_writer import SWITCHING, rejection, render
 from meshrt.web.http.routes import Router, Routes
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
+lazy from meshrt.process.core.process import Process
 
 Steps = Generator[Any, Any, HttpBytesResponse]
 

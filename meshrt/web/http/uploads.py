@@ -4,7 +4,7 @@ import os
 import tempfile
 from collections.abc import Callable, Generator
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, BinaryIO
+from typing import Any, BinaryIO
 
 from trio import to_thread
 
@@ -12,11 +12,9 @@ from meshrt.process.core.suspending import call
 from meshrt.system.descriptors import is_exhausted, real_cause
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response_writer import plain
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
-    from meshrt.web.http.request_parser import Request
-    from meshrt.web.http.response import Response
+lazy from meshrt.process.core.process import Process
+lazy from meshrt.web.http.request_parser import Request
+lazy from meshrt.web.http.response import Response
 
 
 class Upload:

@@ -2,7 +2,7 @@
 
 import ssl
 from collections.abc import Callable, Generator
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import trio
 
@@ -13,9 +13,7 @@ from meshrt.process.scheduling.server_output import become_server
 from meshrt.process.sockets.listener import announce
 from meshrt.process.sockets.reactor import current_reactor
 from meshrt.web.tcp.connection import TcpConnection
-
-if TYPE_CHECKING:
-    from meshrt.process.sockets.renewal import Renewable
+lazy from meshrt.process.sockets.renewal import Renewable
 
 _HOLD: Final = "TCP server"
 

@@ -3,7 +3,7 @@
 from collections.abc import Generator
 from contextlib import closing
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -12,13 +12,11 @@ from meshrt.web.http.response import Deferred, Response, WrongResponse
 from meshrt.web.http.streams import chunk, start_stream
 from meshrt.web.watches.messages import Patches
 from meshrt.web.watches.socket_options import configure
-
-if TYPE_CHECKING:
-    from meshrt.cluster.watches.definition import Watch
-    from meshrt.process.core.process import Process
-    from meshrt.process.core.timers import Timer
-    from meshrt.values.json.encode import Encoder
-    from meshrt.web.http.request_parser import Request
+lazy from meshrt.cluster.watches.definition import Watch
+lazy from meshrt.process.core.process import Process
+lazy from meshrt.process.core.timers import Timer
+lazy from meshrt.values.json.encode import Encoder
+lazy from meshrt.web.http.request_parser import Request
 
 KEEP_ALIVE_INTERVAL: Final = 30.0
 """The seconds between two comments, which keep a proxy from closing an idle connection."""

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Generator
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from meshrt.cluster.watches.client import open_watcher
 from meshrt.cluster.watches.feeds import WatchFailed
@@ -12,11 +12,9 @@ from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import WrongResponse
 from meshrt.web.watches.json_patch import json_patch, root_patch
-
-if TYPE_CHECKING:
-    from meshrt.cluster.watches.definition import Watch
-    from meshrt.cluster.watches.feeds import Update
-    from meshrt.process.core.process import Process
+lazy from meshrt.cluster.watches.definition import Watch
+lazy from meshrt.cluster.watches.feeds import Update
+lazy from meshrt.process.core.process import Process
 
 
 class _SharedPatch:

@@ -1,18 +1,14 @@
 """The response of `HTTP.watch`: the choice of a transport."""
 
-from typing import TYPE_CHECKING
-
 from meshrt.web.watches.events import WatchEvents
 from meshrt.web.watches.sockets import WatchSocket
 from meshrt.web.websocket import handshake
 from meshrt.web.websocket.route import rejection_response
-
-if TYPE_CHECKING:
-    from meshrt.cluster.watches.definition import Watch
-    from meshrt.values.json.encode import Encoder
-    from meshrt.web.http.request_parser import Request
-    from meshrt.web.http.response import Response
-    from meshrt.web.websocket.options import Options
+lazy from meshrt.cluster.watches.definition import Watch
+lazy from meshrt.values.json.encode import Encoder
+lazy from meshrt.web.http.request_parser import Request
+lazy from meshrt.web.http.response import Response
+lazy from meshrt.web.websocket.options import Options
 
 
 def watch_response(request: Request, watch: Watch, encode: Encoder, options: Options) -> Response:

@@ -3,13 +3,10 @@
 from functools import cache
 from hashlib import sha256
 from importlib.resources import files
-from typing import TYPE_CHECKING
 
 from meshrt.web.http.response import Response
 from meshrt.web.http.static_files import content_type, has_cached
-
-if TYPE_CHECKING:
-    from meshrt.web.http.request_parser import Request
+lazy from meshrt.web.http.request_parser import Request
 
 
 @cache

@@ -7,7 +7,7 @@ patch has left the buffer, so a slow client skips values.
 from collections.abc import Generator
 from contextlib import closing
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.process.core.reason import SHUTDOWN
 from meshrt.process.core.scheduler import scheduler
@@ -22,14 +22,12 @@ from meshrt.web.websocket import shutdown
 from meshrt.web.websocket.connection import Server, WebSocketConnection
 from meshrt.web.websocket.frames import CloseFrame, failure
 from meshrt.web.websocket.route import take_over
-
-if TYPE_CHECKING:
-    from meshrt.cluster.watches.definition import Watch
-    from meshrt.process.core.process import Process
-    from meshrt.values.json.encode import Encoder
-    from meshrt.web.http.connection import HttpConnection
-    from meshrt.web.http.request_parser import Request
-    from meshrt.web.websocket.options import Options
+lazy from meshrt.cluster.watches.definition import Watch
+lazy from meshrt.process.core.process import Process
+lazy from meshrt.values.json.encode import Encoder
+lazy from meshrt.web.http.connection import HttpConnection
+lazy from meshrt.web.http.request_parser import Request
+lazy from meshrt.web.websocket.options import Options
 
 _FAILED: Final = failure(INTERNAL_ERROR, "internal error")
 

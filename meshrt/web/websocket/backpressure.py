@@ -7,16 +7,14 @@ hard limit.
 """
 
 from collections.abc import Generator
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import Any, Final, Protocol
 
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.parking import parkable
 from meshrt.process.sockets.connection import UNSENT as UNSENT
 from meshrt.system import log
 from meshrt.web.websocket.frames import CloseFrame
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
+lazy from meshrt.process.core.process import Process
 
 PEER_TIMEOUT: Final = 10.0
 """Seconds for which a peer may make no progress while output or a ping waits."""

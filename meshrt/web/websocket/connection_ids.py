@@ -3,10 +3,7 @@
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.unique_ids import new_id
 from meshrt.values import Panic
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.web.websocket.backpressure import Peer
+lazy from meshrt.web.websocket.backpressure import Peer
 
 HIGH_WATER_MARK = 1 << 20
 """The high-water mark: a sender blocks when more than this many bytes are buffered for the peer."""

@@ -4,14 +4,12 @@ import re
 from base64 import b64encode
 from hashlib import sha1
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from meshrt.web.http.response_writer import date_field
 from meshrt.web.websocket import origins
-
-if TYPE_CHECKING:
-    from meshrt.web.http.request_parser import Head
-    from meshrt.web.websocket.options import Options
+lazy from meshrt.web.http.request_parser import Head
+lazy from meshrt.web.websocket.options import Options
 
 _GUID: Final = b"258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
 

@@ -9,7 +9,7 @@ import sys
 from collections import deque
 from collections.abc import Generator, Iterator
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final, cast
+from typing import Any, Final, cast
 
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
@@ -19,10 +19,8 @@ from meshrt.process.groups import MEMBERS
 from meshrt.process.scheduling.parking import parkable, preempt_after_overrun
 from meshrt.web.websocket import backpressure
 from meshrt.web.websocket.connection_ids import HIGH_WATER_MARK, PEERS
-
-if TYPE_CHECKING:
-    from meshrt.cluster.remote.groups import Groups
-    from meshrt.process.core.process import Process
+lazy from meshrt.cluster.remote.groups import Groups
+lazy from meshrt.process.core.process import Process
 
 # The longest interval in seconds at which a waiting sender checks the backlog of a room.
 _CHECK_INTERVAL: Final = 0.05

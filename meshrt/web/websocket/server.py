@@ -1,7 +1,7 @@
 """The standalone WebSocket server."""
 
 import ssl
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import trio
 
@@ -11,9 +11,7 @@ from meshrt.process.sockets.listener import announce
 from meshrt.process.sockets.reactor import READ, current_reactor
 from meshrt.web.http.drain import grace_period
 from meshrt.web.websocket.connection import Callbacks, Server, WebSocketConnection
-
-if TYPE_CHECKING:
-    from meshrt.process.sockets.renewal import Renewable
+lazy from meshrt.process.sockets.renewal import Renewable
 
 # The seconds between two checks of the handshakes during a shutdown.
 _INTERVAL: Final = 0.02

@@ -2,6 +2,7 @@
 
 import socket
 import threading
+import weakref
 from contextlib import suppress
 from urllib.parse import urlsplit
 
@@ -93,6 +94,9 @@ class _Link:
     def __init__(self, near: socket.socket, far: socket.socket, is_silent: bool) -> None:
         self._near, self._far = near, far
         self._silent_sources = {near, far} if is_silent else set()
+        # Both threads and the gate use the sockets, so they stay open until all have let go.
+        for end in (near, far):
+            weakref.finalize(self, end.close)
         for source, sink in ((near, far), (far, near)):
             source.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             threading.Thread(target=self._forward, args=(source, sink), daemon=True).start()

@@ -7,7 +7,8 @@ A caller is a process, or a Python thread or task that drives the same generator
 from collections.abc import Generator
 from contextlib import suppress
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import Any, Final, Protocol
+lazy from concurrent.futures import Future
 
 import trio
 
@@ -21,12 +22,8 @@ from meshrt.system.connect_policy import CONNECT_POLICY
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CONNECT
 from meshrt.values.panic import NoStorePanic
-
-if TYPE_CHECKING:
-    from concurrent.futures import Future
-
-    from meshrt.cluster.clients.client.background import BackgroundClient
-    from meshrt.cluster.clients.client.requests import Outcome, Request
+lazy from meshrt.cluster.clients.client.background import BackgroundClient
+lazy from meshrt.cluster.clients.client.requests import Outcome, Request
 
 
 class Client(Protocol):

@@ -9,7 +9,7 @@ from collections import defaultdict
 from collections.abc import Callable, Generator
 from sys import getsizeof
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import trio
 
@@ -17,11 +17,9 @@ from meshrt.cluster.clients.gateway.operations import timeout_of
 from meshrt.cluster.clients.gateway.window import Window
 from meshrt.cluster.terms.size import MAX_ELEMENTS, count_elements
 from meshrt.process.core.scheduler import scheduler
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.messages import ClientRequest
-    from meshrt.cluster.wire.transport import TlsConnection
-    from meshrt.process.core.process import Process
+lazy from meshrt.cluster.wire.messages import ClientRequest
+lazy from meshrt.cluster.wire.transport import TlsConnection
+lazy from meshrt.process.core.process import Process
 
 BUDGET: Final = 256 << 20
 """The bytes of a budget. The largest request takes a little over half of them."""

@@ -2,14 +2,12 @@
 
 from collections.abc import Callable, Generator
 from math import inf
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.cluster.wire.statuses import INCOMPATIBLE
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.cluster.wire.messages import ClientRequest
-    from meshrt.process.core.process import Process
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.wire.messages import ClientRequest
+lazy from meshrt.process.core.process import Process
 
 Operation = Callable[["Process", "Connection", "ClientRequest"], Generator[Any, Any, Any]]
 """A function that serves a request in a process of its own, and returns the reply.

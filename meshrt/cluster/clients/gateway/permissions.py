@@ -13,19 +13,17 @@ The node resolves grants in its own program. A grant that has several meanings t
 """
 
 from collections.abc import Callable, Generator, Iterable, Mapping
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from meshrt.cluster.clients.gateway.operations import RequestFailed
 from meshrt.cluster.wire.statuses import FORBIDDEN, INCOMPATIBLE, MATCH_BUILDS
 from meshrt.process.behaviours.service import WATCH_PREFIX
 from meshrt.process.core.run_state import per_run
 from meshrt.system.terminal import safe_line
-
-if TYPE_CHECKING:
-    from meshrt.cluster.terms.type_check import FieldTypes
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.cluster.wire.tokens import Claims
-    from meshrt.process.core.process import Process
+lazy from meshrt.cluster.terms.type_check import FieldTypes
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.wire.tokens import Claims
+lazy from meshrt.process.core.process import Process
 
 Steps = Generator[Any, Any, Any]
 

@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import partial
 from hashlib import sha256
 from sys import getsizeof
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 import trio
 
@@ -49,11 +49,9 @@ from meshrt.system import log
 from meshrt.system.descriptors import connection_limit
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.cluster.wire.tokens import Claims
-    from meshrt.cluster.wire.transport import TlsConnection
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.wire.tokens import Claims
+lazy from meshrt.cluster.wire.transport import TlsConnection
 
 __mesh_preload__ = ("meshrt.cluster.terms.type_check",)
 

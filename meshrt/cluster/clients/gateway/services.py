@@ -2,7 +2,7 @@
 
 from collections.abc import Generator, Iterator
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.cluster.clients.gateway.budget import decoded_size
 from meshrt.cluster.clients.gateway.operations import (
@@ -35,10 +35,8 @@ from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.values import Panic
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.cluster.wire.tokens import Claims
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.wire.tokens import Claims
 
 Steps = Generator[Any, Any, Any]
 

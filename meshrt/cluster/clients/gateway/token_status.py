@@ -1,16 +1,14 @@
 """The validity of tokens on a node, which depends on the time and on the list of revoked names."""
 
 import time
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import trio
 
 from meshrt.cluster.wire.peer_log import PREFIX, Reporter
 from meshrt.system import log
 from meshrt.system.settings import REVOKED_TOKENS_FILE
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.tokens import Claims
+lazy from meshrt.cluster.wire.tokens import Claims
 
 # The seconds between two reads of the file.
 _READ_INTERVAL: Final = 1.0

@@ -5,7 +5,7 @@ in a function of `ON_START`, because `Node.stop` and each test discard the drive
 """
 
 from collections.abc import Awaitable, Callable, Generator, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import Any, Final, Protocol
 
 from meshrt.durable.entities import gateway, runtime
 from meshrt.durable.entities.admission import BuildRefused
@@ -20,15 +20,13 @@ from meshrt.durable.entities.rules.turn import encode_name
 from meshrt.durable.entities.runtime import ON_START, is_registered, start_hosting, unregister
 from meshrt.durable.entities.schemas.code_check import BEFORE_SEARCH, CODE_CHECKS
 from meshrt.durable.entities.schemas.tasks import Task
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.messages import ClientRequest
-    from meshrt.durable.entities.query_batches import BatchFunction
-    from meshrt.durable.entities.rules.settings import Settings
-    from meshrt.durable.entities.writer import Clock
-    from meshrt.durable.store.interface import Address, Member
-    from meshrt.durable.store.tables import SqlStore
-    from meshrt.process.core.process import Process
+lazy from meshrt.cluster.wire.messages import ClientRequest
+lazy from meshrt.durable.entities.query_batches import BatchFunction
+lazy from meshrt.durable.entities.rules.settings import Settings
+lazy from meshrt.durable.entities.writer import Clock
+lazy from meshrt.durable.store.interface import Address, Member
+lazy from meshrt.durable.store.tables import SqlStore
+lazy from meshrt.process.core.process import Process
 
 __all__ = [  # noqa: RUF022 - grouped by subject
     # Hosting.
@@ -56,8 +54,8 @@ class Membership(Protocol):
             Each change replaces the mapping.
     """
 
-    me: Member
-    members: dict[int, Member]
+    me: "Member"
+    members: "dict[int, Member]"
     pins: frozenset[int]
     controls: Mapping[str, int]
 
@@ -83,8 +81,8 @@ class Driver(Protocol):
             milliseconds, or `inf`. `Entity.advance` stops there, as it does at a stored timer.
     """
 
-    clock: Clock
-    settings: Settings
+    clock: "Clock"
+    settings: "Settings"
     is_draining: bool
     is_stopped: bool
     on_snapshot: list[Callable[[], None]]

@@ -5,7 +5,7 @@ A turn changes nothing but itself. The owner applies the result, so a panic leav
 
 from collections.abc import Callable, Generator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from meshrt.cluster.terms.codec import Unsendable, without_unknown_fields
 from meshrt.cluster.terms.stored import (
@@ -51,9 +51,7 @@ from meshrt.system.crash.report import crash_site
 from meshrt.system.redaction import abbreviate
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
-
-if TYPE_CHECKING:
-    from meshrt.durable.entities.rules.view import View, ViewRow
+lazy from meshrt.durable.entities.rules.view import View, ViewRow
 
 _MAX_TEXT: Final = 4096
 
@@ -133,7 +131,7 @@ class Behaviour:
     key_type: str | None
     state_type: str
     upgrades: Mapping[str, Callable[..., Any]]
-    view: View | None = None
+    view: "View | None" = None
     handlers: dict[str, Handler] = field(default_factory=dict)
     is_idempotent: bool = False
     unrepeatable: tuple[str, ...] = ()
@@ -162,7 +160,7 @@ class State:
     upgrade: Callable[..., Any] | None = None
     stored: bytes | None = None
     problem: str = ""
-    view_row: ViewRow | None = None
+    view_row: "ViewRow | None" = None
     is_view_evaluated: bool = False
 
     @property

@@ -1,13 +1,11 @@
 """The checks of code, and the sources of rows, that higher layers add to the check of a schema."""
 
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import Final, Protocol
 
 from meshrt.durable.entities.schemas.tasks import Task
 from meshrt.durable.store.tables import SqlStore
-
-if TYPE_CHECKING:
-    from meshrt.durable.schema.evidence import Evidence
+lazy from meshrt.durable.schema.evidence import Evidence
 
 
 class CodeCheck(Protocol):

@@ -2,7 +2,7 @@
 
 import time
 from math import inf
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from meshrt.cluster.terms.codec import DISUSED_FIELDS
 from meshrt.durable.entities.admission import Candidate, Round
@@ -12,9 +12,7 @@ from meshrt.durable.schema.registry import SCHEMA_TEXTS, current_schema
 from meshrt.durable.store.tables import SqlStore
 from meshrt.system.settings import SCHEMA_CHECK
 from meshrt.values import TYPES
-
-if TYPE_CHECKING:
-    from meshrt.durable.entities.schemas.records import History
+lazy from meshrt.durable.entities.schemas.records import History
 
 # The seconds between two updates of `DISUSED_FIELDS`.
 _REFRESH_INTERVAL: Final = 5.0

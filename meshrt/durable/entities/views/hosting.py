@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 from functools import partial
-from typing import TYPE_CHECKING
 
 from meshrt.durable.entities.admission import Candidate, Round
 from meshrt.durable.entities.rules.host import Host
@@ -10,10 +9,8 @@ from meshrt.durable.entities.writer import Clock, Writer
 from meshrt.durable.store.interface import INTERNAL_PREFIX
 from meshrt.durable.store.queries import view_hosts
 from meshrt.durable.store.tables import SqlStore
-
-if TYPE_CHECKING:
-    from meshrt.durable.entities.views.keeper import Keeper
-    from meshrt.process.observe.runtime_metrics import Sample
+lazy from meshrt.durable.entities.views.keeper import Keeper
+lazy from meshrt.process.observe.runtime_metrics import Sample
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.durable.entities.views.keeper",)

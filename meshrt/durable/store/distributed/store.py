@@ -11,7 +11,7 @@ import sys
 import time
 from collections.abc import Awaitable, Callable, Collection, Iterable, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 from zlib import crc32
 
 from meshrt.durable.store import tables
@@ -45,11 +45,9 @@ from meshrt.durable.store.schema import SCHEMA_VERSION
 from meshrt.durable.store.shards import shard_name
 from meshrt.durable.store.statements import Parameters, Row, Statement, via
 from meshrt.durable.store.tables import ClaimChanges, SqlStore
-
-if TYPE_CHECKING:
-    from meshrt.durable.store.distributed.connection import DistributedConnection
-    from meshrt.durable.store.distributed.schema_changes import SchemaChanges
-    from meshrt.durable.store.view_tables import Dialect
+lazy from meshrt.durable.store.distributed.connection import DistributedConnection
+lazy from meshrt.durable.store.distributed.schema_changes import SchemaChanges
+lazy from meshrt.durable.store.view_tables import Dialect
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.durable.store.distributed.views",)

@@ -21,7 +21,7 @@ from collections.abc import Collection, Sequence
 from functools import cache, lru_cache
 from importlib import import_module
 from itertools import repeat
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import trio
 
@@ -43,11 +43,9 @@ from meshrt.durable.store.interface import (
 from meshrt.durable.store.statements import Row, Statement
 from meshrt.durable.store.tables import OldestSnapshot, SqlStore
 from meshrt.sql.postgres.lazy_open import NOT_INSTALLED
-
-if TYPE_CHECKING:
-    from meshrt.durable.store.postgres.connection import Connection
-    from meshrt.durable.store.postgres.view_indexes import IndexBuilder
-    from meshrt.durable.store.view_tables import Dialect
+lazy from meshrt.durable.store.postgres.connection import Connection
+lazy from meshrt.durable.store.postgres.view_indexes import IndexBuilder
+lazy from meshrt.durable.store.view_tables import Dialect
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = (

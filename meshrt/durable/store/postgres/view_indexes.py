@@ -6,16 +6,14 @@ the program exits. An interrupted one leaves an invalid index, which a later ste
 
 import secrets
 from collections.abc import Collection
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import trio
 
 from meshrt.durable.store.interface import Index, StoreError, StoreUnavailable
 from meshrt.durable.store.tables import SqlStore
 from meshrt.durable.store.view_tables import index_creation, quote
-
-if TYPE_CHECKING:
-    from meshrt.durable.store.postgres.connection import Connection
+lazy from meshrt.durable.store.postgres.connection import Connection
 
 # The seconds for which opening the connection may delay the member's commits.
 _CONNECT_TIMEOUT: Final = 1.0

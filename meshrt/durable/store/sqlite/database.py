@@ -14,17 +14,15 @@ import signal
 import sqlite3
 import time
 from contextlib import suppress
+lazy from collections.abc import Callable, Sequence
+lazy from typing import Any
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from typing import Any
+type Step = tuple[str, Sequence[tuple[Any, ...]]]
+"""A statement, and its parameters for each execution."""
 
-    Step = tuple[str, Sequence[tuple[Any, ...]]]
-    """A statement, and its parameters for each execution."""
+type Reply = list[list[tuple[Any, ...]]] | tuple[int, str]
+"""The rows of each step, or SQLite's primary result code and message."""
 
-    Reply = list[list[tuple[Any, ...]]] | tuple[int, str]
-    """The rows of each step, or SQLite's primary result code and message."""
 
 MEMORY = ":memory:"
 
@@ -130,7 +128,10 @@ def connect(path: str, *settings: str, timeout: float = 0) -> sqlite3.Connection
         escaped = "".join(f"%{byte:02x}" for byte in os.fsencode(path))
         # A reader does not use `mode=ro`, which would leave the WAL files behind.
         uri = f"file:{escaped}?mode=rw"
-    connection = sqlite3.connect(uri, timeout=timeout, isolation_level=None, uri=True)
+    # The garbage collector may close a store in memory from any thread.
+    connection = sqlite3.connect(
+        uri, timeout=timeout, isolation_level=None, check_same_thread=path != MEMORY, uri=True
+    )
     try:
         durability = "synchronous = FULL", "fullfsync = ON"
         for setting in ("trusted_schema = OFF", "foreign_keys = ON", *durability, *settings):

@@ -5,15 +5,12 @@ The queries run directly on a member's connection, and raise `sqlite3.Error`.
 
 import sqlite3
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from meshrt.durable.store.sqlite.store import SqliteStore, translate
 from meshrt.durable.store.statements import literals
 from meshrt.durable.store.tables import FENCE, MEMBERS
-
-if TYPE_CHECKING:
-    from meshrt.durable.store.sqlite.database import Step
-
+lazy from meshrt.durable.store.sqlite.database import Step
 
 # A heartbeat has only the statement that starts every commit.
 _POLLS: Final = [

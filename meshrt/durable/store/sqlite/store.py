@@ -8,10 +8,11 @@ import socket
 import sqlite3
 import subprocess
 import sys
+import weakref
 from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import trio
 
@@ -40,13 +41,12 @@ from meshrt.durable.store.statements import Row, Statement
 from meshrt.durable.store.tables import SqlStore
 from meshrt.system.descriptors import is_exhausted
 from meshrt.system.forking import close_on_fork
+lazy from meshrt.durable.store.sqlite.database import Reply, Step
+lazy from meshrt.durable.store.view_tables import Dialect
 
-if TYPE_CHECKING:
-    from meshrt.durable.store.sqlite.database import Reply, Step
-    from meshrt.durable.store.view_tables import Dialect
+type Request = tuple[bool, Sequence[Step], int]
+"""The arguments of `Database.run`."""
 
-    Request = tuple[bool, Sequence[Step], int]
-    """The arguments of `Database.run`."""
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.durable.store.sqlite.view_indexes", "meshrt.durable.store.sqlite.views")
@@ -143,6 +143,9 @@ class SqliteStore(SqlStore):
         self.path = path if path == MEMORY else os.path.abspath(path)
         super().__init__(f"the store {self.path}")
         self._database = Database(self.path, read_only, clock)
+        if path == MEMORY:
+            # Closing it discards the data, so it outlives the nodes of a test and has no owner.
+            weakref.finalize(self, self._database.close).atexit = False
         # A missing directory in `MESH_STORE` is an error, because it may be an unmounted volume.
         self.creates_directory = False
 

@@ -1,7 +1,7 @@
 """The admission of new versions of workflows, which must be able to replay the unfinished runs."""
 
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from meshrt.durable.entities.interface.runtime import BuildRefused, Task
 from meshrt.durable.schema.versions import ADMITTED, DEPLOYED, admitted_versions
@@ -13,10 +13,8 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.system.loading.loader import EVALUATING_LETS
 from meshrt.system.settings import SCHEMA_CHECK
 from meshrt.system.wall_clock import wall_clock
-
-if TYPE_CHECKING:
-    from meshrt.durable.schema.evidence import Evidence
-    from meshrt.durable.workflows.admin.build_check import BuildCheck
+lazy from meshrt.durable.schema.evidence import Evidence
+lazy from meshrt.durable.workflows.admin.build_check import BuildCheck
 
 __mesh_preload__ = ("meshrt.durable.schema.evidence", "meshrt.durable.workflows.admin.build_check")
 

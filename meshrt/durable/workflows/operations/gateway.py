@@ -4,7 +4,7 @@ import time
 from collections.abc import Callable, Generator, Iterator
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final, TypeGuard
+from typing import Any, Final, TypeGuard
 
 from meshrt.cluster.clients.client.current import Client, exchange
 from meshrt.cluster.clients.client.requests import Delivery, Request
@@ -68,10 +68,8 @@ from meshrt.process.core.process import Process
 from meshrt.system.terminal import safe_line
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Stream
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.cluster.wire.messages import ClientRequest
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.wire.messages import ClientRequest
 
 Steps = Generator[Any, Any, Any]
 

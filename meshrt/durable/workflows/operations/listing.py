@@ -8,7 +8,7 @@ performs one read for each request.
 import time
 from collections.abc import Generator
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from meshrt.cluster.clients.client.current import current_client
 from meshrt.cluster.clients.client.requests import Delivery, Request
@@ -39,10 +39,8 @@ from meshrt.values.collections.list import List
 from meshrt.values.collections.map import Map
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import RunStatus
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.cluster.wire.messages import ClientRequest
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.wire.messages import ClientRequest
 
 PAGE_SIZE: Final = 100
 """The number of runs that one read returns at most."""

@@ -6,7 +6,7 @@ A change takes the same paths as a request to a run. See `api`.
 from collections.abc import Generator
 from functools import partial
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.cluster.clients.client.current import current_client
 from meshrt.cluster.clients.client.requests import Delivery, Request
@@ -44,10 +44,8 @@ from meshrt.process.core.process import Process
 from meshrt.values.collections.list import List
 from meshrt.values.collections.map import Map
 from meshrt.values.structs.workflows import ScheduleInfo
-
-if TYPE_CHECKING:
-    from meshrt.cluster.wire.connection import Connection
-    from meshrt.cluster.wire.messages import ClientRequest
+lazy from meshrt.cluster.wire.connection import Connection
+lazy from meshrt.cluster.wire.messages import ClientRequest
 
 Later = Generator[Any, Any, Any]
 

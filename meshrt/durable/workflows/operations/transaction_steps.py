@@ -7,7 +7,7 @@ after the run had continued with the `Err`.
 from base64 import b64decode, b64encode
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from meshrt.cluster.terms.stored import UnreadableState, decode_term
 from meshrt.durable.workflows.engine.steps import current_context
@@ -19,9 +19,7 @@ from meshrt.sql.handle import Handle, Nested, message
 from meshrt.sql.step_results import Steps, Undecided, run_once
 from meshrt.values import Err, Ok
 from meshrt.values.panic import Panic, RetryRequested
-
-if TYPE_CHECKING:
-    from meshrt.sql.database import Pool, Session
+lazy from meshrt.sql.database import Pool, Session
 
 __mesh_preemptible__ = True
 
