@@ -21,6 +21,8 @@ from meshc import PACKAGES
 from meshc import ProjectError as ProjectError
 from meshc.confinement import find_files, readable, relative_path
 from meshrt.system.ownership import is_trusted_owner
+lazy from meshc.manifest.graph import dependency_names
+lazy from meshc.manifest.installed import package_directories
 
 MAIN = ("main.mpl",)
 TEST_SUFFIX = ".test.mpl"
@@ -327,9 +329,6 @@ def _packages_of(root: str, manifest: bytes | None) -> list[Package]:
     installed = _packages(root, *PACKAGES)
     listed: dict[str, Package] = {}
     if may_depend(manifest):
-        from meshc.manifest.graph import dependency_names
-        from meshc.manifest.installed import package_directories
-
         for name, directory in package_directories(root).items():
             listed[name] = _new_package(name, directory, [*listed.values()])
         direct = dependency_names(root)

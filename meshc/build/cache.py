@@ -24,6 +24,7 @@ from meshc.build.program import Program
 from meshc.cache_directory import cache_directory
 from meshc.discovery import Inputs
 from meshrt.system.ownership import is_trusted_owner
+lazy from meshrt.system.atomic_files import write_atomically
 
 try:  # `_blake2` imports ten times faster than `hashlib`.
     from _blake2 import blake2b
@@ -175,9 +176,6 @@ def read_entry(folder: str, key: str) -> tuple[Any, ...] | None:
 
 def write_entry(folder: str, key: str, entry: tuple[Any, ...]) -> None:
     """Write an entry atomically. I/O errors are ignored."""
-    # A warm start writes nothing, and must not import `contextlib`.
-    from meshrt.system.atomic_files import write_atomically
-
     content = marshal.dumps(entry)
     try:
         write_atomically(os.path.join(folder, key), _header(key, content) + content)

@@ -7,9 +7,17 @@ lines, including invalid ones.
 
 import os
 import sys
+lazy import errno
 
 from meshrt.system import restart_signal
 from meshrt.system.settings import InvalidSetting
+lazy from meshc.cli.arguments import execute
+lazy from meshc.cli.commands.run import run
+lazy from meshc.cli.windows_streams import prepare_streams
+lazy from meshc.reporting.reporter import Reporter, internal_error_text
+lazy from meshrt.system.crash_mode import shows_tracebacks
+lazy from meshrt.system.platforms import NeedsPosix
+lazy from meshrt.system.stdio import is_broken_pipe
 
 INTERRUPTED = 130
 
@@ -17,8 +25,6 @@ INTERRUPTED = 130
 def main(argv: list[str] | None = None) -> int:
     """Run the command line `argv` (default: `sys.argv[1:]`) and return the exit status."""
     if sys.platform == "win32":
-        from meshc.cli.windows_streams import prepare_streams
-
         prepare_streams()
     arguments = sys.argv[1:] if argv is None else argv
     if arguments[:1] == ["run"]:
@@ -26,17 +32,11 @@ def main(argv: list[str] | None = None) -> int:
     try:
         plain = _plain_run(arguments)
         if plain is not None:
-            from meshc.cli.commands.run import run
-
             return run(*plain)
-        from meshc.cli.arguments import execute
-
         return execute(arguments)
     except KeyboardInterrupt:
         return INTERRUPTED
     except InvalidSetting as error:
-        from meshc.reporting.reporter import Reporter
-
         return Reporter(no_color=True).failure(str(error))
     except OSError as failure:
         return _write_error(failure)
@@ -46,27 +46,17 @@ def main(argv: list[str] | None = None) -> int:
 
 def _write_error(failure: OSError) -> int:
     """Report a failed write, such as a full disk. Treat any other OSError as an internal error."""
-    import errno
-
-    from meshrt.system.stdio import is_broken_pipe
-
     if sys.platform == "win32" and is_broken_pipe(failure):
         # Prevent a second error when Python exits.
         os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
         return 1
     if failure.errno not in (errno.ENOSPC, errno.EDQUOT, errno.EIO, errno.EFBIG):
         return _internal_error(failure)
-    from meshc.reporting.reporter import Reporter
-
     return Reporter(no_color=True).failure(failure.strerror or str(failure))
 
 
 def _internal_error(error: Exception) -> int:
     """Report an internal compiler error in one line, or re-raise it if MESH_CRASH=full."""
-    from meshc.reporting.reporter import Reporter, internal_error_text
-    from meshrt.system.crash_mode import shows_tracebacks
-    from meshrt.system.platforms import NeedsPosix
-
     if isinstance(error, NeedsPosix):
         return Reporter(no_color=True).failure(error.message)
     if shows_tracebacks():

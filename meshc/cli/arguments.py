@@ -13,6 +13,7 @@ from meshc import __version__
 from meshc.cli.parser import USAGE_ERROR, Parser, UsageError
 from meshc.reporting.reporter import Reporter
 from meshrt.system import settings
+lazy from meshrt.system.platforms import require_posix
 
 GROUPS = {
     "get started": ("init", "run", "test", "doc"),
@@ -66,8 +67,6 @@ def execute(arguments: list[str]) -> int:
         if name != "run" and not _check_settings(json=getattr(options, "json", False)):
             return 1
         if sys.platform == "win32" and (feature := _posix_feature(name, options)):
-            from meshrt.system.platforms import require_posix
-
             require_posix(feature)
         try:
             status: int = command.execute(options)

@@ -4,6 +4,10 @@ import os
 
 from meshc.discovery import MANIFEST, Inputs, may_depend
 lazy from meshc.diagnostics.diagnostic import Diagnostic
+lazy from meshc.manifest.graph import manifest_in
+lazy from meshc.manifest.installed import package_directories
+lazy from meshc.manifest.python_requirements import missing
+lazy from meshc.manifest.schema import read
 
 
 def missing_packages(inputs: Inputs) -> list[Diagnostic]:
@@ -15,9 +19,6 @@ def missing_packages(inputs: Inputs) -> list[Diagnostic]:
         return []
     manifests = {os.path.join(inputs.root, MANIFEST): inputs.manifest}
     if may_depend(inputs.manifest):
-        from meshc.manifest.graph import manifest_in
-        from meshc.manifest.installed import package_directories
-
         for root in package_directories(inputs.root).values():
             manifest = manifest_in(root)
             if manifest is not None:
@@ -25,8 +26,6 @@ def missing_packages(inputs: Inputs) -> list[Diagnostic]:
     warnings = []
     for path, data in manifests.items():
         if b"[python]" in data:
-            from meshc.manifest.python_requirements import missing
-
             warnings += missing(data, path)
     return warnings
 
@@ -35,8 +34,6 @@ def manifest_warnings(inputs: Inputs) -> tuple[Diagnostic, ...]:
     """Return a warning for each unknown manifest key. Raises ProjectError if it is invalid."""
     if inputs.manifest is None:
         return ()
-    from meshc.manifest.schema import read
-
     return read(inputs.manifest, f"{inputs.root.rstrip('/')}/{MANIFEST}").warnings
 
 

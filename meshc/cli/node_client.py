@@ -21,6 +21,7 @@ from meshrt.cluster.wire.cookies import (
 from meshrt.cluster.wire.peer_log import printable
 from meshrt.system.settings import CLUSTER_COOKIE, CLUSTER_COOKIE_FILE
 from meshrt.system.terminal import CLEAR_SCREEN
+lazy from meshrt.cluster.clients.client.target import InvalidTarget, parse_addresses
 
 
 def cookie_source(options: argparse.Namespace, target: str) -> Callable[[], str]:
@@ -52,8 +53,6 @@ def cookie_source(options: argparse.Namespace, target: str) -> Callable[[], str]
 
 def client_cookie_source(options: argparse.Namespace, addresses: str) -> Callable[[], str]:
     """Return the `cookie_source` for the addresses of a client. Also raises `UsageError`."""
-    from meshrt.cluster.clients.client.target import InvalidTarget, parse_addresses
-
     try:
         host, port = parse_addresses(addresses)[0].address
     except InvalidTarget as error:

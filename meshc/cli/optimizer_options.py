@@ -7,6 +7,7 @@ the cache do not load the compiler.
 import argparse
 
 from meshc.cli.parser import Parser, UsageError
+lazy from meshc.optimize.pipeline import ALL_PASSES, CHECKED_BUILDS, PASSES
 
 
 def add_optimizer_options(parser: Parser) -> None:
@@ -30,16 +31,12 @@ def disabled_passes(options: argparse.Namespace) -> frozenset[str]:
     for name in options.disable_pass:
         require_pass(name, "--disable-pass")
     if options.no_optimize:
-        from meshc.optimize.pipeline import ALL_PASSES
-
         return ALL_PASSES
     return frozenset(options.disable_pass)
 
 
 def require_pass(name: str, option: str) -> None:
     """Raise UsageError unless `name`, the argument of `option`, is an optimizer pass."""
-    from meshc.optimize.pipeline import ALL_PASSES, CHECKED_BUILDS, PASSES
-
     if name not in ALL_PASSES and name not in CHECKED_BUILDS:
         names = ", ".join(pass_.name for pass_ in PASSES)
         raise UsageError(f"argument {option}: unknown pass '{name}'. The passes are: {names}")

@@ -2,6 +2,8 @@
 
 import io
 import sys
+lazy import msvcrt
+lazy from ctypes import byref, c_ulong, c_void_p, windll
 
 assert sys.platform == "win32"
 
@@ -15,9 +17,6 @@ def prepare_streams() -> None:
         sys.stderr.reconfigure(encoding="utf-8", errors=sys.stderr.errors)
     for stream in (sys.stdout, sys.stderr):
         if stream is not None and stream.isatty():
-            import msvcrt
-            from ctypes import byref, c_ulong, c_void_p, windll
-
             handle = c_void_p(msvcrt.get_osfhandle(stream.fileno()))
             mode = c_ulong()
             if windll.kernel32.GetConsoleMode(handle, byref(mode)):

@@ -14,7 +14,8 @@ from meshc import ProjectError
 from meshc.source import Source, Span
 from meshrt.system.redaction import hide_passwords
 lazy from meshc.diagnostics.diagnostic import Diagnostic
-lazy from meshc.manifest.toml_spans import Path
+lazy from meshc.diagnostics.suggest import suggest
+lazy from meshc.manifest.toml_spans import Path, places
 
 PACKAGE = ("name", "version", "description", "authors", "license", "entrypoint")
 SECTIONS = ("package", "dependencies", "python", "tool")
@@ -134,15 +135,11 @@ def _error(text: Source, span: Span | None, message: str, label: str, *helps: st
 
 
 def _diagnostic(text: Source, span: Span, message: str, label: str, *helps: str) -> Diagnostic:
-    from meshc.diagnostics.diagnostic import Diagnostic
-
     return Diagnostic("CFG0002", message, text, span, label=label, helps=list(helps))
 
 
 def _span_of(text: Source, path: Path, *, value: bool) -> Span | None:
     """Return the span of a key or its value, or of the parent table if the key is missing."""
-    from meshc.manifest.toml_spans import places
-
     spans = places(text.text)
     place = spans.get(path)
     if place is not None:
@@ -204,9 +201,6 @@ class _Reader:
         for key in keys:
             if key in valid_keys:
                 continue
-            from meshc.diagnostics.diagnostic import Diagnostic
-            from meshc.diagnostics.suggest import suggest
-
             nearest = suggest(key, valid_keys)
             advice = (
                 f"did you mean `{nearest}`?" if nearest else f"valid keys: {', '.join(valid_keys)}"

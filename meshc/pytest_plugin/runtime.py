@@ -7,6 +7,7 @@ import meshrt.python
 from meshrt.process.api import Suspending
 from meshrt.python.conversion.timeouts import to_timeout
 from meshrt.python.hosting.inbound_calls import in_process
+lazy from meshrt.durable.entities.testing import advance
 
 
 class Runtime:
@@ -17,6 +18,4 @@ class Runtime:
 
     def advance(self, ms: int | timedelta) -> None:
         """Advance the test's stopped clock, like `Entity.advance`. Raises `MeshPanic`."""
-        from meshrt.durable.entities.testing import advance
-
         in_process(lambda result: result, Suspending(advance), to_timeout(ms))

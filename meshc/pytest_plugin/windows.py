@@ -4,12 +4,11 @@ from collections.abc import Iterator
 
 import pytest
 
+lazy from meshrt.system.platforms import NeedsPosix, require_posix
+
 
 def fail_without_posix(feature: str) -> None:
     """Fail the running test or fixture on Windows, without a traceback."""
-    # Every run of pytest imports this module.
-    from meshrt.system.platforms import NeedsPosix, require_posix
-
     try:
         require_posix(feature)
     except NeedsPosix as error:

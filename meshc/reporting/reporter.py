@@ -2,12 +2,16 @@
 
 import sys
 from collections.abc import Iterable
+lazy from json import dumps
 
 from meshc import ProjectError
 from meshrt.system import settings
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls, safe_line
+lazy from meshc.diagnostics import render, render_json
 lazy from meshc.diagnostics.diagnostic import Diagnostic
+lazy from meshc.manifest.schema import ManifestError
+lazy from meshc.reporting.github_annotations import annotation, annotation_of
 
 FAILURE_CODE = "C0001"
 
@@ -33,23 +37,17 @@ class Reporter:
     def diagnostics(self, diagnostics: Iterable[Diagnostic]) -> None:
         """Print diagnostics, skipping duplicates."""
         for diagnostic in diagnostics:
-            from meshc.diagnostics import render, render_json
-
             text = render_json(diagnostic) if self.json else render(diagnostic, color=self.color)
             if text in self._printed_texts:
                 continue
             self._printed_texts.add(text)
             _write(text + "\n")
             if self.annotates:
-                from meshc.reporting.github_annotations import annotation_of
-
                 _write(annotation_of(diagnostic))
 
     def annotate(self, path: str, line: int, message: str) -> None:
         """Write a GitHub annotation for an already reported problem, if annotations are on."""
         if self.annotates:
-            from meshc.reporting.github_annotations import annotation
-
             _write(annotation(path, line, message))
 
     def stored_warnings(self, texts: tuple[str, str]) -> None:
@@ -62,8 +60,6 @@ class Reporter:
         diagnostics = list(diagnostics)
         self.diagnostics(diagnostics)
         if self.json:
-            from json import dumps
-
             last: dict[str, object] = {
                 "code": FAILURE_CODE,
                 "severity": "error",
@@ -85,8 +81,6 @@ class Reporter:
         """Report a project error, with its manifest diagnostics if any. Return the exit status
         1.
         """
-        from meshc.manifest.schema import ManifestError
-
         diagnostics = error.diagnostics if isinstance(error, ManifestError) else ()
         return self.failure(str(error), diagnostics)
 

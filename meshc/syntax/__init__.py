@@ -7,6 +7,7 @@ without loading the parser.
 lazy from meshc.diagnostics.diagnostic import Diagnostic
 lazy from meshc.source import Source
 lazy from meshc.syntax.item_cache import ItemCache
+lazy from meshc.syntax.parser import parse_source
 lazy from meshc.syntax.tree import Module
 
 __all__ = ["parse"]
@@ -19,6 +20,4 @@ def parse(source: Source, item_cache: ItemCache | None = None) -> tuple[Module, 
     `ErrorExpr` nodes. If `item_cache` is the cache from an earlier parse of the same file,
     unchanged items reuse their AST nodes.
     """
-    from meshc.syntax.parser import parse_source
-
     return parse_source(source, item_cache)

@@ -16,6 +16,7 @@ from meshc.syntax.lexer import Scan, scan
 from meshc.syntax.soft_keywords import is_test_file
 from meshc.syntax.tokens import Tokens
 from meshc.syntax.walk import descendants
+lazy from meshc.syntax.incremental_lexer import rescan
 lazy from meshc.syntax.layout_cache import KnownLayouts
 
 Key = tuple[str, str]
@@ -84,9 +85,6 @@ class ItemCache:
         if self._text is None or self.scanned is None:
             self.scanned = scan(text, problems)
         elif self._text != text:
-            # Imported lazily, because one-shot commands never scan a file twice.
-            from meshc.syntax.incremental_lexer import rescan
-
             self.scanned = rescan(self._text, self.scanned, text, problems)
         is_reusable = not problems.reported and not is_test_file(source.path)
         self._text = text if is_reusable else None

@@ -16,6 +16,8 @@ from meshrt.system.loading.loader import EVALUATING_LETS, LAZY_GLOBALS
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
 lazy from meshrt.process.core.process import Process
+lazy from meshrt.process.core.run_state import per_run
+lazy from meshrt.system.crash.report import message_of
 
 # A lock cannot make both threads and processes wait, so they poll at this interval.
 _POLL_MS: Final = 2
@@ -128,13 +130,9 @@ class LazyLet(LazyGlobal):
             failure.args = (failure.message,)
             raise
         except (ArithmeticError, LookupError, RecursionError) as failure:
-            from meshrt.system.crash.report import message_of
-
             panic = Panic(self._explain(message_of(failure)))
             raise panic.with_traceback(failure.__traceback__) from None
         if self.is_per_run:
-            from meshrt.process.core.run_state import per_run
-
             per_run(_run_lets).append(self)
         return values
 

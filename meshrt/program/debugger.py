@@ -14,6 +14,9 @@ from pathlib import Path
 from threading import current_thread
 from types import FrameType, FunctionType, TracebackType
 from typing import Any, Final
+lazy import termios
+
+lazy import pydevd
 
 from meshrt.library.functions import PARKS, parks
 from meshrt.process.core.scheduler import scheduler
@@ -22,6 +25,7 @@ from meshrt.process.observe.interception import disable_fast_send
 from meshrt.program.frames import MeshFrame, mesh_frame, python_frame
 from meshrt.system.line_reader import STANDARD_INPUT, readable
 from meshrt.system.offload import OFFLOAD
+lazy from meshrt.process.scheduling.parking import parkable
 
 RUNTIME: Final = ("meshrt", "meshrt.*", "trio.*", "outcome.*", "greenlet.*", "_frozen_importlib*")
 """The modules that the debugger steps over."""
@@ -41,8 +45,6 @@ def _input(prompt: str) -> str:
         if line is None:
             raise EOFError
         return readable(line)
-    import termios
-
     settings = termios.tcgetattr(sys.stdin)
     try:
         line_: str = OFFLOAD.wait(input, prompt)
@@ -162,8 +164,6 @@ def await_turn() -> None:
     function that is declared with `parks=True`.
     """
     while scheduler.at_breakpoint:
-        from meshrt.process.scheduling.parking import parkable
-
         if parkable() is None:
             # Waiting without parking would also block the stopped process.
             return
@@ -219,12 +219,9 @@ def _show_mesh_names(debugger: Any) -> None:
 
 def _park_stopped_process() -> None:
     """Park the stopped process until the debugger has a command to handle."""
-    import pydevd
     from _pydevd_bundle.pydevd_constants import (  # type: ignore[import-not-found]
         get_current_thread_id,
     )
-
-    from meshrt.process.scheduling.parking import parkable
 
     process = parkable()
     if process is None or process.pending_exit is not None:

@@ -19,8 +19,19 @@ from meshrt.system.gc_tuning import set_collector
 from meshrt.system.loading.loader import PACKAGE, start_logging
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.system.run_mode import RUN_MODE
-lazy from meshrt.system.crash.report import Context
+lazy from meshrt.cluster.launcher.supervisor import launch
+lazy from meshrt.process import lifecycle
+lazy from meshrt.process.core.test_mode import TEST_MODE
+lazy from meshrt.process.observe import log_context, mailbox_watch
+lazy from meshrt.process.observe.crash_context import describe
+lazy from meshrt.process.observe.readiness_wait import report_to
+lazy from meshrt.process.observe.tracing import startup
+lazy from meshrt.system.crash.report import Context, check_end, hooks
+lazy from meshrt.system.log import report_at_startup, report_exit
+lazy from meshrt.system.platforms import require_posix
 lazy from meshrt.system.service_manager import ServiceManager
+lazy from meshrt.system.tracing_switch import is_tracing
+lazy from meshrt.web.http.admin import open_port
 
 # The recursion limit. Frames of compiled code use no C stack, so only memory bounds their number.
 _DEPTH = 1_000_000
@@ -58,11 +69,7 @@ def start(
             manager.ready()
             manager = None
         if admin and (nodes := settings.NODES.get()):
-            from meshrt.system.platforms import require_posix
-
             require_posix("`--nodes` or MESH_NODES")
-            from meshrt.cluster.launcher.supervisor import launch
-
             # A program that a node starts must not launch nodes too.
             settings.NODES.unset()
             status = launch(nodes, reload, manager, uses_processes=uses_processes)
@@ -74,8 +81,6 @@ def start(
             restart_signal.stop_deferring()
         main = load_main(entry)
         if run_setup := getattr(sys.modules.get(PACKAGE), "__mesh_setup__", None):
-            from meshrt.process.core.test_mode import TEST_MODE
-
             # It may configure `logging`, through which the node also reports its workers' errors.
             if not TEST_MODE.is_active:
                 run_setup()
@@ -83,8 +88,6 @@ def start(
             return run(main, halt=halt, admin=admin, manager=manager)
         result = main()
         if result is not None:
-            from meshrt.system.crash.report import check_end
-
             check_end(result, None, of_main=True)
         return 0
     except KeyboardInterrupt:
@@ -94,8 +97,6 @@ def start(
             return request.code
         if request.code is None or not settings.is_json():
             raise
-        from meshrt.system.log import report_exit
-
         report_exit(request.code)
         return 1
     except Exception as failure:
@@ -112,8 +113,6 @@ def _take_service_manager() -> ServiceManager | None:
     """Return the manager that `NOTIFY_SOCKET` names, and hide the variable from subprocesses."""
     if not (address := settings.NOTIFY_SOCKET.get()):
         return None
-    from meshrt.system.service_manager import ServiceManager
-
     settings.NOTIFY_SOCKET.unset()
     return ServiceManager(address)
 
@@ -134,8 +133,6 @@ def check_program_settings() -> bool:
     except settings.InvalidSetting as error:
         level, messages = "error", [str(error)]
     for message in messages:
-        from meshrt.system.log import report_at_startup
-
         report_at_startup(level, message)
     return level != "error"
 
@@ -162,8 +159,6 @@ def run(
     `meshrt.process.lifecycle.run` for `main`, `halt` and the status. Raises `StartupFailure` if
     tracing cannot start.
     """
-    from meshrt.process import lifecycle
-
     before_main = (lambda: _start_reporting(manager)) if admin else None
     status = lifecycle.run(main, halt=halt, install=_install_observers, before_main=before_main)
     if status == 0:
@@ -173,39 +168,24 @@ def run(
 
 
 def _install_observers() -> None:
-    from meshrt.system.crash.report import hooks
-    from meshrt.system.tracing_switch import is_tracing
-
     hooks.describe_process = _describe_process
     if is_tracing():
-        from meshrt.process.observe.tracing import startup
-
         startup.install()
     if settings.LOG_FORMAT.is_set():
-        from meshrt.process.observe import log_context
-
         log_context.install()
     if limit := settings.MAILBOX_WARN.get():
-        from meshrt.process.observe import mailbox_watch
-
         mailbox_watch.install(limit)
 
 
 def _describe_process(failure: BaseException, with_values: bool) -> tuple[Context, Context]:
-    from meshrt.process.observe.crash_context import describe
-
     return describe(failure, with_values)
 
 
 def _start_reporting(manager: ServiceManager | None) -> None:
     if address := settings.ADMIN.get():
-        from meshrt.web.http.admin import open_port
-
         open_port(*address)
     RUN_MODE.start_heartbeats()
     if manager:
-        from meshrt.process.observe.readiness_wait import report_to
-
         report_to(manager)
 
 

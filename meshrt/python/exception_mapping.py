@@ -34,6 +34,15 @@ from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Err, Panic
 from meshrt.values.panic import CallPanic, NoStorePanic, RetryRequested
 from meshrt.values.preemption_marks import CALLS_IN_PLACE
+lazy from meshrt.cluster.wire.statuses import (
+    FORBIDDEN,
+    INCOMPATIBLE,
+    UNAUTHENTICATED,
+    UNAVAILABLE,
+    is_refused,
+    is_reused_id,
+)
+lazy from meshrt.process.core.reason import ExitSignal
 
 __mesh_preemptible__ = True
 
@@ -125,8 +134,6 @@ def _let_through(failure: BaseException) -> None:
         raise failure
     if isinstance(failure, Exception):
         return
-    from meshrt.process.core.reason import ExitSignal
-
     if isinstance(failure, SystemExit | KeyboardInterrupt | GeneratorExit | ExitSignal):
         raise failure
 
@@ -179,8 +186,6 @@ def to_python_exception(failure: Exception) -> Exception:
 def _call_error(failure: CallPanic, message: str) -> Exception:
     if failure.status is not None and (cls := client_error_class(failure.status)) is not None:
         return cls(message)
-    from meshrt.cluster.wire.statuses import UNAVAILABLE, is_refused, is_reused_id
-
     kind: Any = "Refused" if is_refused(failure) else failure.error.mesh_name
     # The reason is only a text if it comes from another node.
     ms = message.partition("timed out after ")[2].partition(" ms")[0]
@@ -195,8 +200,6 @@ def _call_error(failure: CallPanic, message: str) -> Exception:
 
 def client_error_class(status: int) -> type[ClientError] | None:
     """Return the exception for a status that calls for a change of the client, or else None."""
-    from meshrt.cluster.wire.statuses import FORBIDDEN, INCOMPATIBLE, UNAUTHENTICATED
-
     return {
         UNAUTHENTICATED: AuthenticationFailed,
         FORBIDDEN: PermissionDenied,

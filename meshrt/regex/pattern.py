@@ -15,7 +15,7 @@ from meshrt.values.collections.chunked import join
 lazy from meshrt.regex.nodes import Pattern
 lazy from meshrt.regex.pike_vm import PikeVM
 lazy from meshrt.regex.re2_binding import Compiled, Span
-lazy from meshrt.regex.re_fast_path import Simple
+lazy from meshrt.regex.re_fast_path import Simple, for_lines
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.regex.pike_vm", "meshrt.regex.re_fast_path", "re2")
@@ -105,8 +105,6 @@ class Regex:
         before = self._uses
         self._uses += 1 + len(text) // _LINE
         if before < _OFTEN <= self._uses and len(self.source) <= _SHORT:
-            from meshrt.regex.re_fast_path import for_lines
-
             if simple := for_lines(self._compiled_forms().pattern):
                 # First, because the other two make other threads use it.
                 self._for_lines = simple.compiled
@@ -290,8 +288,6 @@ class _Forms:
 
     def pike_vm(self) -> PikeVM:
         if self._pike_vm is None:
-            from meshrt.regex.pike_vm import PikeVM
-
             self._pike_vm = PikeVM(self.pattern)
         return self._pike_vm
 

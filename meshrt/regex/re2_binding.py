@@ -1,5 +1,7 @@
 """The only module that imports RE2's Python binding, which it loads on first use."""
 
+lazy from re2 import _re2 as binding
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Protocol
@@ -31,8 +33,6 @@ def compile_pattern(pattern: str) -> Compiled:
     """Compile a pattern in RE2 syntax. Raises `EngineError`."""
     global _re2, _unanchored
     if _re2 is None:
-        from re2 import _re2 as binding
-
         # In this order, because another thread uses both as soon as `_re2` is set.
         _unanchored, _re2 = binding.RE2.Anchor.UNANCHORED, binding
     options = _re2.RE2.Options()

@@ -7,6 +7,7 @@ lazy from typing import Any
 
 from meshrt.values import List, Map, Some, display
 from meshrt.values.sql_strings import NULL, Blob, Typed
+lazy from meshrt.sql.timestamps import timestamp_text
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.sql.timestamps",)
@@ -49,6 +50,4 @@ def scalar_parameter(value: Any) -> str:
 
 def instant_parameter(instant: Any) -> str:
     """Convert a DateTime."""
-    from meshrt.sql.timestamps import timestamp_text
-
     return Typed(timestamp_text(instant), "DateTime")

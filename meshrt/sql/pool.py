@@ -26,6 +26,9 @@ from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 lazy from meshrt.process.api import Process
 lazy from meshrt.sql.database import Connection, Dialect, Session
+lazy from meshrt.sql.pool_transaction import in_transaction
+lazy from meshrt.sql.postgres.lazy_open import is_conninfo, open_session
+lazy from meshrt.sql.sqlite.session import connect
 
 type Opener = Callable[[Process, float], Generator[Any, Any, Variant]]
 
@@ -165,8 +168,6 @@ class Pool:
     @preemptible_in_callback
     def transact(self, me: Process, function: Callable[..., Any]) -> Generator[Any, Any, Variant]:
         """Run `Handle.transact` on a temporarily checked-out connection."""
-        from meshrt.sql.pool_transaction import in_transaction
-
         result: Variant = yield from in_transaction(me, self, function)
         return result
 
@@ -382,8 +383,6 @@ def _samples() -> Iterator[metrics.Sample]:
 
 def _sqlite(path: str) -> Opener:
     def opener(me: Process, _seconds: float) -> Generator[Any, Any, Variant]:
-        from meshrt.sql.sqlite.session import connect
-
         return connect(me, path, strict=True)
 
     return opener
@@ -391,8 +390,6 @@ def _sqlite(path: str) -> Opener:
 
 def _postgres(url: str, no_read_timeout: bool) -> Opener:
     def opener(me: Process, seconds: float) -> Generator[Any, Any, Variant]:
-        from meshrt.sql.postgres.lazy_open import is_conninfo, open_session
-
         if not is_conninfo(url):
             return _UNKNOWN
         opened = yield from open_session(me, url, seconds)

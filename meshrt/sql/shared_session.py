@@ -19,6 +19,7 @@ from meshrt.values import Err, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 lazy from meshrt.process.api import Process
 lazy from meshrt.sql.database import Dialect, Session
+lazy from meshrt.system import log
 
 # Any statement can follow a comment.
 _MAY_BEGIN: Final = re.compile(r"[\s;]*(?:begin|start|savepoint|--|/\*)", re.IGNORECASE)
@@ -108,8 +109,6 @@ class SharedSession:
 
     def _on_owner_exit(self, owner: Process) -> None:
         if owner.exit_reason == NORMAL:
-            from meshrt.system import log
-
             text = f"{owner} has exited before its COMMIT, so the transaction is "
             log.report("warning", "mesh.sql", text + "rolled back")
         self._session.reset()

@@ -6,11 +6,11 @@ Importing a file registers its functions in `meshrt.library.functions.LIBRARY`. 
 program imports only the files that it uses. The compiler calls `load()` to register them all.
 """
 
+lazy from importlib import import_module
+lazy from pkgutil import iter_modules
+
 
 def load() -> None:
     """Import every module of the standard library."""
-    from importlib import import_module
-    from pkgutil import iter_modules
-
     for module in iter_modules(__path__):
         import_module(f"{__name__}.{module.name}")

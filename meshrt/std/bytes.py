@@ -1,6 +1,7 @@
 """`Bytes`: immutable binary data. A value is displayed with its length only: `Bytes(3)`."""
 
 from binascii import Error, a2b_base64, b2a_base64, unhexlify
+lazy from zlib import compressobj, decompressobj, error
 
 from meshrt.library.functions import mesh
 from meshrt.system.offload import OFFLOAD
@@ -162,8 +163,6 @@ def gzip(data: bytes) -> bytes:
 
 
 def _pack(data: bytes) -> bytes:
-    from zlib import compressobj
-
     packer = compressobj(wbits=_GZIP)
     return packer.compress(data) + packer.flush()
 
@@ -193,8 +192,6 @@ def gunzip_at_most(data: bytes, limit: int) -> Variant:
 
 def _unpack(data: bytes, limit: int) -> Variant:
     """Return the `Result` of decompressing all members of a gzip file."""
-    from zlib import decompressobj, error
-
     pieces: list[bytes] = []
     size = 0
     unpacker = decompressobj(_GZIP)

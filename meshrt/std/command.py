@@ -1,11 +1,12 @@
 """`Command`: running external programs."""
 
 import sys
+lazy import subprocess
 lazy from collections.abc import Generator
 lazy from subprocess import CompletedProcess
 lazy from typing import Any
 
-lazy from trio import Process
+lazy from trio import Process, run_process, sleep
 
 from meshrt.library.functions import mesh
 from meshrt.system.os_errors import system_text
@@ -65,8 +66,6 @@ def run_with_input(
 
 def run_bytes_now(program: str, arguments: List, data: bytes | str) -> Variant:
     """Run `Command.run_bytes` in a program without processes."""
-    import subprocess
-
     try:
         done = subprocess.run(
             _argv(program, arguments), input=_data(data), capture_output=True, check=False
@@ -98,8 +97,6 @@ def run_bytes(
 
 
 async def _run(words: list[str], data: bytes) -> CompletedProcess[bytes]:
-    from trio import run_process
-
     return await run_process(
         words,
         stdin=data,
@@ -111,8 +108,6 @@ async def _run(words: list[str], data: bytes) -> CompletedProcess[bytes]:
 
 
 async def _terminate(process: Process) -> None:
-    from trio import sleep
-
     process.terminate()
     await sleep(_KILL_DELAY)
     process.kill()

@@ -7,6 +7,8 @@ lazy from collections.abc import Generator
 lazy from typing import Any
 
 from meshrt.library.functions import mesh
+lazy from meshrt.durable.continuity import api
+lazy from meshrt.durable.continuity.api import submit_work
 lazy from meshrt.process.api import Process
 
 
@@ -28,9 +30,7 @@ def submit(me: Process, request_key: str, payload_hash: str) -> Generator[Any, A
 
     Example: Continuity.submit("order 7", "")?.outcome  # => "accepted"
     """
-    from meshrt.durable.continuity.api import submit
-
-    return (yield from submit(me, request_key, payload_hash))
+    return (yield from api.submit(me, request_key, payload_hash))
 
 
 @mesh(
@@ -51,8 +51,6 @@ def submit_declared_work(
 
     Example: Continuity.submit_declared_work("resize", "photo 7", "{}")?.outcome  # => "accepted"
     """
-    from meshrt.durable.continuity.api import submit_work
-
     return (yield from submit_work(me, name, request_key, payload))
 
 
@@ -66,9 +64,7 @@ def status(me: Process, request_key: str) -> Generator[Any, Any, Any]:
 
     Example: Continuity.status("order 6")?.phase  # => "submitted"
     """
-    from meshrt.durable.continuity.api import status
-
-    return (yield from status(me, request_key))
+    return (yield from api.status(me, request_key))
 
 
 @mesh(
@@ -87,9 +83,7 @@ def authority_status() -> Any:
 
     Example: Continuity.authority_status()?.cluster_role  # => "primary"
     """
-    from meshrt.durable.continuity.api import authority_status
-
-    return authority_status()
+    return api.authority_status()
 
 
 @mesh(
@@ -107,9 +101,7 @@ def mark_completed(me: Process, request_key: str, attempt_id: str) -> Generator[
 
     Example: Continuity.mark_completed("order 6", attempt_id)?.phase  # => "completed"
     """
-    from meshrt.durable.continuity.api import mark_completed
-
-    return (yield from mark_completed(me, request_key, attempt_id))
+    return (yield from api.mark_completed(me, request_key, attempt_id))
 
 
 @mesh(
@@ -126,6 +118,4 @@ def acknowledge_replica(me: Process, request_key: str, attempt_id: str) -> Gener
 
     Example: Continuity.acknowledge_replica("order 6", attempt_id)?
     """
-    from meshrt.durable.continuity.api import acknowledge_replica
-
-    return (yield from acknowledge_replica(me, request_key, attempt_id))
+    return (yield from api.acknowledge_replica(me, request_key, attempt_id))

@@ -3,6 +3,14 @@
 An input is Bytes or a String, which is encoded as UTF-8. Digests are lower-case hexadecimal.
 """
 
+lazy import hashlib
+lazy import hmac
+lazy import re
+lazy from hmac import compare_digest
+lazy from os import urandom
+
+lazy from cryptography.hazmat.primitives.kdf.argon2 import Argon2id
+
 from meshrt.library.functions import mesh
 from meshrt.std.base64 import encode as encode_base64
 from meshrt.std.bytes import bytes_of, from_base64
@@ -35,9 +43,7 @@ def sha256(data: Data) -> str:
 
     Example: Crypto.sha256("mesh").slice(0, 8)  # => "d30ca7a7"
     """
-    from hashlib import sha256 as digest
-
-    return digest(bytes_of(data)).hexdigest()
+    return hashlib.sha256(bytes_of(data)).hexdigest()
 
 
 @mesh("Crypto.sha512", "(D) -> String where D: Data")
@@ -46,9 +52,7 @@ def sha512(data: Data) -> str:
 
     Example: let checksum = Crypto.sha512("mesh")
     """
-    from hashlib import sha512 as digest
-
-    return digest(bytes_of(data)).hexdigest()
+    return hashlib.sha512(bytes_of(data)).hexdigest()
 
 
 @mesh("Crypto.hmac_sha256", "(K, M) -> String where K: Data, M: Data")
@@ -57,9 +61,7 @@ def hmac_sha256(key: Data, message: Data) -> str:
 
     Example: Crypto.hmac_sha256("k", "mesh").slice(0, 8)  # => "7ecb67d3"
     """
-    from hmac import digest
-
-    return digest(bytes_of(key), bytes_of(message), "sha256").hex()
+    return hmac.digest(bytes_of(key), bytes_of(message), "sha256").hex()
 
 
 @mesh("Crypto.hmac_sha512", "(K, M) -> String where K: Data, M: Data")
@@ -68,9 +70,7 @@ def hmac_sha512(key: Data, message: Data) -> str:
 
     Example: let signature = Crypto.hmac_sha512("secret key", "mesh")
     """
-    from hmac import digest
-
-    return digest(bytes_of(key), bytes_of(message), "sha512").hex()
+    return hmac.digest(bytes_of(key), bytes_of(message), "sha512").hex()
 
 
 @mesh("Crypto.secure_compare", "(A, B) -> Bool where A: Data, B: Data")
@@ -81,8 +81,6 @@ def secure_compare(a: Data, b: Data) -> bool:
 
     Example: Crypto.secure_compare("secret", "secret")  # => true
     """
-    from hmac import compare_digest
-
     return compare_digest(bytes_of(a), bytes_of(b))
 
 
@@ -92,8 +90,6 @@ def uuid4() -> str:
 
     Example: let order_id = Crypto.uuid4()
     """
-    from os import urandom
-
     number = bytearray(urandom(16))
     number[6] = number[6] & 0x0F | 0x40
     number[8] = number[8] & 0x3F | 0x80
@@ -109,8 +105,6 @@ def random_hex(count: int) -> str:
 
     Example: let session_token = Crypto.random_hex(16)
     """
-    from os import urandom
-
     if count < 0:
         raise Panic(f"Crypto.random_hex: negative count {count}")
     return urandom(count).hex()
@@ -125,8 +119,6 @@ def hash_password(password: Data) -> str:
 
     Example: let stored_hash = Crypto.hash_password("secret")
     """
-    from os import urandom
-
     salt = urandom(16)
     digest = OFFLOAD.call(_argon2id, bytes_of(password), salt, 32, _MEMORY_KIB, _PASSES, 1)
     fields = "$".join(encode_base64(data).rstrip("=") for data in (salt, digest))
@@ -142,8 +134,6 @@ def verify_password(password: Data, hash: str) -> bool:
 
     Example: Crypto.verify_password("secret", Crypto.hash_password("secret"))  # => true
     """
-    import re
-
     match = re.fullmatch(_PHC, hash)
     if match is None:
         raise Panic(_NOT_A_HASH)
@@ -161,7 +151,5 @@ def verify_password(password: Data, hash: str) -> bool:
 
 
 def _argon2id(password: bytes, salt: bytes, size: int, kib: int, passes: int, lanes: int) -> bytes:
-    from cryptography.hazmat.primitives.kdf.argon2 import Argon2id
-
     function = Argon2id(salt=salt, length=size, iterations=passes, lanes=lanes, memory_cost=kib)
     return function.derive(password)

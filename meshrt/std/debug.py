@@ -5,6 +5,7 @@ import sys
 from meshrt.library.functions import mesh
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import PYTHONBREAKPOINT
+lazy from meshrt.program.debugger import Debugger, await_turn
 
 
 @mesh("Debug.break", "() -> ()", parks=True)
@@ -24,8 +25,6 @@ def break_() -> None:
     if hooked and "meshrt.program.debugger" not in sys.modules:
         sys.breakpointhook()
         return
-    from meshrt.program.debugger import Debugger, await_turn
-
     await_turn()
     if hooked:
         sys.breakpointhook()

@@ -11,6 +11,8 @@ from meshrt.library.functions import mesh
 from meshrt.system.os_strings import from_os, to_os, with_slashes
 from meshrt.values import NONE, Err, List, Ok, Some, Variant
 from meshrt.values.number import parse_int
+lazy from meshrt.system import log
+lazy from meshrt.values.collections.map import Map
 
 __mesh_preemptible__ = True
 
@@ -38,8 +40,6 @@ def get_int(name: str, default: int) -> int:
     value = _value(name)
     number = None if value is None else parse_int(value)
     if number is None and value:
-        from meshrt.system import log
-
         # The value may be a secret that was put into the wrong variable.
         log.write(
             "warning",
@@ -116,10 +116,6 @@ def options(arguments: List, known: List) -> Variant:
                 return Err(f"option {dashes}{name} needs a value")
             value = left.pop()
         option_values[name] = value
-    from meshrt.values.collections.map import (
-        Map,  # Imported late because few programs parse options.
-    )
-
     return Ok((Map.from_pairs(option_values.items()), List.adopt(others)))
 
 

@@ -7,6 +7,9 @@ import codecs
 import os
 from errno import EXDEV
 from stat import S_ISDIR
+lazy from glob import iglob
+lazy from shutil import copyfile, copymode, move, rmtree
+lazy from tempfile import mkdtemp
 
 from meshrt.library.functions import mesh
 from meshrt.std.blocking_calls import attempt
@@ -16,6 +19,7 @@ from meshrt.system.os_errors import system_text
 from meshrt.system.os_strings import from_os, to_os, with_slashes
 from meshrt.values import Err, List, Ok, Panic, Variant
 from meshrt.values.collections.iter import Iter
+lazy from meshrt.system.line_reader import LineReader, read_lines
 
 __mesh_preemptible__ = True
 
@@ -99,8 +103,6 @@ def lines(path: str) -> Variant:
 
 
 def _open(path: str) -> Iter:
-    from meshrt.system.line_reader import LineReader, read_lines
-
     file = open(to_os(path), "rb", buffering=0)  # noqa: SIM115 - the reader closes it
     return Iter(read_lines(LineReader(file.read, file.close), "File.lines"))
 
@@ -227,8 +229,6 @@ def glob(pattern: str) -> List:
 
 def _matching(pattern: str) -> List:
     try:
-        from glob import iglob
-
         # Without a free descriptor, `glob` would silently treat every directory as empty.
         os.close(os.open(os.devnull, os.O_RDONLY))
         paths = iglob(to_os(pattern), recursive=True)
@@ -262,8 +262,6 @@ def delete_all(path: str) -> Variant:
 
 
 def _delete_all(path: str) -> None:
-    from shutil import rmtree
-
     path = to_os(path)
     try:
         if os.path.isdir(path) and not os.path.islink(path):
@@ -291,8 +289,6 @@ def _rename(path: str, target: str) -> None:
         if error.errno != EXDEV:
             raise
         # The target is on another file system, so the data must be copied.
-        from shutil import move
-
         move(path, target)
 
 
@@ -306,8 +302,6 @@ def copy(path: str, target: str) -> Variant:
 
 
 def _copy(path: str, target: str) -> None:
-    from shutil import copyfile, copymode
-
     path, target = to_os(path), to_os(target)
     copyfile(path, target)
     copymode(path, target)
@@ -332,8 +326,6 @@ def temporary_directory() -> Variant:
 
 
 def _temporary_directory() -> str:
-    from tempfile import mkdtemp
-
     try:
         return with_slashes(from_os(mkdtemp(prefix="mesh-")))
     except FileNotFoundError as error:

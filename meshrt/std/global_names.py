@@ -4,6 +4,7 @@ lazy from collections.abc import Generator
 lazy from typing import Any
 
 from meshrt.library.functions import mesh
+lazy from meshrt.cluster.node import api
 lazy from meshrt.process.api import Pid, Process
 
 
@@ -20,8 +21,6 @@ def register(me: Process, name: str, pid: Pid) -> Generator[Any, Any, int]:
 
     Example: Global.register("printer", worker)  # => 0
     """
-    from meshrt.cluster.node import api
-
     return (yield from api.register(me, name, pid))
 
 
@@ -35,8 +34,6 @@ def whereis(name: str) -> Pid:
 
     Example: send(Global.whereis("clerk"), "hello")
     """
-    from meshrt.cluster.node import api
-
     return api.whereis(name)
 
 
@@ -51,6 +48,4 @@ def unregister(me: Process, name: str) -> Generator[Any, Any, int]:
 
     Example: Global.unregister("clerk")  # => 0
     """
-    from meshrt.cluster.node import api
-
     return (yield from api.unregister(me, name))

@@ -4,6 +4,7 @@ lazy from collections.abc import Callable
 lazy from typing import Any
 
 from meshrt.library.functions import mesh
+lazy from meshrt.process.observe.health import CHECKS, Check
 
 
 @mesh("Health.check", "(String, () -> Bool) -> ()", process=True)
@@ -17,6 +18,4 @@ def check(name: str, function: Callable[..., Any]) -> None:
 
     Example: Health.check("uploads", fn -> File.is_dir("uploads") end)
     """
-    from meshrt.process.observe.health import CHECKS, Check
-
     CHECKS[name] = Check(function)

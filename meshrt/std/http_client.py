@@ -9,8 +9,11 @@ lazy from typing import Any
 
 from meshrt.library.functions import mesh
 lazy from meshrt.process.api import Process
-lazy from meshrt.values import Atom, Variant
-lazy from meshrt.web.client.requests import Request
+lazy from meshrt.values import Atom, Err, Variant
+lazy from meshrt.web.client import errors, exchange, streams
+lazy from meshrt.web.client.pool import POOLS, make_pool
+lazy from meshrt.web.client.requests import REQUESTS, Request
+lazy from meshrt.web.client.streams import start
 
 
 @mesh("Http.build", "(Atom, String) -> Int")
@@ -22,15 +25,11 @@ def build(method: Atom, url: str) -> int:
 
     Example: let request = Http.build(:get, "https://example.com/hello")
     """
-    from meshrt.web.client.requests import REQUESTS, Request
-
     return REQUESTS.add(Request(method.name.upper(), url))
 
 
 def _builder(handle: int) -> Request:
     """Return a handle's request, or a throwaway one. Only sending reports an invalid handle."""
-    from meshrt.web.client.requests import REQUESTS, Request
-
     return REQUESTS.get(handle) or Request("", "")
 
 
@@ -139,11 +138,6 @@ def send_bytes(me: Process, request: int) -> Generator[Any, Any, Variant]:
 def _send(
     me: Process, client: int | None, request: int, *, is_binary: bool
 ) -> Generator[Any, Any, Variant]:
-    from meshrt.values import Err
-    from meshrt.web.client import errors, exchange
-    from meshrt.web.client.pool import POOLS
-    from meshrt.web.client.requests import REQUESTS
-
     if client is not None and client not in POOLS:
         return Err("invalid client handle")
     pool = exchange.one_shot() if client is None else POOLS[client]
@@ -165,8 +159,6 @@ def client() -> int:
 
     Example: let client = Http.client()
     """
-    from meshrt.web.client.pool import make_pool
-
     return make_pool()
 
 
@@ -194,8 +186,6 @@ def client_close(me: Process, client: int) -> Generator[Any, Any]:
 
     Example: Http.client_close(client)
     """
-    from meshrt.web.client.pool import POOLS
-
     pool = POOLS.get(client)
     if pool is not None:
         POOLS[client] = None
@@ -270,9 +260,6 @@ def _stream(
     *,
     is_binary: bool,
 ) -> Generator[Any, Any, int]:
-    from meshrt.web.client.requests import REQUESTS
-    from meshrt.web.client.streams import start
-
     return (yield from start(me, REQUESTS.take(request), function, on_done, is_binary))
 
 
@@ -282,9 +269,7 @@ def cancel(stream: int) -> None:
 
     Example: Http.cancel(Http.stream(request, on_chunk))
     """
-    from meshrt.web.client.streams import cancel
-
-    cancel(stream)
+    streams.cancel(stream)
 
 
 @mesh("Http.download", "(Int, String) -> Result<Int, String>", suspends=True)
@@ -297,13 +282,8 @@ def download(me: Process, request: int, path: str) -> Generator[Any, Any, Varian
 
     Example: Http.download(request, "hello.txt")  # => Ok(5)
     """
-    from meshrt.values import Err
-    from meshrt.web.client.requests import REQUESTS
-
     builder = REQUESTS.take(request)
     if builder is None:
         return Err("invalid request handle")
-    from meshrt.web.client.streams import download
-
-    outcome: Variant = yield from me.trio(download, builder, path)
+    outcome: Variant = yield from me.trio(streams.download, builder, path)
     return outcome

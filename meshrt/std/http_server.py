@@ -6,12 +6,25 @@ lazy from typing import Any
 from meshrt.library.functions import mesh
 from meshrt.web.http.response import Response
 lazy from meshrt.cluster.watches.definition import Watch
-lazy from meshrt.process.api import Process
+lazy from meshrt.durable.continuity import routes
+lazy from meshrt.process.api import Process, Suspending
+lazy from meshrt.process.sockets.tls import context
 lazy from meshrt.values import Map
+lazy from meshrt.values.json.encode import json_value
 lazy from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
+lazy from meshrt.web.http import middleware as http_middleware
+lazy from meshrt.web.http import server, test_client
+lazy from meshrt.web.http.admin import with_admin_routes
+lazy from meshrt.web.http.cookies import cookie
+lazy from meshrt.web.http.middleware import access_log
 lazy from meshrt.web.http.request_parser import Request
 lazy from meshrt.web.http.routes import Router
-lazy from meshrt.web.websocket.options import Options
+lazy from meshrt.web.http.static_files import FileResponse, Folder
+lazy from meshrt.web.http.streams import Streamed
+lazy from meshrt.web.http.uploads import Upload
+lazy from meshrt.web.watches.route import watch_response
+lazy from meshrt.web.watches.script import script_response
+lazy from meshrt.web.websocket.options import DEFAULTS, Options
 
 
 @mesh("HTTP.router", "() -> Router", process=True)
@@ -20,8 +33,6 @@ def router() -> Router:
 
     Example: let router = HTTP.router() |> HTTP.on_get("/", hello)
     """
-    from meshrt.web.http.routes import Router
-
     return Router()
 
 
@@ -91,9 +102,6 @@ def static(router: Router, prefix: str, folder: str) -> Router:
 
     Example: HTTP.static(router, "/assets", "public")
     """
-    from meshrt.process.api import Suspending
-    from meshrt.web.http.static_files import Folder
-
     prefix = "/" + prefix.strip("/")
     handler = Suspending(Folder(prefix, folder).handle_request)
     return router.with_route("GET", f"{prefix.rstrip('/')}/*", handler)
@@ -107,8 +115,6 @@ def file(path: str) -> Response:
 
     Example: HTTP.on_get(router, "/", fn _ -> HTTP.file("public/index.html") end)
     """
-    from meshrt.web.http.static_files import FileResponse
-
     return FileResponse(path)
 
 
@@ -126,8 +132,6 @@ def stream(status: int, headers: Map, function: Callable[..., Any]) -> Response:
 
     Example: HTTP.stream(200, %{}, fn write -> write("one\\n") and write("two\\n") end)
     """
-    from meshrt.web.http.streams import Streamed
-
     return Streamed(status, tuple(headers.items()), function)
 
 
@@ -143,8 +147,6 @@ def stream_bytes(status: int, headers: Map, function: Callable[..., Any]) -> Res
 
     Example: HTTP.stream_bytes(200, %{}, fn write -> write(Bytes.from_list([137, 80])) end)
     """
-    from meshrt.web.http.streams import Streamed
-
     return Streamed(status, tuple(headers.items()), function, binary=True)
 
 
@@ -172,10 +174,6 @@ def watch(
 
     Example: HTTP.on_get(router, "/board", fn r -> HTTP.watch(r, Board.page("red")) end)
     """
-    from meshrt.values.json.encode import json_value
-    from meshrt.web.watches.route import watch_response
-    from meshrt.web.websocket.options import DEFAULTS
-
     return watch_response(request, watch, encode or json_value, options or DEFAULTS)
 
 
@@ -188,8 +186,6 @@ def watch_script(request: Request) -> Response:
 
     Example: HTTP.on_get(router, "/watch.js", HTTP.watch_script)
     """
-    from meshrt.web.watches.script import script_response
-
     return script_response(request)
 
 
@@ -205,9 +201,6 @@ def on_upload(router: Router, pattern: str, max_bytes: int, handler: Callable[..
                HTTP.response(201, "")
              end)
     """
-    from meshrt.process.api import Suspending
-    from meshrt.web.http.uploads import Upload
-
     return router.with_route(
         None, pattern, Suspending(Upload(handler).handle_request), max(max_bytes, 1)
     )
@@ -221,10 +214,7 @@ def compress(router: Router) -> Router:
 
     Example: HTTP.router() |> HTTP.compress() |> HTTP.on_get("/", hello)
     """
-    from meshrt.process.api import Suspending
-    from meshrt.web.http.middleware import compress
-
-    return router.with_middleware(Suspending(compress))
+    return router.with_middleware(Suspending(http_middleware.compress))
 
 
 @mesh("HTTP.log", "(Router) -> Router", process=True)
@@ -236,9 +226,6 @@ def log(router: Router) -> Router:
 
     Example: HTTP.router() |> HTTP.log() |> HTTP.on_get("/", hello)
     """
-    from meshrt.process.api import Suspending
-    from meshrt.web.http.middleware import access_log
-
     return router.with_middleware(Suspending(access_log))
 
 
@@ -252,8 +239,6 @@ def admin(router: Router) -> Router:
 
     Example: HTTP.serve(HTTP.admin(router), 8080)
     """
-    from meshrt.web.http.admin import with_admin_routes
-
     return with_admin_routes(router, "HTTP.admin")
 
 
@@ -277,8 +262,6 @@ def set_cookie(response: Response, name: str, value: str, seconds: int) -> Respo
     Example: HTTP.set_cookie(response, "id", "a b", 60) |> Response.header("Set-Cookie")
              # => Some("id=a%20b; Path=/; HttpOnly; SameSite=Lax; Max-Age=60")
     """
-    from meshrt.web.http.cookies import cookie
-
     return response.with_field("Set-Cookie", cookie(name, value, seconds))
 
 
@@ -298,8 +281,6 @@ def set_cookie_with_attributes(
 
     Example: HTTP.set_cookie(response, "id", "7", -1, %{"Path" => "/app", "Secure" => "true"})
     """
-    from meshrt.web.http.cookies import cookie
-
     return response.with_field("Set-Cookie", cookie(name, value, seconds, attributes.items()))
 
 
@@ -332,9 +313,7 @@ def make_clustered_route(name: str, count: int, handler: Callable[..., Any]) -> 
     Example: HTTP.on_get(router, "/", HTTP.clustered(hello))
     """
     # Generated code passes the name under which other nodes look up the handler.
-    from meshrt.durable.continuity.routes import make_clustered_route
-
-    return make_clustered_route(name, count, handler)
+    return routes.make_clustered_route(name, count, handler)
 
 
 @mesh("HTTP.dispatch", "(Router, String, String, String) -> HttpResponse", suspends=True)
@@ -348,9 +327,7 @@ def dispatch(
 
     Example: HTTP.dispatch(router, "GET", "/hello", "").body  # => "hello"
     """
-    from meshrt.web.http.test_client import dispatch
-
-    return (yield from dispatch(me, router, method, target, body))
+    return (yield from test_client.dispatch(me, router, method, target, body))
 
 
 @mesh(
@@ -365,9 +342,7 @@ def dispatch_with_headers(
 
     Example: HTTP.dispatch(router, "GET", "/hello", "", %{"Accept" => "*/*"}).status  # => 200
     """
-    from meshrt.web.http.test_client import dispatch
-
-    return (yield from dispatch(me, router, method, target, body, headers))
+    return (yield from test_client.dispatch(me, router, method, target, body, headers))
 
 
 @mesh(
@@ -382,9 +357,7 @@ def dispatch_bytes(
 
     Example: HTTP.dispatch_bytes(router, "PUT", "/logo", image).status  # => 201
     """
-    from meshrt.web.http.test_client import dispatch_bytes
-
-    return (yield from dispatch_bytes(me, router, method, target, body))
+    return (yield from test_client.dispatch_bytes(me, router, method, target, body))
 
 
 @mesh(
@@ -399,9 +372,7 @@ def dispatch_bytes_with_headers(
 
     Example: HTTP.dispatch_bytes(router, "PUT", "/logo", image, %{"Content-Type" => "image/png"})
     """
-    from meshrt.web.http.test_client import dispatch_bytes
-
-    return (yield from dispatch_bytes(me, router, method, target, body, headers))
+    return (yield from test_client.dispatch_bytes(me, router, method, target, body, headers))
 
 
 @mesh("HTTP.serve", "(Router, Int) -> ()", suspends=True)
@@ -413,9 +384,7 @@ def serve(me: Process, router: Router, port: int) -> Generator[Any, Any]:
 
     Example: HTTP.serve(router, 8080)
     """
-    from meshrt.web.http.server import serve
-
-    yield from serve(me, router, port)
+    yield from server.serve(me, router, port)
 
 
 @mesh("HTTP.serve/3", "(Router, Int, String) -> ()", suspends=True)
@@ -426,9 +395,7 @@ def serve_on(me: Process, router: Router, port: int, address: str) -> Generator[
 
     Example: HTTP.serve(router, 8080, "127.0.0.1")
     """
-    from meshrt.web.http.server import serve
-
-    yield from serve(me, router, port, address=address)
+    yield from server.serve(me, router, port, address=address)
 
 
 @mesh("HTTP.serve_tls", "(Router, Int, String, String) -> ()", suspends=True)
@@ -443,10 +410,7 @@ def serve_tls(
 
     Example: HTTP.serve_tls(router, 443, "chain.pem", "key.pem")
     """
-    from meshrt.process.sockets.tls import context
-    from meshrt.web.http.server import serve
-
-    yield from serve(me, router, port, context(certificate, key))
+    yield from server.serve(me, router, port, context(certificate, key))
 
 
 @mesh("HTTP.response", "(Int, String) -> Response", process=True)

@@ -6,6 +6,7 @@ lazy from typing import Any
 from meshrt.library.functions import mesh
 lazy from meshrt.process.api import Process
 lazy from meshrt.values import Variant
+lazy from meshrt.web.client.exchange import fetch_text
 lazy from meshrt.web.client.requests import Request
 
 
@@ -18,8 +19,6 @@ def get(me: Process, url: str) -> Generator[Any, Any, Variant]:
 
     Example: HTTP.get("https://example.com/hello")  # => Ok("hello")
     """
-    from meshrt.web.client.requests import Request
-
     return (yield from _fetch(me, Request("GET", url)))
 
 
@@ -31,15 +30,11 @@ def post(me: Process, url: str, body: str) -> Generator[Any, Any, Variant]:
 
     Example: HTTP.post("https://example.com/users", json { name: "Ada" })  # => Ok("created")
     """
-    from meshrt.web.client.requests import Request
-
     request = Request("POST", url)
     request.put_json(body)
     return (yield from _fetch(me, request))
 
 
 def _fetch(me: Process, request: Request) -> Generator[Any, Any, Variant]:
-    from meshrt.web.client.exchange import fetch_text
-
     outcome: Variant = yield from me.trio(fetch_text, request)
     return outcome

@@ -14,6 +14,7 @@ from meshrt.library.functions import mesh
 from meshrt.values import NONE, List, Panic, Some, Variant, wrap
 from meshrt.values.collections.iter import Iter, cursor_of, depth_of
 from meshrt.values.collections.unboxed import float_sum
+lazy from meshrt.process.behaviours.batching import batches
 
 __mesh_preemptible__ = True
 
@@ -352,8 +353,6 @@ def batch(source: Any, ms: int) -> Iter:
 
     Example: List.collect(Iter.batch(["a", "b", "c"], 60000))  # => [["a", "b", "c"]]
     """
-    from meshrt.process.behaviours.batching import batches
-
     if ms < 0:
         raise Panic(f"Iter.batch: the window of {ms} ms is negative")
     return Iter(batches(cursor_of(source), ms), depth_of(source) + 1)

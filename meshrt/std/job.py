@@ -4,7 +4,11 @@ lazy from collections.abc import Callable, Generator
 lazy from typing import Any
 
 from meshrt.library.functions import mesh
-lazy from meshrt.process.api import Pid, Process
+lazy from meshrt.process.api import Pid, Process, current
+lazy from meshrt.process.behaviours.job import wait
+lazy from meshrt.process.multicore.jobs import start
+lazy from meshrt.process.multicore.parallel_map import map_chunks as map_chunks_
+lazy from meshrt.process.multicore.parallel_map import map_jobs
 lazy from meshrt.values import Variant
 lazy from meshrt.values.collections.list import List
 
@@ -18,9 +22,6 @@ def async_(function: Callable[..., Any]) -> Pid:
     Example: let job = Job.async(fn -> 2 + 3 end)
              Job.await(job)  # => Ok(5)
     """
-    from meshrt.process.api import current
-    from meshrt.process.multicore.jobs import start
-
     return start(current(), function)
 
 
@@ -34,8 +35,6 @@ def await_(me: Process, job: Pid) -> Generator[Any, Any, Any]:
     Example: let job = Job.async(fn -> List.sort([2, 1]) end)
              Job.await(job)  # => Ok([1, 2])
     """
-    from meshrt.process.behaviours.job import wait
-
     return (yield from wait(me, job))
 
 
@@ -48,8 +47,6 @@ def await_timeout(me: Process, job: Pid, ms: int) -> Generator[Any, Any, Any]:
     Example: let job = Job.async(fn -> Timer.sleep(60000) end)
              Job.await_timeout(job, 10)  # => Err("timeout")
     """
-    from meshrt.process.behaviours.job import wait
-
     return (yield from wait(me, job, ms))
 
 
@@ -61,8 +58,6 @@ def map_(me: Process, items: List, function: Callable[..., Any]) -> Generator[An
 
     Example: Job.map([1, 2], fn n -> n * n end)  # => [Ok(1), Ok(4)]
     """
-    from meshrt.process.multicore.parallel_map import map_jobs
-
     return (yield from map_jobs(me, items, function))
 
 
@@ -78,7 +73,5 @@ def map_chunks(
     Example: Job.map_chunks([3, 4], fn part -> List.map(part, fn n -> n * n end) end)
              # => Ok([9, 16])
     """
-    from meshrt.process.multicore.parallel_map import map_chunks as map_chunks_
-
     joined: Variant = yield from map_chunks_(me, items, function)
     return joined

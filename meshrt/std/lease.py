@@ -4,6 +4,7 @@ lazy from collections.abc import Callable, Generator
 lazy from typing import Any
 
 from meshrt.library.functions import mesh
+lazy from meshrt.durable.entities import lease_driver
 lazy from meshrt.process.api import Process
 
 
@@ -29,6 +30,4 @@ def hold(me: Process, name: str, body: Callable[..., Any]) -> Generator[Any, Any
 
     Example: Lease.hold("export", fn token -> Log.info("exporting with token ${token}") end)?
     """
-    from meshrt.durable.entities import lease_driver
-
     return (yield from lease_driver.hold(me, name, body))

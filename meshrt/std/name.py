@@ -8,6 +8,8 @@ from meshrt.process.core.process import NULL_PID
 from meshrt.values import NONE, Err, Ok, Panic, Some, Variant
 from meshrt.values.name_error import Taken, Undecided
 from meshrt.values.structs.typed_names import Name, global_name, known_type
+lazy from meshrt.cluster.node import api
+lazy from meshrt.cluster.state.name_table import is_global_name
 lazy from meshrt.process.api import Pid, Process
 
 _REJECTED, _UNDECIDED = 1, 2
@@ -41,9 +43,6 @@ def register(me: Process, name: Name, pid: Pid) -> Generator[Any, Any, Variant]:
     Example: Name.register(desk, worker)  # => Ok(())
              Name.register(desk, spawn(printer))  # => Err(Taken)
     """
-    from meshrt.cluster.node import api
-    from meshrt.cluster.state.name_table import is_global_name
-
     if not is_global_name(_global_name(name)):
         raise Panic("Name.register: the name is too long or is not valid Unicode")
     code = yield from api.register(me, _global_name(name), pid)
@@ -59,8 +58,6 @@ def whereis(name: Name) -> Variant:
     Example: Name.register(desk, worker).unwrap()
              Name.whereis(desk)  # => Some(worker)
     """
-    from meshrt.cluster.node import api
-
     pid = api.whereis(_global_name(name))
     return NONE if pid is NULL_PID else Some(pid)
 
@@ -73,7 +70,5 @@ def unregister(me: Process, name: Name) -> Generator[Any, Any, Variant]:
 
     Example: Name.unregister(desk)  # => Ok(())
     """
-    from meshrt.cluster.node import api
-
     code = yield from api.unregister(me, _global_name(name))
     return Err(Undecided) if code == _UNDECIDED else Ok(None)

@@ -8,6 +8,10 @@ from meshrt.values import Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 lazy from meshrt.process.api import Pid, Process
 lazy from meshrt.sql.handle import Handle
+lazy from meshrt.sql.postgres.lazy_open import open_session
+lazy from meshrt.sql.postgres.listener import start_listener
+lazy from meshrt.sql.rows import convert_rows
+lazy from meshrt.sql.shared_session import SharedSession
 lazy from meshrt.values.collections.list import List
 
 
@@ -25,10 +29,6 @@ def connect(me: Process, url: str) -> Generator[Any, Any, Variant]:
 
     Example: let conn = Pg.connect("postgres://ada@localhost/shop")?
     """
-    from meshrt.sql.handle import Handle
-    from meshrt.sql.postgres.lazy_open import open_session
-    from meshrt.sql.shared_session import SharedSession
-
     result: Any = yield from open_session(me, url)
     return Ok(Handle(SharedSession(result._0), "PgConn")) if result.__class__ is Ok else result
 
@@ -96,8 +96,6 @@ def query_as(
     Example: Pg.query_as(conn, "SELECT * FROM beds", [], fn row -> Ok(row.get("crop")) end)?
              # => [Ok("leek"), Ok("kale")]
     """
-    from meshrt.sql.rows import convert_rows
-
     return convert_rows((yield from conn.query(me, sql, params.to_python())), from_row)
 
 
@@ -120,8 +118,6 @@ def listen(
 
     Example: let listener = Pg.listen("postgres://localhost/shop", ["orders"], self(), Notice)?
     """
-    from meshrt.sql.postgres.listener import start_listener
-
     return (yield from start_listener(me, url, channels.to_python(), receiver, to_message))
 
 

@@ -7,7 +7,8 @@ from meshrt.library.functions import mesh
 from meshrt.values.preemption_marks import preemptible_in_callback
 lazy from meshrt.process.api import Process
 lazy from meshrt.sql.handle import Handle
-lazy from meshrt.sql.pool import Pool
+lazy from meshrt.sql.pool import Pool, open_pool
+lazy from meshrt.sql.rows import convert_rows
 lazy from meshrt.values import Variant
 lazy from meshrt.values.collections.list import List
 
@@ -24,8 +25,6 @@ def open_(
 
     Example: let pool = Pool.open("sqlite::memory:", 1, 1, 1000)?
     """
-    from meshrt.sql.pool import open_pool
-
     return (yield from open_pool(me, url, min, max, timeout_ms))
 
 
@@ -105,6 +104,4 @@ def query_as(
     Example: Pool.query_as(pool, "SELECT * FROM beds", [], fn row -> Ok(row.get("crop")) end)?
              # => [Ok("leek"), Ok("kale")]
     """
-    from meshrt.sql.rows import convert_rows
-
     return convert_rows((yield from pool.query(me, sql, params.to_python())), from_row)

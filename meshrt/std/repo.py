@@ -14,9 +14,11 @@ from meshrt.values import Err, Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.values.sql_strings import Typed
 lazy from meshrt.process.api import Process
+lazy from meshrt.sql import preload as sql_preload
 lazy from meshrt.sql.changeset import Changeset
 lazy from meshrt.sql.database import Pool
 lazy from meshrt.sql.execute import Running
+lazy from meshrt.sql.pool_transaction import in_transaction
 lazy from meshrt.sql.query import Query
 lazy from meshrt.values import List, Map
 
@@ -119,10 +121,8 @@ def preload(me: Process, pool: Pool, rows: List, associations: List, metadata: L
              let rows = Repo.preload(pool, plants, ["bed"], ["belongs_to:bed:Bed:bed_id:beds"])?
              rows.head().get("bed")  # => %{"id" => "1", "crop" => "leek", "width" => "20"}
     """
-    from meshrt.sql.preload import preload
-
     paths, entries = associations.to_python(), metadata.to_python()
-    return (yield from preload(me, pool, rows, paths, entries))
+    return (yield from sql_preload.preload(me, pool, rows, paths, entries))
 
 
 # ---------------------------------------------------------------- writing
@@ -409,8 +409,6 @@ def transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Runnin
 
     Example: Repo.transaction(pool, fn tx -> Pg.execute(tx, "DELETE FROM beds", []) end)  # => Ok(2)
     """
-    from meshrt.sql.pool_transaction import in_transaction
-
     return (yield from in_transaction(me, pool, function))
 
 

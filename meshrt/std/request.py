@@ -7,6 +7,8 @@ from meshrt.library.functions import mesh
 from meshrt.std.url import decode_query
 from meshrt.values import NONE, List, Map, Some, Variant
 lazy from meshrt.process.api import Process
+lazy from meshrt.web.http import forms
+lazy from meshrt.web.http.cookies import find
 lazy from meshrt.web.http.request_parser import Request
 
 
@@ -57,8 +59,6 @@ def form(me: Process, request: Request) -> Generator[Any, Any, Map]:
 
     Example: Request.form(request)  # => %{"tea" => "earl grey"}
     """
-    from meshrt.web.http import forms
-
     return forms.text_fields((yield from forms.parts(me, request)))
 
 
@@ -73,8 +73,6 @@ def parts(me: Process, request: Request) -> Generator[Any, Any, List]:
 
     Example: Request.parts(request).map(fn part -> part.name end)  # => ["tea"]
     """
-    from meshrt.web.http import forms
-
     return List.adopt((yield from forms.parts(me, request)))
 
 
@@ -133,8 +131,6 @@ def cookie(request: Request, name: str) -> Variant:
 
     Example: Request.cookie(request, "theme")  # => Some("dark")
     """
-    from meshrt.web.http.cookies import find
-
     return _option(find(request.head.fields.get("cookie", ""), name))
 
 

@@ -9,8 +9,9 @@ from meshrt.process.behaviours.call_failure import catch_failed_call
 from meshrt.process.core.key_role import key_role
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values.panic import Panic, RequestPanic
-lazy from meshrt.durable.entities.rules.turn import Turn
+lazy from meshrt.durable.entities.rules.turn import RUNNING, Turn
 lazy from meshrt.process.api import Pid, Process
+lazy from meshrt.process.behaviours.stopping import stop_service
 
 
 @mesh("Service.attempt", "(() -> T) -> Result<T, CallError>", suspends=True)
@@ -77,8 +78,6 @@ def cancel(timer: str) -> None:
 
 
 def _current_turn(function: str) -> Turn:
-    from meshrt.durable.entities.rules.turn import RUNNING
-
     if (turn := RUNNING.get(scheduler.running)) is None:
         raise Panic(f"`{function}` can be used only in a handler of a sharded service or an entity")
     return turn
@@ -94,8 +93,6 @@ def stop(me: Process, service: Pid) -> Generator[Any, Any]:
     Example: let counter = Counter.start()
              Service.stop(counter)
     """
-    from meshrt.process.behaviours.stopping import stop_service
-
     yield from stop_service(me, service, None)
 
 
@@ -107,6 +104,4 @@ def stop_within(me: Process, service: Pid, ms: int) -> Generator[Any, Any]:
 
     Example: Service.stop(counter, 30000)
     """
-    from meshrt.process.behaviours.stopping import stop_service
-
     yield from stop_service(me, service, ms)

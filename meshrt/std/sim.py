@@ -11,8 +11,17 @@ from meshrt.library.functions import mesh
 from meshrt.system.muting import MUTED
 from meshrt.values import List, Map, Panic
 lazy from meshrt.process.api import Process
+lazy from meshrt.sim import failures, machines
 lazy from meshrt.sim.code.build_entry import BuildEntry
-lazy from meshrt.sim.kernel import Machine, Simulation
+lazy from meshrt.sim.code.builds import build_at
+lazy from meshrt.sim.events import message_events
+lazy from meshrt.sim.faults import deployment, rollout, scripted_faults
+lazy from meshrt.sim.faults.chaos import run
+lazy from meshrt.sim.faults.fault_plan import KINDS
+lazy from meshrt.sim.harness import invariants
+lazy from meshrt.sim.kernel import Machine, Simulation, mesh_position
+lazy from meshrt.sim.world import external as world_external
+lazy from meshrt.sim.world.files import shared_path
 lazy from meshrt.values import Variant
 
 
@@ -48,8 +57,6 @@ def _machine(function: str, name: str) -> Machine:
 def _inject(function: str, *arguments: object) -> None:
     """Call the function of `meshrt.sim.faults.actions` with this name, and check the invariants."""
     _simulation(function)
-    from meshrt.sim.faults import scripted_faults
-
     scripted_faults.inject(function, *arguments)
 
 
@@ -81,8 +88,6 @@ def start_with(name: str, environment: Map, function: Callable[[], Any]) -> None
     Example: Sim.start("c", %{"MESH_NODE_ROLES" => "gpu"}, Node.start_from_env)
     """
     _simulation("start")
-    from meshrt.sim import machines
-
     machines.add(name, function, dict(environment.pairs()))
 
 
@@ -99,9 +104,7 @@ def external(me: Process, host: str, function: Callable[[], Any]) -> Generator[A
     Example: Sim.external("bank.example", fn -> HTTP.serve(HTTP.router(), 80) end)
     """
     _simulation("external")
-    from meshrt.sim.world.external import start
-
-    yield from start(me, host, function)
+    yield from world_external.start(me, host, function)
 
 
 @mesh("Sim.on", "(String, () -> T) -> Result<T, String>", suspends=True)
@@ -118,9 +121,6 @@ def on(me: Process, name: str, function: Callable[[], Any]) -> Generator[Any, An
     Example: Sim.on("a", fn -> File.exists("menu.txt") end)  # => Ok(false)
     """
     machine = _machine("on", name)
-    from meshrt.sim import machines
-    from meshrt.sim.events import message_events
-
     call = machines.call_on(me, machine, function)
     return (yield from message_events.trace_call_on(machine, call))
 
@@ -148,8 +148,6 @@ def stop(me: Process, name: str) -> Generator[Any, Any]:
     Example: Sim.stop("a")
     """
     _machine("stop", name)
-    from meshrt.sim.faults import scripted_faults
-
     yield from scripted_faults.stop(me, name)
 
 
@@ -223,15 +221,11 @@ def build_with(path: str, function: Callable[[], Any] | None) -> BuildEntry:
 
     Example: Sim.start("c", Sim.build(".", Node.start_from_env))
     """
-    from meshrt.sim.code.build_entry import BuildEntry
-
     if not path or "\0" in path:
         raise Panic(f'Sim.build: {path!r} is not a path. The current build is "."')
     if isinstance(function, BuildEntry):
         raise Panic("Sim.build: the function is already the result of `Sim.build`")
     if active_simulation() is not None:
-        from meshrt.sim.code.builds import build_at
-
         build_at(path)
     return BuildEntry(path, function)
 
@@ -247,8 +241,6 @@ def deploy(me: Process, name: str, function: Callable[[], Any]) -> Generator[Any
     Example: Sim.deploy("a", Node.start_from_env)
     """
     machine = _machine("deploy", name)
-    from meshrt.sim.faults import deployment
-
     yield from deployment.deploy(me, machine, function)
 
 
@@ -271,9 +263,6 @@ def rolling_deploy(me: Process, names: List, function: Callable[[], Any]) -> Gen
     targets = [_machine("rolling_deploy", name) for name in names]
     if not targets or len({*targets}) < len(targets):
         raise Panic("Sim.rolling_deploy: the list must name at least one machine, and each once")
-    from meshrt.sim.faults import rollout
-    from meshrt.sim.kernel import mesh_position
-
     yield from rollout.run(me, targets, function, mesh_position(sys._getframe()))
 
 
@@ -458,8 +447,6 @@ def at_within(event: str, count: int, ms: int, action: Callable[[str], Any]) -> 
 
 def _at(event: str, count: int, seconds: float, action: Callable[[str], Any]) -> None:
     _simulation("at")
-    from meshrt.sim.faults import scripted_faults
-
     scripted_faults.at(event, count, seconds, action)
 
 
@@ -492,10 +479,6 @@ def chaos_of(me: Process, ms: int, kinds: List) -> Generator[Any, Any]:
 def _chaos(me: Process, ms: int, kinds: list[str] | None) -> Generator[Any, Any]:
     coverage = _simulation("chaos").coverage
     _check_duration("chaos", ms)
-    from meshrt.sim.faults.chaos import run
-    from meshrt.sim.faults.fault_plan import KINDS
-    from meshrt.sim.kernel import mesh_position
-
     position = mesh_position(sys._getframe())
     yield from run(me, ms, KINDS if kinds is None else kinds)
     coverage.finished_chaos_calls[position] = None
@@ -513,8 +496,6 @@ def shared(file: str) -> str:
     _simulation("shared")
     if file in ("", ".", "..") or "/" in file:
         raise Panic(f'Sim.shared: "{file}" is not a file name. Use `Path.join` for a longer path')
-    from meshrt.sim.world.files import shared_path
-
     return shared_path(file)
 
 
@@ -530,8 +511,6 @@ def note(key: str, text: str) -> None:
     Example: Sim.note("role", "leader")
     """
     if active_simulation() is not None and not (MUTED and MUTED[0]()):
-        from meshrt.sim.harness import invariants
-
         invariants.note(key, text)
 
 
@@ -557,8 +536,6 @@ def history(key: str) -> List:
     """
     sim = _simulation("history")
     sim.reads[key] = sim.now
-    from meshrt.sim.harness import invariants
-
     return List.adopt([*invariants.HISTORY.get(key, ())])
 
 
@@ -571,8 +548,6 @@ def always(name: str, condition: Callable[[], bool]) -> None:
     Example: Sim.always("at most one leader", fn -> Sim.notes("role").size() <= 1 end)
     """
     _simulation("always")
-    from meshrt.sim.harness import invariants
-
     invariants.always(name, condition)
 
 
@@ -589,8 +564,6 @@ def eventually(
     """
     _simulation("eventually")
     _check_duration("eventually", ms)
-    from meshrt.sim.harness import invariants
-
     yield from invariants.eventually(me, name, ms, condition)
 
 
@@ -604,8 +577,6 @@ def sometimes(name: str, condition: bool) -> None:
     Example: Sim.sometimes("a is the leader", Sim.notes("role").has_key("a"))
     """
     if active_simulation() is not None:
-        from meshrt.sim.harness import invariants
-
         invariants.sometimes(name, condition)
 
 
@@ -619,6 +590,4 @@ def allow_panic(text: str) -> None:
     Example: Sim.allow_panic("database is locked")
     """
     _simulation("allow_panic")
-    from meshrt.sim import failures
-
     failures.ALLOWED.append(text)

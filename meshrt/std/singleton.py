@@ -4,6 +4,8 @@ lazy from collections.abc import Callable, Generator
 lazy from typing import Any
 
 from meshrt.library.functions import mesh
+lazy from meshrt.cluster import singleton
+lazy from meshrt.durable.entities.singleton_leases import shared_leases
 lazy from meshrt.process.api import Pid, Process
 lazy from meshrt.values.structs.typed_names import Name
 
@@ -35,9 +37,6 @@ def start(me: Process, name: Name, function: Callable[..., Any]) -> Generator[An
                end
              end
     """
-    from meshrt.cluster import singleton
-    from meshrt.durable.entities.singleton_leases import shared_leases
-
     return (yield from singleton.start(me, name, function, shared_leases()))
 
 
@@ -59,6 +58,4 @@ def get_within(me: Process, name: Name, ms: int) -> Generator[Any, Any, Pid]:
 
     Example: send(Singleton.get(desk, 5000), "hello")
     """
-    from meshrt.cluster import singleton
-
     return (yield from singleton.get(me, name, ms))

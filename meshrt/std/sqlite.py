@@ -7,8 +7,10 @@ from meshrt.library.functions import mesh
 from meshrt.sql.rows import sqlite_table
 from meshrt.values import Err, Ok, Variant
 lazy from meshrt.process.api import Process
-lazy from meshrt.sql.handle import Handle
-lazy from meshrt.sql.sqlite.database import Database
+lazy from meshrt.sql.handle import CLOSED, Handle
+lazy from meshrt.sql.shared_session import SharedSession
+lazy from meshrt.sql.sqlite.database import Database, open_database
+lazy from meshrt.sql.sqlite.session import connect
 lazy from meshrt.values.collections.list import List
 
 __mesh_preemptible__ = True
@@ -18,8 +20,6 @@ __mesh_preemptible__ = True
 
 def open_now(path: str) -> Variant:
     """Run `Sqlite.open` in a program without processes."""
-    from meshrt.sql.sqlite.database import open_database
-
     return open_database(path)
 
 
@@ -37,10 +37,6 @@ def open_(me: Process, path: str) -> Generator[Any, Any, Variant]:
 
     Example: let db = Sqlite.open(":memory:")?
     """
-    from meshrt.sql.handle import Handle
-    from meshrt.sql.shared_session import SharedSession
-    from meshrt.sql.sqlite.session import connect
-
     result: Any = yield from connect(me, path)
     return Ok(Handle(SharedSession(result._0), "SqliteConn")) if result.__class__ is Ok else result
 
@@ -56,8 +52,6 @@ def close(me: Process, db: Handle) -> Generator[Any, Any]:
 
     Example: Sqlite.close(db)
     """
-    from meshrt.sql.handle import CLOSED
-
     session: Any = db.detach()
     if session is not CLOSED:
         yield from session.finish(me)

@@ -5,6 +5,7 @@ lazy from typing import Any
 
 from meshrt.library.functions import mesh
 lazy from meshrt.process.api import Pid, Process
+lazy from meshrt.process.behaviours import supervisor as behaviours_supervisor
 
 
 @mesh("Supervisor.count", "(Pid) -> Int", suspends=True, reads=True)
@@ -13,9 +14,7 @@ def count(me: Process, supervisor: Pid) -> Generator[Any, Any, Any]:
 
     Example: Supervisor.count(fleet)  # => 2
     """
-    from meshrt.process.behaviours.supervisor import count
-
-    return (yield from count(me, supervisor))
+    return (yield from behaviours_supervisor.count(me, supervisor))
 
 
 @mesh("Supervisor.child", "(Pid, String) -> Pid", suspends=True, reads=True)
@@ -24,9 +23,7 @@ def child(me: Process, supervisor: Pid, name: str) -> Generator[Any, Any, Any]:
 
     Example: send(Supervisor.child(fleet, "radio"), "hello")
     """
-    from meshrt.process.behaviours.supervisor import child
-
-    return (yield from child(me, supervisor, name))
+    return (yield from behaviours_supervisor.child(me, supervisor, name))
 
 
 @mesh("Supervisor.start_child", "(Pid) -> Pid", suspends=True)
@@ -38,9 +35,7 @@ def start_child(me: Process, supervisor: Pid) -> Generator[Any, Any, Any]:
 
     Example: let taxi = Supervisor.start_child(taxis)
     """
-    from meshrt.process.behaviours.supervisor import start_child
-
-    return (yield from start_child(me, supervisor))
+    return (yield from behaviours_supervisor.start_child(me, supervisor))
 
 
 @mesh("Supervisor.start_child/2", "(Pid, () -> Pid) -> Pid", suspends=True)
@@ -55,9 +50,7 @@ def start_child_with(
 
     Example: let taxi = Supervisor.start_child(taxis, fn -> spawn(driver, "Ada") end)
     """
-    from meshrt.process.behaviours.supervisor import start_child
-
-    return (yield from start_child(me, supervisor, start))
+    return (yield from behaviours_supervisor.start_child(me, supervisor, start))
 
 
 @mesh("Supervisor.stop_child", "(Pid, Pid) -> Int", suspends=True)
@@ -70,6 +63,4 @@ def stop_child(me: Process, supervisor: Pid, child: Pid) -> Generator[Any, Any, 
     Example: let taxi = Supervisor.start_child(taxis)
              Supervisor.stop_child(taxis, taxi)  # => 0
     """
-    from meshrt.process.behaviours.supervisor import stop_child
-
-    return (yield from stop_child(me, supervisor, child))
+    return (yield from behaviours_supervisor.stop_child(me, supervisor, child))

@@ -21,7 +21,12 @@ from meshrt.system.crash.report import (
 from meshrt.testing.unchecked_values import unchecked_result
 from meshrt.values import Panic, equal
 from meshrt.values.typed import untyped
-lazy from meshrt.process.api import Pid, Process
+lazy from meshrt.durable.workflows.operations import api
+lazy from meshrt.process.api import Pid, Process, current, scheduler, spawn
+lazy from meshrt.process.core.entry_points import code_of
+lazy from meshrt.process.core.system_messages import content_of
+lazy from meshrt.testing.diff import difference, format_pair, redaction_note
+lazy from meshrt.testing.failure_printer import format_for_failure
 
 __mesh_preemptible__ = True
 
@@ -201,8 +206,6 @@ def missed(pattern: str, ms: int) -> None:
 
     Example: Test.assert_raises(fn -> Test.missed("Some(n)", 100) end)
     """
-    from meshrt.process.api import current
-
     # Messages may arrive while the others are formatted.
     messages = [*current().mailbox]
     waiting = "".join(f"\n  in the mailbox: {format_message(m)}" for m in messages)
@@ -218,8 +221,6 @@ def stub(step: Any, fake: Callable[..., Any]) -> None:
 
     Example: Test.stub(charge, fn cents -> "receipt for ${cents}" end)
     """
-    from meshrt.durable.workflows.operations import api
-
     api.stub(step, fake)
 
 
@@ -232,14 +233,10 @@ def mock_actor(function: Callable[[Any], str]) -> Pid:
 
     Example: let mailer = Test.mock_actor(fn _message -> "ok" end)
     """
-    from meshrt.process.api import spawn
-
     return spawn(_mock, function)
 
 
 def _mock(me: Process, function: Callable[[Any], str]) -> Generator[Any, Any]:
-    from meshrt.process.core.system_messages import content_of
-
     while True:
         message = content_of((yield from me.receive()))
         try:
@@ -270,8 +267,6 @@ def attempt(function: Callable[[], Any]) -> None:
     try:
         result = function()
         if result is not None:
-            from meshrt.process.core.entry_points import code_of
-
             code = code_of(function, ())
             check_end(result, code, of_main=False)
             if message := unchecked_result(result):
@@ -287,8 +282,6 @@ def attempt(function: Callable[[], Any]) -> None:
         reason = getattr(signal, "reason", None)
         if reason is None or reason.kind in ("killed", "shutdown"):
             raise
-        from meshrt.process.api import current
-
         current().pending_exit = None
         record_failed(f"the test received the exit signal {reason.text}", None, position_of(signal))
     if _running is not None and not _running.expected:
@@ -322,8 +315,6 @@ def failures_of(function: Callable[[], Any]) -> list[str]:
 
 
 def _running_process() -> Process | None:
-    from meshrt.process.api import scheduler
-
     process: Process | None = scheduler.running
     return process
 
@@ -374,8 +365,6 @@ def caller() -> FrameType | None:
 
 
 def _both(left: object, right: object) -> str:
-    from meshrt.testing.diff import difference, format_pair, redaction_note
-
     # A diff compares the parts by their classes, which is not enough for typed values.
     lines = difference(left, right) if untyped(left) is left else []
     left, right = untyped(left), untyped(right)
@@ -389,14 +378,9 @@ def _both(left: object, right: object) -> str:
 
 def format_operand(value: object) -> str:
     """Format a value for a failure message. A String is shown without quotes."""
-    from meshrt.testing.failure_printer import format_for_failure
-
     return value if isinstance(value, str) else format_for_failure(value)
 
 
 def format_message(message: object) -> str:
     """Format an entry of a mailbox for a failure message."""
-    from meshrt.process.core.system_messages import content_of
-    from meshrt.testing.failure_printer import format_for_failure
-
     return format_for_failure(content_of(message))

@@ -13,13 +13,14 @@ values from them. After a failure, the values are shrunk to the simplest ones th
 """
 
 lazy from collections.abc import Callable
+lazy from random import Random
 lazy from typing import Any
 
 from meshrt.library.functions import mesh
 from meshrt.std import test
 from meshrt.testing.failure_printer import format_for_failure
 from meshrt.values import List, Panic, Range
-lazy from meshrt.testing.shrinking import Choices
+lazy from meshrt.testing.shrinking import Choices, simplest
 
 __mesh_preemptible__ = True
 
@@ -55,9 +56,6 @@ def holds(function: Callable[[], Any]) -> None:
                Test.assert_eq(Base64.decode(Base64.encode(text)), Ok(text))
              end)
     """
-    from random import Random
-
-    from meshrt.testing.shrinking import Choices, simplest
 
     def failures_with(choices: Choices) -> tuple[list[str], list[str]]:
         this = _Trial(choices)

@@ -5,6 +5,7 @@ Each test runs in its own process. When it finishes, all processes that it leake
 
 from time import monotonic
 lazy from collections.abc import Callable, Generator
+lazy from random import Random
 lazy from typing import Any
 
 from meshrt.library.functions import mesh
@@ -15,7 +16,14 @@ from meshrt.system.crash.report import EXAMINE, message_of, position_of
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import apply_style, escape_controls
 from meshrt.values import Panic
-lazy from meshrt.process.api import Process
+lazy from meshrt.durable.entities.testing import finish_test
+lazy from meshrt.process.api import PROCESSES, Process, scheduler, spawn
+lazy from meshrt.process.behaviours.service import Server
+lazy from meshrt.process.core.entity_runtime import ENTITIES
+lazy from meshrt.process.core.entry_points import code_of
+lazy from meshrt.process.core.reason import KILLED
+lazy from meshrt.process.observe.process_info import position, status
+lazy from meshrt.std.test_snapshots import keep
 
 __mesh_preemptible__ = True
 
@@ -75,8 +83,6 @@ def _run(
     name = record.name
     if SETTINGS.only not in name or (SETTINGS.fail_fast and _failed):
         return
-    from meshrt.process.core.entry_points import code_of
-
     code = code_of(function, ())
     line = line or (0 if code is None else code.co_firstlineno)
     SETTINGS.on_test_start(name, line)
@@ -84,10 +90,6 @@ def _run(
     if SETTINGS.listing:
         _print(f"  {display_name}\n")
         return
-    from meshrt.process.api import PROCESSES, scheduler, spawn
-    from meshrt.process.core.entity_runtime import ENTITIES
-    from meshrt.process.core.reason import KILLED
-
     if SETTINGS.terminal:
         _print(f"  {_apply_style(2, 'running:')} {display_name}")
     if ENTITIES.runtime is not None:
@@ -148,8 +150,6 @@ _SETTLE_TIMEOUT = 0.5
 def _run_body(
     me: Process, record: Record, function: Callable[[], Any], before: set[Process]
 ) -> Generator[Any, Any]:
-    from meshrt.process.core.entity_runtime import ENTITIES
-
     test.attempt(function)
     if record.is_aborted:
         return
@@ -160,8 +160,6 @@ def _run_body(
     # A process that the test has just started, or sent a message to, may have assertions to make.
     yield from _settle(me, {me, *before})
     if ENTITIES.runtime is not None:
-        from meshrt.durable.entities.testing import finish_test
-
         try:
             yield from finish_test(me)
         except Panic as failure:
@@ -170,9 +168,6 @@ def _run_body(
 
 def _examine_crash(failure: BaseException) -> None:
     """Fail the test if the running process crashes, and no other process learns of that."""
-    from meshrt.process.api import scheduler
-    from meshrt.process.behaviours.service import Server
-
     process = scheduler.running
     if process is None:
         return
@@ -197,12 +192,8 @@ def _examine_crash(failure: BaseException) -> None:
 
 def _settle(me: Process, before: set[Process]) -> Generator[Any, Any, list[Process]]:
     """Let the processes that are not in `before` run until they wait. Return those that remain."""
-    from meshrt.process.api import PROCESSES
-
     end = monotonic() + _SETTLE_TIMEOUT
     while left := [other for other in list(PROCESSES.values()) if other not in before]:
-        from meshrt.process.observe.process_info import status
-
         if monotonic() > end or all(status(other) not in _BUSY for other in left):
             break
         yield me.yield_turn()
@@ -211,8 +202,6 @@ def _settle(me: Process, before: set[Process]) -> Generator[Any, Any, list[Proce
 
 def _report_leaks(left: list[Process]) -> None:
     """Record a failure for each process that a test leaked, and for its unread messages."""
-    from meshrt.process.observe.process_info import position
-
     for other in left:
         name, file, line = position(other)
         if name:
@@ -229,8 +218,6 @@ def finish(me: Process) -> Generator[Any, Any]:
     Example: Test.finish()
     """
     if SETTINGS.seed is not None:
-        from random import Random
-
         Random(SETTINGS.seed).shuffle(_waiting)
     _waiting.sort(key=lambda deferred_test: deferred_test[0].name not in SETTINGS.first)
     for record, function, number in _waiting:
@@ -245,8 +232,6 @@ def finish(me: Process) -> Generator[Any, Any]:
         SETTINGS.on_finished(0, 0)
         return
     if SETTINGS.update:
-        from meshrt.std.test_snapshots import keep
-
         is_whole = SETTINGS.chosen is None and not (SETTINGS.only or SETTINGS.only_first or _failed)
         keep(is_whole=is_whole)
     seconds = f"{monotonic() - SETTINGS.started:.2f}s"
@@ -263,8 +248,6 @@ def _wait(me: Process, processes: list[Process], ms: int) -> Generator[Any, Any,
 
     Return False if `ms` milliseconds pass first. A value of 0 disables the timeout.
     """
-    from meshrt.process.api import scheduler
-
     token = object()
     # Setting `awaiting` disables preemption, so that no exit is missed.
     me.awaiting = token

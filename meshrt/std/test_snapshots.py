@@ -5,7 +5,8 @@ lazy from typing import Any
 from meshrt.library.functions import mesh
 from meshrt.std import test
 from meshrt.values import Panic
-lazy from meshrt.testing.snapshots import Snapshots
+lazy from meshrt.testing.diff import difference, redaction_note
+lazy from meshrt.testing.snapshots import Snapshots, name_of, take_snapshot
 
 __mesh_preemptible__ = True
 
@@ -23,9 +24,6 @@ def check_snapshot(value: Any) -> None:
 
     Example: Test.assert_snapshot(Json.pretty(%{"tea" => 450}))
     """
-    from meshrt.testing.diff import difference, redaction_note
-    from meshrt.testing.snapshots import name_of, take_snapshot
-
     snapshots = _load()
     actual = take_snapshot(value)
     record = test.running() or test.Record("")
@@ -76,8 +74,6 @@ def _load() -> Snapshots:
 
     Raises OSError if they cannot be read.
     """
-    from meshrt.testing.snapshots import Snapshots
-
     global _snapshots
     if _snapshots is None:
         _snapshots = Snapshots(test.SETTINGS.snapshots)

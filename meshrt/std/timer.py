@@ -6,6 +6,8 @@ lazy from typing import Any
 from meshrt.library.functions import mesh
 from meshrt.system.uptime import uptime_ns
 lazy from meshrt.process.api import Pid, Process
+lazy from meshrt.process.behaviours.delayed_messages import cancel_timer, start_timer
+lazy from meshrt.process.core.unique_ids import new_id
 
 
 @mesh("Timer.sleep", "(Int) -> ()", suspends=True)
@@ -39,8 +41,6 @@ def start(pid: Pid, ms: int, message: object) -> int:
 
     Example: let timer = Timer.start(worker, 30000, "time is up")
     """
-    from meshrt.process.core.unique_ids import new_id
-
     return _start(pid, ms, message, new_id())
 
 
@@ -54,15 +54,10 @@ def send_every(pid: Pid, ms: int, message: object) -> int:
 
     Example: let ticker = Timer.send_every(worker, 1000, "tick")
     """
-    from meshrt.process.core.unique_ids import new_id
-
     return _start(pid, max(ms, 1), message, new_id(), repeats=True)
 
 
 def _start(pid: Pid, ms: int, message: object, number: int, *, repeats: bool = False) -> int:
-    # Imported here so that a program without processes does not load the process runtime.
-    from meshrt.process.behaviours.delayed_messages import start_timer
-
     return start_timer(pid, ms, message, number, repeats=repeats)
 
 
@@ -76,8 +71,6 @@ def cancel(number: int) -> bool:
     Example: let timer = Timer.start(worker, 30000, "time is up")
              Timer.cancel(timer)  # => true
     """
-    from meshrt.process.behaviours.delayed_messages import cancel_timer
-
     return cancel_timer(number)
 
 

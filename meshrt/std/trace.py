@@ -10,6 +10,7 @@ from meshrt.process.core.suspending import call
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.preemption_marks import preemptible_passthrough
 lazy from meshrt.process.api import Process
+lazy from meshrt.process.observe.tracing import spans
 
 
 @cache
@@ -17,8 +18,6 @@ def _spans() -> Any:
     """Return the module `spans`, or None if tracing is off. The compiler must not load it."""
     if not is_tracing():
         return None
-    from meshrt.process.observe.tracing import spans
-
     return spans
 
 

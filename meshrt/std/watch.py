@@ -7,6 +7,7 @@ from meshrt.library.functions import mesh
 from meshrt.process.behaviours.subscriptions import check_functions
 from meshrt.process.core.process import current
 from meshrt.values.preemption_marks import preemptible_passthrough
+lazy from meshrt.cluster.watches import subscriptions
 lazy from meshrt.cluster.watches.definition import Watch
 lazy from meshrt.process.core.process import Process
 
@@ -43,8 +44,6 @@ def subscribe(watch: Watch, wrap: Callable[[Any], Any]) -> None:
     Example: Watch.subscribe(Board.page("red"), Counted)
              receive do event -> event end  # => Counted(0)
     """
-    from meshrt.cluster.watches import subscriptions
-
     check_functions("Watch.subscribe", wrap)
     subscriptions.subscribe(current(), watch, wrap)
 
@@ -57,6 +56,4 @@ def unsubscribe(watch: Watch) -> None:
 
     Example: Watch.unsubscribe(Board.page("red"))
     """
-    from meshrt.cluster.watches import subscriptions
-
     subscriptions.unsubscribe(current(), watch)

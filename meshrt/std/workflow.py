@@ -5,6 +5,13 @@ lazy from typing import Any, NoReturn
 
 from meshrt.library.functions import mesh
 from meshrt.values.preemption_marks import preemptible_passthrough
+lazy from meshrt.durable.workflows.operations import (
+    api,
+    listing,
+    schedule_api,
+    streams,
+    transaction_steps,
+)
 lazy from meshrt.process.api import Process
 lazy from meshrt.values.structs.workflows import Run, Signal, Stream
 
@@ -27,8 +34,6 @@ def start(
 
     Example: let run = Workflow.start("order-1", checkout, 450)
     """
-    from meshrt.durable.workflows.operations import api
-
     return (yield from api.start(me, id, workflow, *arguments, **options))
 
 
@@ -40,8 +45,6 @@ def handle(id: str, workflow: Any) -> Any:
 
     Example: let run = Workflow.handle("order-1", checkout)
     """
-    from meshrt.durable.workflows.operations import api
-
     return api.handle(id, workflow)
 
 
@@ -55,8 +58,6 @@ def await_run(me: Process, run: Run, ms: int) -> Generator[Any, Any, Any]:
 
     Example: Workflow.await(Workflow.start("order-1", checkout, 450), 5000)  # => Ok("paid 450")
     """
-    from meshrt.durable.workflows.operations import api
-
     return (yield from api.await_run(me, run, ms))
 
 
@@ -70,8 +71,6 @@ def status(me: Process, run: Run) -> Generator[Any, Any, Any]:
 
     Example: Workflow.status(run).map(fn status -> status.state end)  # => Ok(Waiting)
     """
-    from meshrt.durable.workflows.operations import api
-
     return (yield from api.status(me, run))
 
 
@@ -88,8 +87,6 @@ def signal(
 
     Example: Workflow.signal(run, approval(), true)
     """
-    from meshrt.durable.workflows.operations import api
-
     yield from api.signal(me, run, signal, value, id)
 
 
@@ -105,8 +102,6 @@ def try_signal(
 
     Example: Workflow.try_signal(run, approval(), true)  # => true
     """
-    from meshrt.durable.workflows.operations import api
-
     return (yield from api.try_signal(me, run, signal, value, id))
 
 
@@ -121,8 +116,6 @@ def cancel(me: Process, run: Run) -> Generator[Any, Any]:
 
     Example: Workflow.cancel(run)
     """
-    from meshrt.durable.workflows.operations import api
-
     yield from api.cancel(me, run)
 
 
@@ -136,8 +129,6 @@ def try_cancel(me: Process, run: Run) -> Generator[Any, Any, bool]:
 
     Example: Workflow.try_cancel(run)  # => true
     """
-    from meshrt.durable.workflows.operations import api
-
     return (yield from api.try_cancel(me, run))
 
 
@@ -150,8 +141,6 @@ def resume(me: Process, run: Run) -> Generator[Any, Any]:
 
     Example: Workflow.resume(run)
     """
-    from meshrt.durable.workflows.operations import api
-
     yield from api.resume(me, run)
 
 
@@ -175,8 +164,6 @@ def runs(
 
     Example: let failed = Workflow.runs(checkout, 100, tags: %{"tenant" => "acme"}, failed: true)
     """
-    from meshrt.durable.workflows.operations import listing
-
     filters = {"tags": tags, "state": state, "failed": failed}
     return (yield from listing.runs(me, workflow, limit, after_id=after_id, **filters))
 
@@ -192,8 +179,6 @@ def count(
 
     Example: Workflow.count(checkout, state: Blocked)  # => 0
     """
-    from meshrt.durable.workflows.operations import listing
-
     return (yield from listing.count(me, workflow, tags=tags, state=state, failed=failed))
 
 
@@ -213,8 +198,6 @@ def schedule(
 
     Example: Workflow.schedule("fees", checkout, 450, cron: "0 9 29 2 *", zone: "Asia/Tokyo")
     """
-    from meshrt.durable.workflows.operations import schedule_api
-
     yield from schedule_api.schedule(me, name, workflow, *arguments, **options)
 
 
@@ -224,8 +207,6 @@ def unschedule(me: Process, name: str) -> Generator[Any, Any]:
 
     Example: Workflow.unschedule("fees")
     """
-    from meshrt.durable.workflows.operations import schedule_api
-
     yield from schedule_api.unschedule(me, name)
 
 
@@ -238,8 +219,6 @@ def schedules(me: Process, after: str, limit: int) -> Generator[Any, Any, Any]:
 
     Example: let names = Workflow.schedules("", 100).map(fn schedule -> schedule.name end)
     """
-    from meshrt.durable.workflows.operations import schedule_api
-
     return (yield from schedule_api.schedules(me, after, limit))
 
 
@@ -253,8 +232,6 @@ def receive(me: Process, signal: Signal, ms: int) -> Generator[Any, Any, Any]:
 
     Example: let approved = Workflow.receive(approval(), 1000).unwrap_or(false)
     """
-    from meshrt.durable.workflows.operations import api
-
     return (yield from api.receive(me, signal, ms))
 
 
@@ -268,8 +245,6 @@ def emit(me: Process, stream: Stream, value: Any) -> Generator[Any, Any]:
 
     Example: Workflow.emit(progress(), "paid")
     """
-    from meshrt.durable.workflows.operations import streams
-
     yield from streams.emit(me, stream, value)
 
 
@@ -289,8 +264,6 @@ def read(run: Run, stream: Stream, after: int, ms: int) -> Any:
 
     Example: for item in Workflow.read(run, progress(), 0, 100) do println("${item}") end
     """
-    from meshrt.durable.workflows.operations import streams
-
     return streams.read(run, stream, after, ms)
 
 
@@ -303,8 +276,6 @@ def sleep(me: Process, ms: int) -> Generator[Any, Any]:
 
     Example: Workflow.sleep(1000)
     """
-    from meshrt.durable.workflows.operations import api
-
     yield from api.sleep(me, ms)
 
 
@@ -316,8 +287,6 @@ def now(me: Process) -> Generator[Any, Any, Any]:
 
     Example: let deadline = Workflow.now().add(3, :day)
     """
-    from meshrt.durable.workflows.operations import api
-
     return (yield from api.now(me))
 
 
@@ -330,8 +299,6 @@ def patched(me: Process, name: str) -> Generator[Any, Any, Any]:
 
     Example: let fee = if Workflow.patched("new-price") do 500 else 450 end
     """
-    from meshrt.durable.workflows.operations import api
-
     return (yield from api.patched(me, name))
 
 
@@ -345,8 +312,6 @@ def deprecate_patch(me: Process, name: str) -> Generator[Any, Any]:
 
     Example: Workflow.deprecate_patch("new-price")
     """
-    from meshrt.durable.workflows.operations import api
-
     yield from api.deprecate_patch(me, name)
 
 
@@ -361,8 +326,6 @@ def accept_arguments(me: Process, function: Callable[..., Any]) -> Generator[Any
 
     Example: Workflow.accept_arguments(fn -> charge(450) end)  # => "paid 450"
     """
-    from meshrt.durable.workflows.operations import api
-
     return (yield from api.accept_arguments(me, function))
 
 
@@ -379,8 +342,6 @@ def accept_duration(
 
     Example: Workflow.accept_duration(60000, fn -> Workflow.sleep(1000) end)
     """
-    from meshrt.durable.workflows.operations import api
-
     return (yield from api.accept_duration(me, old_ms, function))
 
 
@@ -393,8 +354,6 @@ def on_failure(function: Callable[..., Any]) -> None:
 
     Example: Workflow.on_failure(fn -> charge(-450) end)
     """
-    from meshrt.durable.workflows.operations import api
-
     api.on_failure(function)
 
 
@@ -408,8 +367,6 @@ def commit(me: Process) -> Generator[Any, Any]:
 
     Example: Workflow.commit()
     """
-    from meshrt.durable.workflows.operations import api
-
     yield from api.commit(me)
 
 
@@ -422,8 +379,6 @@ def attempt(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, An
 
     Example: Workflow.attempt(fn -> charge(450) end)  # => Ok("paid 450")
     """
-    from meshrt.durable.workflows.operations import api
-
     return (yield from api.attempt(me, function))
 
 
@@ -433,8 +388,6 @@ def run_id() -> str:
 
     Example: Workflow.id()  # => "order-17"
     """
-    from meshrt.durable.workflows.operations import api
-
     return api.run_id()
 
 
@@ -449,8 +402,6 @@ def attempt_number() -> int:
 
     Example: Workflow.attempt_number()  # => 1
     """
-    from meshrt.durable.workflows.operations import api
-
     return api.attempt_number()
 
 
@@ -464,8 +415,6 @@ def idempotency_key() -> str:
 
     Example: let headers = %{"Idempotency-Key" => Workflow.idempotency_key()}
     """
-    from meshrt.durable.workflows.operations import api
-
     return api.idempotency_key()
 
 
@@ -479,8 +428,6 @@ def idempotency_key_for(name: str) -> str:
 
     Example: let headers = %{"Idempotency-Key" => Workflow.idempotency_key("invoice 17")}
     """
-    from meshrt.durable.workflows.operations import api
-
     return api.idempotency_key(name)
 
 
@@ -498,8 +445,6 @@ def transaction(me: Process, pool: Any, function: Callable[..., Any]) -> Generat
 
     Example: Workflow.transaction(pool, fn tx -> Pg.execute(tx, "DELETE FROM beds", []) end)?
     """
-    from meshrt.durable.workflows.operations import transaction_steps
-
     return (yield from transaction_steps.transaction(me, pool, function))
 
 
@@ -513,6 +458,4 @@ def retry(reason: str, delay: int | None = None) -> NoReturn:
 
     Example: if status == 503 do Workflow.retry("the provider is busy") end
     """
-    from meshrt.durable.workflows.operations import api
-
     api.retry(reason, delay)

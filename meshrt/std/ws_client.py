@@ -7,7 +7,7 @@ from meshrt.library.functions import mesh
 from meshrt.values import Err
 lazy from meshrt.process.api import Process
 lazy from meshrt.values import Variant
-lazy from meshrt.web.websocket.options import Options
+lazy from meshrt.web.websocket.options import DEFAULTS, Options
 
 _NOT_INSTALLED = "Ws.connect needs websockets 17.4 or later: pip install 'mesh-lang-py[websocket]'"
 
@@ -34,8 +34,6 @@ def connect(
              send(socket, Text("hello"))
              receive do event -> event end  # => Socket(Text("hello"))
     """
-    from meshrt.web.websocket.options import DEFAULTS
-
     try:
         from meshrt.web.websocket.client import OutboundConnection, start
     except ImportError as error:

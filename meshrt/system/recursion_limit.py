@@ -13,6 +13,7 @@ Every program imports this module, so it imports only modules that are already l
 """
 
 import sys
+lazy import resource
 
 _STACK = 640 << 20
 # On Windows, the header of `python.exe` sets the size for all threads.
@@ -40,8 +41,6 @@ def _enlarge() -> int:
     """Raise this thread's stack limit if possible, and return the usable size in bytes."""
     if sys.platform != "linux" or _in_other_thread():
         return _USUAL_STACK
-    import resource
-
     soft, hard = resource.getrlimit(resource.RLIMIT_STACK)
     stack_limit = _STACK if hard == resource.RLIM_INFINITY else min(_STACK, hard)
     if soft != resource.RLIM_INFINITY and soft < stack_limit:

@@ -20,8 +20,11 @@ Every program loads this module, so it imports `re` only when it meets a possibl
 """
 
 import os
+lazy import re
 lazy from re import Match, Pattern
 lazy from typing import Any
+
+lazy from meshrt.system.secret_patterns import QUOTED, UNQUOTED
 
 # A record of `Log` can be long. The regular expression engine runs signal handlers.
 __mesh_preemptible__ = True
@@ -87,8 +90,6 @@ def hide_passwords(text: str, *, keep_length: bool = False) -> str:
             text = text.replace(secret, _mask(secret, keep_length))
     lowercase = text.lower()
     if any(map(lowercase.__contains__, _CLUES)):
-        from meshrt.system.secret_patterns import QUOTED, UNQUOTED
-
         # A URL could extend over the name of a later string, and a word over the rest of a URL.
         text = hide_url_credentials(
             _hide_matches(QUOTED, text, keep_length), keep_length=keep_length
@@ -219,7 +220,6 @@ def redact_url(text: str, *, keep_length: bool = False) -> str:
     With `keep_length`, each hidden character becomes one `*`, so that columns stay aligned.
     The time is linear in the length of `text`.
     """
-    import re
 
     def redact_word(match: Match[str]) -> str:
         word = match[0]
@@ -232,8 +232,6 @@ def redact_url(text: str, *, keep_length: bool = False) -> str:
 
 
 def _hide_parameters(text: str, keep_length: bool) -> str:
-    import re
-
     return _hide_matches(re.compile(_SECRET_PARAMETER), text, keep_length) if "=" in text else text
 
 
@@ -259,8 +257,6 @@ def _hide(text: str, start: int, end: int, keep_length: bool) -> str:
 
 def _find_credentials(text: str) -> int | None:
     """Return the index at which credentials start in `text`, which precedes a word's last `@`."""
-    import re
-
     prefix = re.match(_WITHOUT_SCHEME, re.split(_SLASHES, text, maxsplit=1)[0].rstrip("\\"))
     if prefix:
         return prefix.end()

@@ -14,6 +14,7 @@ This module is not preemptible, because writes from different actors must not in
 import errno
 import os
 import sys
+lazy import select
 lazy from collections.abc import Callable
 lazy from typing import Any
 
@@ -120,8 +121,6 @@ def _write_bytes(binary: Any, data: bytes) -> None:
         except BlockingIOError as busy:
             # Another program that shares the descriptor may have set it to non-blocking.
             data = data[busy.characters_written :]
-            import select  # Imported lazily, because this case is rare.
-
             select.select([], [binary.fileno()], [])
 
 

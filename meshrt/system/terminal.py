@@ -4,6 +4,8 @@ Untrusted text must not start a line of its own, control the terminal (CWE-117, 
 the text around it (CVE-2021-42574). Every program loads this module, so it does not import `re`.
 """
 
+lazy import unicodedata
+
 from meshrt.system.redaction import MAX_LINE, redact
 from meshrt.values.to_string import CONTROLS
 
@@ -51,8 +53,6 @@ def cell_width(char: str) -> int:
     """Return the number of terminal cells that a printable character occupies: 0, 1 or 2."""
     if " " <= char <= "~":
         return 1
-    import unicodedata
-
     if unicodedata.combining(char) or unicodedata.category(char) in ("Mn", "Me", "Cf"):
         return 0
     return 2 if unicodedata.east_asian_width(char) in ("W", "F") else 1

@@ -16,6 +16,7 @@ Lines with `-` belong to the left value, lines with `+` to the right value, and 
 """
 
 lazy from collections.abc import Iterator
+lazy from difflib import SequenceMatcher
 lazy from typing import Any
 
 from meshrt.system.redaction import hide_passwords
@@ -177,8 +178,6 @@ def _align_runs(left: list[Any], right: list[Any]) -> Iterator[tuple[list[Any], 
     if len(left) == len(right) or max(len(left), len(right)) > _ALIGNED:
         yield left, right
         return
-    from difflib import SequenceMatcher
-
     texts = [*map(format_exactly, left)], [*map(format_exactly, right)]
     matcher = SequenceMatcher(None, *texts, autojunk=False)
     for _, start, stop, start_there, stop_there in matcher.get_opcodes():

@@ -5,6 +5,7 @@ whose display omits something provides `mesh_contents()`, which returns its part
 values without comparable content have no exact text: functions, iterators and connections.
 """
 
+lazy from hashlib import sha256
 lazy from typing import Any, Final
 
 from meshrt.values import Range, display
@@ -21,8 +22,6 @@ class ExactPrinter(Printer):
     def format_with_impl(self, value: Any) -> str | None:
         if not hasattr(value, "mesh_codec"):
             return None
-        from hashlib import sha256
-
         # A `:data` value can have megabytes, so a digest represents its content.
         digest = sha256(value.bytes).hexdigest()[:32]
         return f"{value.mesh_name}({len(value.bytes)} bytes, SHA-256 {digest})"

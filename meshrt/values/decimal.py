@@ -27,8 +27,6 @@ class _Exact:
     __slots__ = ("context", "number")
 
     def __init__(self) -> None:
-        import decimal
-
         self.number = decimal.Decimal
         self.context = decimal.Context(
             prec=decimal.MAX_PREC,

@@ -10,6 +10,7 @@ strings therefore defines `mesh_hashed_parts`, and all values that are compared 
 same hash. Only a Python object with its own `__hash__` is outside this guarantee.
 """
 
+lazy import struct
 lazy from collections.abc import Iterator
 lazy from typing import Any
 
@@ -42,8 +43,6 @@ def _leaf(value: Any) -> int:
     elif cls is str:
         data = value.encode("utf-8", "surrogatepass")
     elif cls is float:
-        import struct  # Imported late: most programs hash no Floats.
-
         # `-0.0` equals `0.0`, and the addition turns it into that.
         data = struct.pack("<d", value + 0.0)
     elif cls is bool:

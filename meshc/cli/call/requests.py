@@ -21,6 +21,8 @@ from meshrt.python.clients.client import call_service, entity_request
 from meshrt.python.errors import CallInDoubt, ClientError, MeshPanic, unit_advice
 from meshrt.python.hosting.cluster_calls import in_cluster
 from meshrt.values import Ok, workflow_error
+lazy from meshrt.cluster.sharding.definition import request_key
+lazy from meshrt.python.clients.watch_handle import WatchHandle
 
 
 class Status(IntEnum):
@@ -68,14 +70,10 @@ def _send(target: Target, function: Any, values: list[Any], options: argparse.Na
         pid = RoutedPid(options.name)
         return call_service(_unchanged, function, pid, options.timeout_ms, *values)
     if target.kind is Kind.WATCH:
-        from meshrt.python.clients.watch_handle import WatchHandle
-
         service = target.module.interface.services[target.name.partition(".")[0]]
         key = [ONLY_KEY if service.sharding else None] if target.is_keyless else []
         return WatchHandle(function(*key, *values), _unchanged).get(timeout=options.timeout_ms)
     if target.kind in (Kind.SHARDED_CALL, Kind.SHARDED_CAST):
-        from meshrt.cluster.sharding.definition import request_key
-
         values = [function, ONLY_KEY, *values] if target.is_keyless else [function, *values]
         function = request_key
     elif target.is_keyless:

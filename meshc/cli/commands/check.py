@@ -3,6 +3,9 @@
 A check without diagnostics is recorded in the build cache, keyed by the hash of all inputs.
 """
 
+lazy import gc
+lazy import os
+
 from meshc.build import cache
 from meshc.build.program import Program
 from meshc.cli.dependency_check import manifest_warnings, missing_packages
@@ -14,7 +17,16 @@ from meshc.discovery import (
     is_module,
 )
 from meshc.reporting.reporter import Reporter
+lazy from meshc.build.incremental import check_program
+lazy from meshc.build.pipeline import CompilationFailed
+lazy from meshc.cli.file_watcher import WAITING, FileWatcher
 lazy from meshc.diagnostics.diagnostic import Diagnostic
+lazy from meshc.syntax.soft_keywords import is_test_file
+lazy from meshc.tools.ide.call_deadlocks import call_cycle_hints
+lazy from meshc.tools.ide.message_flow import lost_messages
+lazy from meshc.tools.ide.unused_names import unused_names
+lazy from meshc.tools.ide.workspace import Workspace
+lazy from meshc.tools.python_signatures.checking import check_signatures
 
 
 def check(
@@ -63,11 +75,6 @@ def watch(path: str, *, no_color: bool = False, hints: bool = False, python: boo
 
     Return 1 if the path does not exist.
     """
-    import gc
-    import os
-
-    from meshc.cli.file_watcher import WAITING, FileWatcher
-
     reporter = Reporter(no_color=no_color)
     if not os.path.exists(path):
         return reporter.failure(f"'{path}' does not exist")
@@ -89,26 +96,18 @@ def _findings(
     inputs: Inputs, needs_main: bool, hints: bool, python: bool
 ) -> tuple[list[Diagnostic], str | None]:
     """Return the diagnostics of all files, and a project-level error message or None."""
-    import gc
-
     # The garbage collector would repeatedly traverse the ASTs, which all stay alive.
     gc.disable()
     diagnostics = [*manifest_warnings(inputs)]
     cached = None if hints or python else _with_cached_modules(inputs, needs_main)
     if cached is not None:
         return diagnostics + cached, None
-    from meshc.tools.ide.workspace import Workspace
-
     workspace = Workspace(inputs, incremental=False)
     analyses = workspace.analyses()
     if workspace.problem is not None:
         return [], workspace.problem
     diagnostics += [finding for analysis in analyses.values() for finding in analysis.diagnostics]
     if hints:
-        from meshc.tools.ide.call_deadlocks import call_cycle_hints
-        from meshc.tools.ide.message_flow import lost_messages
-        from meshc.tools.ide.unused_names import unused_names
-
         for analysis in analyses.values():
             diagnostics += [
                 *unused_names(analysis),
@@ -116,8 +115,6 @@ def _findings(
                 *call_cycle_hints(analysis),
             ]
     if python and not any(finding.severity == "error" for finding in diagnostics):
-        from meshc.tools.python_signatures.checking import check_signatures
-
         diagnostics += check_signatures([analysis.typed for analysis in analyses.values()], inputs)
     return diagnostics, workspace.missing_main() if needs_main else None
 
@@ -127,13 +124,8 @@ def _with_cached_modules(inputs: Inputs, needs_main: bool) -> list[Diagnostic] |
 
     Returns None for other inputs, and for a project with an error that has no source location.
     """
-    from meshc.syntax.soft_keywords import is_test_file
-
     if len(inputs.files) < 2 or any(is_test_file(file.relative) for file in inputs.files):
         return None
-    from meshc.build.incremental import check_program
-    from meshc.build.pipeline import CompilationFailed
-
     try:
         return check_program(inputs, needs_main=needs_main)
     except CompilationFailed as failed:

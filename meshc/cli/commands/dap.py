@@ -2,6 +2,8 @@
 
 import sys
 from importlib.util import find_spec
+lazy import json
+lazy from runpy import run_module
 
 MISSING = "Debugging needs debugpy: pip install 'mesh-lang-py[debug]'"
 
@@ -10,8 +12,6 @@ def dap() -> int:
     """Run the debug adapter until the editor disconnects. Return 1 if debugpy is not installed."""
     if find_spec("debugpy") is None:
         return _refuse()
-    from runpy import run_module
-
     sys.argv = ["debugpy.adapter"]
     run_module("debugpy.adapter", run_name="__main__", alter_sys=True)
     return 0
@@ -19,8 +19,6 @@ def dap() -> int:
 
 def _refuse() -> int:
     """Reject the first request with an error response, because editors do not display stderr."""
-    import json
-
     sys.stderr.write(f"error: {MISSING}\n")
     length = 0
     while line := sys.stdin.buffer.readline().strip():

@@ -6,6 +6,7 @@ import sys
 from collections.abc import Sequence
 from itertools import takewhile
 from typing import NamedTuple
+lazy from difflib import diff_bytes, unified_diff
 
 from meshc.cli.commands.fmt_cache import FormattedSources
 from meshc.confinement import find_files
@@ -13,6 +14,10 @@ from meshc.discovery import TEST_SUFFIX, ProjectError, project_root, read_file
 from meshc.reporting.reporter import Reporter
 from meshrt.system.atomic_files import overwrite
 from meshrt.system.terminal import escape_controls, escape_lines
+lazy from meshc.source import SourceError, decode_source
+lazy from meshc.syntax import parse
+lazy from meshc.syntax.soft_keywords import TEST_WORDS
+lazy from meshc.tools.formatter import FormatterBug, Style, format_source
 
 STDIN = "-"
 
@@ -78,10 +83,6 @@ class _Run:
             return data
         # Reference counting frees everything allocated here, and traversing ASTs is slow.
         gc.disable()
-        from meshc.source import SourceError, decode_source
-        from meshc.syntax import parse
-        from meshc.tools.formatter import FormatterBug, Style, format_source
-
         try:
             source = decode_source(data, display_path)
             text = format_source(source, Style(self.options.width, self.options.indent))
@@ -150,10 +151,6 @@ _STDIN = "<stdin>"
 
 def _name_of(data: bytes) -> str:
     """Return a file name for standard input: a test file's if the source parses only as tests."""
-    from meshc.source import SourceError, decode_source
-    from meshc.syntax import parse
-    from meshc.syntax.soft_keywords import TEST_WORDS
-
     if not any(word.encode() in data for word in TEST_WORDS):
         return _STDIN
     names = (_STDIN, f"{_STDIN}{TEST_SUFFIX}")
@@ -172,8 +169,6 @@ def _first_difference(old: bytes, new: bytes) -> int:
 
 def print_difference(path: str, old: bytes, new: bytes) -> None:
     """Print the changes to a file as a unified diff."""
-    from difflib import diff_bytes, unified_diff
-
     before, after = old.splitlines(keepends=True), new.splitlines(keepends=True)
     name = os.fsencode(escape_controls(path))
     lines = diff_bytes(unified_diff, before, after, name, name)

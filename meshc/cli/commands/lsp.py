@@ -3,14 +3,14 @@
 import os
 import sys
 
+lazy from meshc.tools.lsp.session import serve
+
 
 def lsp() -> int:
     """Run the language server until the editor disconnects.
 
     Standard output is reserved for protocol messages, so all other output goes to standard error.
     """
-    from meshc.tools.lsp.session import serve
-
     writing = os.dup(sys.stdout.fileno())
     os.dup2(sys.stderr.fileno(), sys.stdout.fileno())
     try:

@@ -8,6 +8,7 @@ from glob import glob
 from itertools import pairwise
 from typing import Any
 lazy from collections.abc import Callable
+lazy from importlib import import_module
 
 from meshc.build.cache import fetch, key_of, store
 from meshc.build.program import ENTRY_MODULE, Program
@@ -15,7 +16,17 @@ from meshc.confinement import readable, writable
 from meshc.discovery import InputFile, Inputs, ProjectError, discover
 from meshc.reporting.reporter import Reporter
 from meshrt.system.settings import DATABASE_URL
-lazy from meshrt.program.migrations import Migration
+lazy from meshc.build.incremental import compile_program
+lazy from meshc.build.pipeline import CompilationFailed
+lazy from meshc.cli.commands.check import check
+lazy from meshrt.program.migrations import (
+    Migration,
+    MigrationFailed,
+    applied_migrations,
+    apply,
+    undo,
+)
+lazy from meshrt.system.loading.loader import install
 
 FOLDER = "migrations"
 _FILE = re.compile(r"([0-9]+)_(.+)\.mpl")
@@ -121,8 +132,6 @@ class _Run:
             report_status("No pending migrations")
             return
         report_status(f"Running {len(pending)} pending migration(s):")
-        from meshrt.program.migrations import apply
-
         count = 0
         for migration in pending:
             report_status(f"  Applying: {migration}")
@@ -143,8 +152,6 @@ class _Run:
         paths = [path for migration, path in self.files().items() if migration.version == last[0]]
         if not paths:
             raise _Failed(f"no file found for migration {last.version} in {FOLDER}/")
-        from meshrt.program.migrations import undo
-
         self.reporter.status(f"Rolling back: {last}")
         if self.step(undo, last, paths[0], 1):
             self.reporter.status(f"Rolled back: {last}")
@@ -163,8 +170,6 @@ class _Run:
 
     def files(self) -> dict[Migration, str]:
         """Return the path of each migration, ordered by version."""
-        from meshrt.program.migrations import Migration
-
         folder = os.path.normpath(readable(self.directory, FOLDER))
         paths: dict[Migration, str] = {}
         for name in sorted(os.listdir(folder)) if os.path.isdir(folder) else ():
@@ -184,8 +189,6 @@ class _Run:
         return {migration: paths[migration] for migration in ordered}
 
     def applied_migrations(self) -> list[Migration]:
-        from meshrt.program.migrations import MigrationFailed, applied_migrations
-
         try:
             return applied_migrations(self.url)
         except MigrationFailed as failure:
@@ -198,8 +201,6 @@ class _Run:
 
         Return False if another process has already done so.
         """
-        from meshrt.program.migrations import MigrationFailed
-
         function = self.functions(path)[at]
         try:
             return act(self.url, migration, function)
@@ -217,20 +218,11 @@ class _Run:
         if program is None:
             program = self.compile_migration(inputs, entry)
             store(key, program)
-        from importlib import import_module
-
-        from meshrt.system.loading.loader import install
-
         install(program.codes)
         return import_module(ENTRY_MODULE).main()
 
     def compile_migration(self, inputs: Inputs, entry: InputFile) -> Program:
         """Compile a migration. Errors refer to the original file, without the added entry point."""
-        # Import lazily: in most runs, all migrations are cached or none is pending.
-        from meshc.build.incremental import compile_program
-        from meshc.build.pipeline import CompilationFailed
-        from meshc.cli.commands.check import check
-
         try:
             program, warnings = compile_program(inputs)
         except CompilationFailed as failed:

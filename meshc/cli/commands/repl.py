@@ -43,6 +43,7 @@ from meshrt.system.line_reader import STANDARD_INPUT
 from meshrt.system.loading.loader import PACKAGE, PYTHON_ATTRIBUTE, declare_client, install
 from meshrt.system.settings import CONNECT
 from meshrt.system.stdio import OUTPUT, write_out
+lazy from meshc.tools.repl.input.interactive import InteractiveInput
 
 
 class LocalEvaluator:
@@ -181,7 +182,4 @@ def lines_for(completion: Complete) -> Lines:
     """Return the line editor on a terminal, and a simple line reader otherwise."""
     if not all(stream is not None and stream.isatty() for stream in (sys.stdin, sys.stdout)):
         return Pipe()
-    # prompt_toolkit is slow to import, and piped sessions do not need it.
-    from meshc.tools.repl.input.interactive import InteractiveInput
-
     return InteractiveInput(History(history_path()), completion)

@@ -5,11 +5,15 @@ import os
 import sys
 from collections.abc import Callable
 from typing import Any
+lazy from cProfile import Profile
+lazy from pstats import Stats
 
 from meshc.cli.commands.run import AROUND
 from meshc.reporting.reporter import Reporter
 from meshrt.system import settings
 from meshrt.system.run_mode import RUN_MODE
+lazy from meshrt.program.debugger import examine
+lazy from meshrt.system.crash.report import EXAMINE
 
 _PROFILE_ROWS = 10
 
@@ -18,9 +22,6 @@ def instrument(options: argparse.Namespace) -> bool:
     """Set up the requested debugger or profiler. On failure, report it and return False."""
     reporter = Reporter(json=options.json, no_color=options.no_color)
     if options.pdb:
-        from meshrt.program.debugger import examine
-        from meshrt.system.crash.report import EXAMINE
-
         EXAMINE.append(examine)
         RUN_MODE.is_debugged = True
     elif options.debug:
@@ -56,8 +57,6 @@ def _wait_for_debugger(port: int, reporter: Reporter) -> bool:
 
 
 def _with_profiler(start: Callable[..., int], file: str, reporter: Reporter) -> Callable[..., int]:
-    from cProfile import Profile
-
     def run(*arguments: Any, **options: Any) -> int:
         profile = Profile()
         try:
@@ -73,8 +72,6 @@ def _with_profiler(start: Callable[..., int], file: str, reporter: Reporter) -> 
 
 def _slowest(profile: Any) -> list[str]:
     """Format a table of the Mesh functions with the highest self time."""
-    from pstats import Stats
-
     stats: dict[Any, tuple[int, int, float, float, Any]] = Stats(profile).stats  # type: ignore[attr-defined]
     mesh_stats = [(key, value) for key, value in stats.items() if key[0].endswith(".mpl")]
     mesh_stats.sort(key=lambda item: -item[1][2])

@@ -12,6 +12,7 @@ from meshrt.program.startup import load_main
 from meshrt.system.crash.python_traceback import python_traceback
 from meshrt.system.loading.loader import install, start_logging
 from meshrt.values.panic import Panic
+lazy from meshrt.python.exception_mapping import text_of
 
 
 def preflight(program: Program, options: Namespace, edited: dict[str, bytes]) -> NoReturn:
@@ -43,8 +44,6 @@ def _syntax_error(sources: dict[str, bytes]) -> list[str]:
 
 
 def _import_error(program: Program) -> list[str]:
-    from meshrt.python.exception_mapping import text_of
-
     try:
         install(program.codes)
         start_logging()

@@ -15,6 +15,10 @@ from meshc.tools.testing.results import FileResult
 from meshc.tools.testing.runner import Options, Runner
 from meshc.tools.testing.targets import orphaned_snapshots, project_modules, select, select_all
 from meshrt.system.terminal import escape_controls
+lazy from meshc.cli.file_watcher import WAITING, FileWatcher
+lazy from meshc.tools.testing.coverage_run import covered_files, report
+lazy from meshc.tools.testing.junit import write_junit
+lazy from meshc.tools.testing.watch import depending
 
 NO_FILES = "No *.test.mpl files found."
 SLOWEST = 5
@@ -29,8 +33,6 @@ def run_tests(path: str | None, options: Options, reporter: Reporter | None = No
         reporter = Reporter(json=options.json, no_color=options.no_color)
     if not options.watch:
         return _run(path, options, reporter, None)
-    from meshc.cli.file_watcher import WAITING, FileWatcher
-
     try:
         root = select(path).root
     except ProjectError as error:
@@ -71,8 +73,6 @@ def _run(path: str | None, options: Options, reporter: Reporter, changed: set[st
     if options.failed:
         files = [file for file in files if os.path.abspath(file) in run.failed]
     if changed is not None:
-        from meshc.tools.testing.watch import depending
-
         depends = depending(project, changed)
         files = [f for f in files if ENTIRE_FILE in run.failed_in(f) or depends(f)]
     # Run previously failed files first. The sort is stable.
@@ -141,8 +141,6 @@ def _run_files(run: Runner, files: list[str], mismatches: list[FileResult], star
     for result in results:
         _annotate(result, reporter)
     if run.coverage_directory:
-        from meshc.tools.testing.coverage_run import covered_files, report
-
         covered = covered_files(run.coverage_directory, run.project, files, run.program)
         try:
             table = report(covered, options.html, options.lcov)
@@ -160,8 +158,6 @@ def _write_junit(
     """Write the JUnit report if requested. Return 1 if writing fails, otherwise 0."""
     if options.junit is None:
         return 0
-    from meshc.tools.testing.junit import write_junit
-
     try:
         write_junit(options.junit, results, seconds)
     except OSError as error:

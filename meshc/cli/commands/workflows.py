@@ -5,6 +5,7 @@ from typing import Final
 
 from meshc.cli.output.running import run_action
 from meshc.cli.workflows import control, inspection, queues, schedules, signals
+lazy from meshc.cli.workflows.check import check, findings_text
 
 _READING: Final = {
     "list": inspection.list_runs,
@@ -26,9 +27,6 @@ _WRITING: Final = {
 def workflows(options: argparse.Namespace) -> int:
     """Run the command and return the exit status."""
     if options.action == "check":
-        # Only this action always needs the compiler, which takes long to import.
-        from meshc.cli.workflows.check import check, findings_text
-
         return run_action("workflows", check, options, read_only=True, format=findings_text)
     action = (_READING | _WRITING)[options.action]
     return run_action("workflows", action, options, read_only=options.action in _READING)

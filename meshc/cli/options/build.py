@@ -4,6 +4,8 @@ import argparse
 
 from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes, require_pass
 from meshc.cli.parser import Parser, UsageError, add_diagnostics
+lazy from meshc.cli.commands.build import build, list_passes
+lazy from meshc.optimize.pipeline import ALL_PASSES, passes_after
 
 HELP = "compile a project to a single executable file"
 DESCRIPTION = (
@@ -41,8 +43,6 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.commands.build import build, list_passes
-
     if options.list_passes:
         return list_passes()
     if options.path is None:
@@ -52,8 +52,6 @@ def execute(options: argparse.Namespace) -> int:
 
 def _disabled_passes(options: argparse.Namespace) -> frozenset[str]:
     """Return the passes to skip, including those that `--opt-level` and `--after` exclude."""
-    from meshc.optimize.pipeline import ALL_PASSES, passes_after
-
     disabled = disabled_passes(options)
     if options.opt_level == 0:
         disabled |= ALL_PASSES

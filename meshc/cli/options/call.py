@@ -3,6 +3,7 @@
 import argparse
 
 from meshc.cli.parser import Parser, add_cookie, non_empty_text, unicode_text, whole_number
+lazy from meshc.cli.commands.call import call
 
 HELP = "call an entity, a service or a workflow of a running cluster"
 DESCRIPTION = (
@@ -75,6 +76,4 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.commands.call import call
-
     return call(options)

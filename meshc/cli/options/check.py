@@ -5,6 +5,7 @@ import argparse
 from meshc.cli.parser import Parser, UsageError, add_diagnostics
 from meshc.discovery import ProjectError, discover
 from meshc.reporting.reporter import Reporter
+lazy from meshc.cli.commands.check import check, watch
 
 HELP = "report errors and warnings without building"
 DESCRIPTION = "Type-check a program and report errors and warnings without building it."
@@ -33,8 +34,6 @@ def execute(options: argparse.Namespace) -> int:
     if options.watch:
         if options.json:
             raise UsageError("--json cannot be used with --watch")
-        from meshc.cli.commands.check import watch
-
         return watch(
             options.path, no_color=options.no_color, hints=options.hints, python=options.python
         )
@@ -43,6 +42,4 @@ def execute(options: argparse.Namespace) -> int:
         inputs = discover(options.path)
     except ProjectError as error:
         return reporter.project_error(error)
-    from meshc.cli.commands.check import check
-
     return check(inputs, reporter, hints=options.hints, python=options.python)

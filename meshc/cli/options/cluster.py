@@ -3,6 +3,7 @@
 import argparse
 
 from meshc.cli.parser import Parser, UsageError, add_cookie, add_timeout, whole_number
+lazy from meshc.cli.commands.cluster import cluster
 
 HELP = "show the status of a running node"
 DESCRIPTION = "Show the status of a running node, its peers and its clustered work."
@@ -41,8 +42,6 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.commands.cluster import cluster
-
     if options.key is not None and options.action != "continuity":
         raise UsageError(f"{options.action} does not take a KEY")
     if options.limit is not None and (options.action == "status" or options.key is not None):

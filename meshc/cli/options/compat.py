@@ -3,6 +3,9 @@
 import argparse
 
 from meshc.cli.parser import Parser, UsageError
+lazy from meshc.cli.commands.compat import compat
+lazy from meshc.cli.commands.compat_store import compat_store
+lazy from meshrt.system.settings import STORE, InvalidSetting, StoreUrl
 
 HELP = "check that a build fits another build or a store"
 DESCRIPTION = (
@@ -31,8 +34,6 @@ def add_options(parser: Parser) -> None:
 
 
 def _store_setting(url: str | None) -> str | None:
-    from meshrt.system.settings import STORE, InvalidSetting, StoreUrl
-
     try:
         return STORE.get() if url is None else StoreUrl("--store").validated(url)
     except InvalidSetting as error:
@@ -41,12 +42,8 @@ def _store_setting(url: str | None) -> str | None:
 
 def execute(options: argparse.Namespace) -> int:
     if options.old is None:
-        from meshc.cli.commands.compat_store import compat_store
-
         setting = _store_setting(options.store)
         return compat_store(setting, options.new, strict=options.strict, no_color=options.no_color)
     if options.store is not None:
         raise UsageError("--store cannot be combined with OLD")
-    from meshc.cli.commands.compat import compat
-
     return compat(options.old, options.new, strict=options.strict, no_color=options.no_color)

@@ -3,6 +3,7 @@
 import argparse
 
 from meshc.cli.parser import Parser
+lazy from meshc.cli.commands.dap import dap
 
 HELP = "start the debug adapter"
 DESCRIPTION = (
@@ -16,6 +17,4 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.commands.dap import dap
-
     return dap()

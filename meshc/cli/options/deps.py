@@ -3,6 +3,7 @@
 import argparse
 
 from meshc.cli.parser import Parser
+lazy from meshc.cli.commands.deps import install
 
 HELP = "install the dependencies of a project"
 DESCRIPTION = (
@@ -32,8 +33,6 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.commands.deps import install
-
     return install(
         options.path, update=options.update, locked=options.locked, registry=options.registry
     )

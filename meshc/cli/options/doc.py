@@ -3,6 +3,8 @@
 import argparse
 
 from meshc.cli.parser import Parser
+lazy from meshc.cli.commands.doc import doc
+lazy from meshc.cli.commands.doc_html import site
 
 HELP = "show standard library documentation"
 DESCRIPTION = (
@@ -27,9 +29,5 @@ def add_options(parser: Parser) -> None:
 
 def execute(options: argparse.Namespace) -> int:
     if options.html is not None:
-        from meshc.cli.commands.doc_html import site
-
         return site(options.html, options.project, no_color=options.no_color)
-    from meshc.cli.commands.doc import doc
-
     return doc(options.name, no_color=options.no_color)

@@ -3,6 +3,8 @@
 import argparse
 
 from meshc.cli.parser import Parser, UsageError, add_number, non_empty_text, whole_number
+lazy from meshc.cli.commands.entities import entities
+lazy from meshc.manifest.schema import is_name
 
 HELP = "inspect, repair and upgrade stored entities"
 DESCRIPTION = (
@@ -137,10 +139,6 @@ def execute(options: argparse.Namespace) -> int:
     if options.action == "delete" and options.all and options.key is not None:
         raise UsageError("--all cannot be combined with KEY")
     if options.action == "set-package":
-        from meshc.manifest.schema import is_name
-
         if not is_name(options.name):
             raise UsageError(f"not a package name: '{options.name}'")
-    from meshc.cli.commands.entities import entities
-
     return entities(options)

@@ -3,6 +3,7 @@
 import argparse
 
 from meshc.cli.parser import Parser
+lazy from meshc.cli.commands.explain import explain
 
 HELP = "explain an error or warning code"
 DESCRIPTION = "Explain an error or warning code, with an example. Without a code, list all codes."
@@ -14,6 +15,4 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.commands.explain import explain
-
     return explain(options.code, no_color=options.no_color)

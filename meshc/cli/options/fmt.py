@@ -3,6 +3,7 @@
 import argparse
 
 from meshc.cli.parser import Parser, UsageError, add_number
+lazy from meshc.cli.commands.fmt import STDIN, Options, format_paths
 
 HELP = "format source files"
 DESCRIPTION = (
@@ -27,8 +28,6 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.commands.fmt import STDIN, Options, format_paths
-
     if STDIN in options.paths and len(options.paths) > 1:
         raise UsageError(f"'{STDIN}' (standard input) cannot be combined with other paths")
     return format_paths(

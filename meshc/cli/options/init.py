@@ -3,6 +3,7 @@
 import argparse
 
 from meshc.cli.parser import Parser
+lazy from meshc.cli.commands.init import create
 
 HELP = "create a new project"
 DESCRIPTION = "Create a new project with an example program and tests."
@@ -33,8 +34,6 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.commands.init import create
-
     return create(options.name, options.clustered, options.template, options.db, options.deploy)
 
 

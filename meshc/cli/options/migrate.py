@@ -3,6 +3,7 @@
 import argparse
 
 from meshc.cli.parser import Parser, UsageError
+lazy from meshc.cli.commands.migrate import migrate
 
 HELP = "apply or roll back database migrations"
 DESCRIPTION = (
@@ -29,6 +30,4 @@ def execute(options: argparse.Namespace) -> int:
     if action not in actions or len(rest) > (2 if action == "generate" else 1):
         wrong = rest[-2] if action in actions else action
         raise UsageError(f"unexpected '{wrong}'")
-    from meshc.cli.commands.migrate import migrate
-
     return migrate(directory, action, rest[0])

@@ -3,6 +3,8 @@
 import argparse
 
 from meshc.cli.parser import Parser, UsageError, add_cookie, add_timeout, whole_number
+lazy from meshc.cli.commands.observe import observe
+lazy from meshc.cli.commands.observe_web import serve
 
 HELP = "monitor the processes of a running node"
 DESCRIPTION = (
@@ -63,13 +65,9 @@ def execute(options: argparse.Namespace) -> int:
             raise UsageError(
                 "--web cannot be combined with PROCESS, --by, --limit, --once or --json"
             )
-        from meshc.cli.commands.observe_web import serve
-
         return serve(options)
     for name in ("port", "control", "show_values"):
         if getattr(options, name):
             raise UsageError(f"--{name.replace('_', '-')} needs --web")
     options.by, options.limit = options.by or "mailbox", options.limit or 20
-    from meshc.cli.commands.observe import observe
-
     return observe(options)

@@ -6,6 +6,7 @@ from meshc.cli.parser import Parser, UsageError
 from meshc.discovery import ProjectError
 from meshc.reporting.reporter import Reporter
 from meshrt.system import settings
+lazy from meshc.tools.packages.registry import publish
 
 HELP = "publish a package to a registry"
 DESCRIPTION = (
@@ -24,8 +25,6 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.tools.packages.registry import publish
-
     reporter = Reporter()
     registry = options.registry or settings.REGISTRY.get()
     if not registry:

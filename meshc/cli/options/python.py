@@ -3,6 +3,7 @@
 import argparse
 
 from meshc.cli.parser import Parser
+lazy from meshc.cli.commands.python import python
 
 HELP = "generate Mesh declarations for Python code"
 DESCRIPTION = (
@@ -18,6 +19,4 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.commands.python import python
-
     return python(options.name)

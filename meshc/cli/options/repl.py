@@ -3,6 +3,7 @@
 import argparse
 
 from meshc.cli.parser import Parser, add_cookie
+lazy from meshc.cli.commands.repl import repl
 
 HELP = "start an interactive session"
 DESCRIPTION = (
@@ -29,6 +30,4 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.commands.repl import repl
-
     return repl(options)

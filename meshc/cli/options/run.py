@@ -6,6 +6,10 @@ import sys
 from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes
 from meshc.cli.parser import Parser, UsageError, add_diagnostics
 from meshrt.system import settings
+lazy from meshc.cli.commands.run import run
+lazy from meshc.cli.commands.run_debug import instrument
+lazy from meshc.cli.commands.run_watch import Restarter
+lazy from meshc.optimize.pipeline import ALL_PASSES
 
 PORT = "5678"
 """The default port of debugpy clients."""
@@ -76,24 +80,16 @@ def execute(options: argparse.Namespace) -> int:
         for name in ("json", "pdb", "debug", "profile"):
             if getattr(options, name):
                 raise UsageError(f"--{name} cannot be used with --watch")
-        from meshc.cli.commands.run_watch import Restarter
-
         return Restarter(options, disabled).run()
     if options.pdb or options.debug or options.profile:
         if settings.NODES.is_set():
             raise UsageError("--pdb, --debug and --profile need a single node. Unset MESH_NODES")
-        from meshc.cli.commands.run_debug import instrument
-
         if not instrument(options):
             return 1
     # Either `--debug` imported debugpy, or an editor started meshc under it.
     if options.pdb or "debugpy" in sys.modules:
-        from meshc.optimize.pipeline import ALL_PASSES
-
         # Only unoptimized code has the names and values of all variables.
         disabled |= ALL_PASSES
-    from meshc.cli.commands.run import run
-
     return run(
         options.path,
         options.program_arguments,

@@ -4,6 +4,8 @@ import argparse
 import sys
 
 from meshc.cli.parser import Parser, UsageError
+lazy from meshc.cli.commands.store import store
+lazy from meshrt.system.settings import STORE, InvalidSetting
 
 HELP = "export, import and verify a store, or check a database engine"
 DESCRIPTION = (
@@ -67,14 +69,10 @@ def execute(options: argparse.Namespace) -> int:
             raise UsageError("FILE is empty")
         if options.file == "-" and (stream is None or stream.isatty()):
             raise UsageError("pass a FILE, or use the command in a pipe")
-    from meshc.cli.commands.store import store
-
     return store(options)
 
 
 def _checked_url(argument: str | None) -> str:
-    from meshrt.system.settings import STORE, InvalidSetting
-
     if argument is None:
         if (setting := STORE.get()) is None:
             raise UsageError(f"pass a URL, or set {STORE}")

@@ -3,6 +3,7 @@
 import argparse
 
 from meshc.cli.parser import Parser
+lazy from meshc.cli.commands.stubs import stubs
 
 HELP = "generate Python type stubs for a project"
 DESCRIPTION = (
@@ -23,6 +24,4 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.commands.stubs import stubs
-
     return stubs(options.path, options.output, no_color=options.no_color)

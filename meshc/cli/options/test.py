@@ -7,6 +7,8 @@ from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes
 from meshc.cli.parser import Parser, UsageError, add_jobs, whole_number
 from meshc.reporting.reporter import Reporter
 from meshc.sim_options import add_sim_options, sim_options
+lazy from meshc.cli.commands.test import run_tests
+lazy from meshc.tools.testing.runner import Options
 
 HELP = "run the tests of a project"
 DESCRIPTION = (
@@ -91,9 +93,6 @@ def execute(options: argparse.Namespace) -> int:
         sim = sim_options(options, options.shuffle, options.jobs)
     except ValueError as conflict:
         raise UsageError(str(conflict)) from None
-    from meshc.cli.commands.test import run_tests
-    from meshc.tools.testing.runner import Options
-
     return run_tests(
         options.path,
         Options(

@@ -3,6 +3,7 @@
 import argparse
 
 from meshc.cli.parser import Parser, add_cookie, duration, non_empty_text
+lazy from meshc.cli.commands.token import token
 
 HELP = "create a token that lets a client make only some calls"
 DESCRIPTION = (
@@ -50,6 +51,4 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.commands.token import token
-
     return token(options)

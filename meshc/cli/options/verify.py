@@ -3,6 +3,7 @@
 import argparse
 
 from meshc.cli.parser import Parser, add_jobs
+lazy from meshc.cli.commands.verify import verify
 
 HELP = "run check, fmt --check and test"
 DESCRIPTION = (
@@ -21,6 +22,4 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.commands.verify import verify
-
     return verify(options.path, jobs=options.jobs, no_color=options.no_color)

@@ -11,6 +11,7 @@ from meshc.cli.parser import (
     unicode_text,
     whole_number,
 )
+lazy from meshc.cli.commands.workflows import workflows
 
 HELP = "inspect and control the runs of workflows"
 DESCRIPTION = (
@@ -241,6 +242,4 @@ def execute(options: argparse.Namespace) -> int:
             raise UsageError(
                 "select runs with WORKFLOW ID or a filter such as --prefix, or pass --all"
             )
-    from meshc.cli.commands.workflows import workflows
-
     return workflows(options)

@@ -18,7 +18,7 @@ from meshrt.durable.workflows.rules.requests import SignalRun
 from meshrt.values.json.decode import JsonMismatch
 from meshrt.values.json.strict_parser import JsonSyntaxError
 from meshrt.values.panic import Panic
-lazy from meshc.cli.workflows.project import Project
+lazy from meshc.cli.workflows.project import Project, load_project
 
 
 async def signal(store: SqlStore, options: argparse.Namespace) -> Report:
@@ -78,9 +78,6 @@ async def _project(store: SqlStore, options: argparse.Namespace, reason: str) ->
     path = options.project
     if path is None and project_root(os.getcwd()) != os.getcwd():
         raise Rejected(f"{reason}. Pass --project PATH, so that the value can be checked")
-    # The compiler takes long to import, and a signal of a built-in type often does not need it.
-    from meshc.cli.workflows.project import load_project
-
     return await load_project(store, path or ".", json=options.json)
 
 

@@ -46,7 +46,6 @@ def _is_active(token: Token) -> bool:
 @cache
 def _parsers() -> list[MarkdownIt]:
     """Return parsers with and without tables, because a table cell can split a code span."""
-    from markdown_it import MarkdownIt
 
     class Permissive(MarkdownIt):
         def validateLink(self, url: str) -> bool:

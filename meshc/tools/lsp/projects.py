@@ -135,8 +135,6 @@ class Projects:
             self.node_info.close()
             self.node_info = None
         if isinstance(node, str) and node:
-            from meshc.tools.lsp.live_node_info import LiveNodeInfo
-
             self.node_info = LiveNodeInfo(node, cookie_file if isinstance(cookie_file, str) else "")
 
     # ------------------------------------------------------------ projects

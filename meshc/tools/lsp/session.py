@@ -23,7 +23,12 @@ from meshc.tools.lsp.protocol import (
     watching,
 )
 from meshc.tools.lsp.transport import Message, Transport
-lazy from meshc.tools.lsp.projects import Document, Projects
+lazy from meshc.modules.exports import library_modules
+lazy from meshc.tools.lsp import dispatch
+lazy from meshc.tools.lsp.dispatch import dispatch_request
+lazy from meshc.tools.lsp.features.diagnostics import lsp_diagnostics
+lazy from meshc.tools.lsp.positions import Positions
+lazy from meshc.tools.lsp.projects import Document, Projects, path_of
 
 _EDITS_BETWEEN_COLLECTIONS = 100
 _LOG = 4
@@ -133,8 +138,6 @@ class _Session:
         if method == "shutdown":
             self.is_shut_down = True
             return None
-        from meshc.tools.lsp.dispatch import dispatch_request
-
         return dispatch_request(self.projects, method, params)
 
     def initialize(self, params: Any) -> Any:
@@ -156,10 +159,6 @@ class _Session:
         The first access imports the compiler and the standard library. They stay alive until exit,
         so they are excluded from garbage collection.
         """
-        from meshc.modules.exports import library_modules
-        from meshc.tools.lsp import dispatch
-        from meshc.tools.lsp.projects import Projects
-
         assert dispatch
         library_modules()
         projects = Projects(self.encoding)
@@ -206,9 +205,6 @@ class _Session:
 
     def change(self, uri: str, version: int | None, changes: list[dict[str, Any]]) -> None:
         """Apply a document's content changes in order."""
-        from meshc.tools.lsp.positions import Positions
-        from meshc.tools.lsp.projects import path_of
-
         document = self.projects.open.get(path_of(uri))
         if document is None:
             raise ResponseError(f"{uri} is not open", INVALID_PARAMS)
@@ -255,8 +251,6 @@ class _Session:
 
     def publish_one(self, document: Document) -> None:
         """Publish a document's diagnostics, unless they equal the last ones sent."""
-        from meshc.tools.lsp.features.diagnostics import lsp_diagnostics
-
         try:
             diagnostics = lsp_diagnostics(self.projects.view(document.uri))
         except ResponseError as rejected:

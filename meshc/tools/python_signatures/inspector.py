@@ -20,6 +20,7 @@ from meshrt.python.imports.name_lookup import add_directories
 from meshrt.python.imports.project_package import offer, project_name
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import DJANGO_DATABASES
+lazy from meshc.tools.python_signatures.generate import generate
 
 
 def main() -> None:
@@ -53,8 +54,6 @@ def main() -> None:
     answer: dict[str, object]
     try:
         if isinstance(query, str):
-            from meshc.tools.python_signatures.generate import generate
-
             answer = {"response": generate(query, finder)}
         else:
             findings = [found for declared in query for found in check(declared, finder)]

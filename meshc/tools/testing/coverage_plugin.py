@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from types import CodeType
+lazy from dis import get_instructions
 
 from coverage import CoveragePlugin, FileReporter
 from coverage.types import TArc
@@ -89,8 +90,6 @@ def _lines(code: CodeType) -> set[int]:
 
 def _first_line(code: CodeType) -> set[int]:
     """Return a set with the function's first line if that line also contains part of its body."""
-    from dis import get_instructions
-
     begun = False
     for instruction in get_instructions(code):
         if begun and instruction.positions and instruction.positions.lineno == code.co_firstlineno:

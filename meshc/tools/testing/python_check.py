@@ -10,6 +10,8 @@ from meshc.tools.testing.events import Events
 from meshc.tools.testing.results import FileError, FileResult
 from meshc.tools.testing.runner import Runner
 from meshc.tools.testing.targets import program_of
+lazy from meshc.tools.ide.workspace import Workspace
+lazy from meshc.tools.python_signatures.checking import check_signatures
 
 _ERROR = FileError("PYTHON MISMATCH", "declarations contradict Python's annotations")
 
@@ -50,9 +52,6 @@ def _diagnostics(root: str, files: list[str]) -> list[Diagnostic]:
                 inputs.files.append(test)
     if not any(b"@python" in file.data for file in inputs.files if file.package is None):
         return []
-    from meshc.tools.ide.workspace import Workspace
-    from meshc.tools.python_signatures.checking import check_signatures
-
     analyses = Workspace(inputs, incremental=False).analyses().values()
     # The runner reports compile errors.
     modules = [a.typed for a in analyses if all(d.severity != "error" for d in a.diagnostics)]

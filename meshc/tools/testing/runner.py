@@ -34,6 +34,16 @@ from meshc.tools.testing.results import FileError, FileResult, TestResult
 from meshc.tools.testing.sometimes_calls import unreached_error
 from meshc.tools.testing.targets import program_of, snapshots_of
 from meshrt.system.terminal import apply_style, escape_controls, safe_line
+lazy from meshc.tools.testing.coverage_run import record_coverage
+lazy from meshc.tools.testing.sim_client import SimClient
+lazy from meshrt.process.core.test_mode import TEST_MODE
+lazy from meshrt.process.multicore.driver import available
+lazy from meshrt.program.startup import start
+lazy from meshrt.std.test import SETTINGS
+lazy from meshrt.std.test_snapshots import keep
+lazy from meshrt.system.crash_mode import show_values_by_default
+lazy from meshrt.system.loading.loader import install
+lazy from meshrt.system.settings import CORES, DJANGO_DATABASES
 
 
 @dataclass(frozen=True, slots=True)
@@ -238,12 +248,6 @@ class Runner:
 
     def inside(self, program: Program, file: str, writing: int, events: Events | None) -> int:
         """Run the tests in the child process, and return its exit status."""
-        from meshrt.process.core.test_mode import TEST_MODE
-        from meshrt.program.startup import start
-        from meshrt.std.test import SETTINGS
-        from meshrt.system.crash_mode import show_values_by_default
-        from meshrt.system.loading.loader import install
-        from meshrt.system.settings import CORES, DJANGO_DATABASES
 
         def send_event(*fields: object) -> None:
             line = json.dumps(fields).encode() + b"\n"
@@ -269,8 +273,6 @@ class Runner:
             # Django has no test databases here, or in the workers.
             DJANGO_DATABASES.set("{}")
             if self.coverage_directory:
-                from meshrt.process.multicore.driver import available
-
                 # A job on another core would not be measured. Simulations keep their cores.
                 cores = options.sim.cores or available()
                 self.options = replace(options, sim=options.sim._replace(cores=cores))
@@ -311,8 +313,6 @@ class Runner:
             if not SETTINGS.declared:
                 # A file without a test passes if its own `main` does.
                 if options.update and not (options.listing or status):
-                    from meshrt.std.test_snapshots import keep
-
                     keep(is_whole=True)
                 send_event("ended", 0, 0)
             sys.stdout.flush()
@@ -326,8 +326,6 @@ class Runner:
         """Return a context manager that records coverage in the child, if coverage is on."""
         if not self.coverage_directory:
             return nullcontext()
-        from meshc.tools.testing.coverage_run import record_coverage
-
         return record_coverage(self.coverage_directory)
 
     @contextmanager
@@ -340,8 +338,6 @@ class Runner:
 
         @cache
         def client() -> Any:
-            from meshc.tools.testing.sim_client import SimClient
-
             created = SimClient(
                 program.codes,
                 file,

@@ -40,6 +40,7 @@ from meshrt.std import test
 from meshrt.std.prelude import print_text
 from meshrt.system import settings
 from meshrt.system.terminal import escape_controls
+lazy from meshc.tools.testing.coverage_run import add_lines
 
 _COMMAND: Final = """\
 import sys
@@ -136,8 +137,6 @@ class SimClient:
         if verdict is None:
             return
         if verdict.lines:
-            from meshc.tools.testing.coverage_run import add_lines
-
             # The files of other builds are not part of the project.
             files = {code.co_filename for code in self.codes.values()}
             add_lines(self.coverage_directory, {line for line in verdict.lines if line[0] in files})

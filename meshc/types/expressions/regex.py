@@ -5,15 +5,13 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.term import REGEX, Type
+lazy from meshrt.regex.pattern import Regex, RegexTooLarge
+lazy from meshrt.regex.syntax import RegexSyntaxError
 
 _OPENING = len("~r/")
 
 
 def infer_regex(cx: Context, env: Env, node: tree.Regex, hint: Type | None) -> Type:
-    # Import lazily, because few programs contain regex literals.
-    from meshrt.regex.pattern import Regex, RegexTooLarge
-    from meshrt.regex.syntax import RegexSyntaxError
-
     # The parser has already reported any other flags.
     flags = "".join(flag for flag in node.flags if flag in "ims")
     try:

@@ -3,15 +3,13 @@
 from meshc.diagnostics.suggest import did_you_mean
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
+lazy from meshrt.values.calendar import cron, zones
 
 
 def check_schedule(
     cx: Context, options: dict[str, tree.FieldInit], expression: str, zone: str
 ) -> None:
     """Report an invalid cron expression or zone at the value of its item of `options`."""
-    # Imported lazily, because few programs have a schedule.
-    from meshrt.values.calendar import cron, zones
-
     try:
         cron.check(expression, zone)
     except cron.CronError as error:

@@ -25,6 +25,8 @@ from meshrt.cluster.wire.messages import (
 from meshrt.process.core.process import PROCESSES
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import QUEUE, scheduler
+lazy from meshrt.cluster.admin.admin_client import AdminRequestError, send_query
+lazy from meshrt.cluster.admin.observe_queries import handle_query
 lazy from meshrt.cluster.clients.gateway.server import ClientServer
 lazy from meshrt.cluster.state.cluster import Cluster
 lazy from meshrt.cluster.state.session import Session
@@ -197,8 +199,6 @@ async def _handle_query(
 
 
 async def _relay(host: Host, node: str, query: StatusRequest | Call) -> Message:
-    from meshrt.cluster.admin.admin_client import AdminRequestError, send_query
-
     # A tool must not make this node dial an arbitrary address.
     if host.cluster.sessions.find(node) is None:
         raise ValueError(f"{host.cluster.name} has no peer with the full name {node}")
@@ -211,8 +211,6 @@ async def _relay(host: Host, node: str, query: StatusRequest | Call) -> Message:
 
 async def _handle_call(host: Host, connection: Connection, call: Call) -> Any:
     if call.name in _OBSERVE_SUBJECTS:
-        from meshrt.cluster.admin.observe_queries import handle_query
-
         shows_values = "messages" in SESSION_HANDLERS
         return await handle_query(host.cluster, host.clients, call.name, call.args, shows_values)
     if call.name in SUBJECTS:

@@ -16,8 +16,10 @@ from meshrt.cluster.wire.names import NodeName
 from meshrt.cluster.wire.peer_log import Reporter, log_line
 from meshrt.system.descriptors import real_cause
 from meshrt.system.settings import DISCOVERY_INTERVAL_MS
+lazy from meshrt.cluster.formation.handshake_errors import outcome_of_rejection
 lazy from meshrt.cluster.state.cluster import Cluster
-lazy from meshrt.cluster.wire.dialling import DialFailed, TransportConfig
+lazy from meshrt.cluster.wire.dialling import DialFailed, TransportConfig, dial, is_unknown_host
+lazy from meshrt.cluster.wire.handshake import Rejection
 lazy from meshrt.cluster.wire.transport import TlsConnection
 
 MAX_DIALS = 64
@@ -163,8 +165,6 @@ class DiscoveryTask:
 
     async def _look_up(self, failures: dict[str, bool]) -> list[str]:
         """Return the seed's addresses. If the lookup fails, record the error and return none."""
-        from meshrt.cluster.wire.dialling import is_unknown_host
-
         problem, is_temporary = f"no response within {LOOKUP_TIME:g} s", True
         with trio.move_on_after(LOOKUP_TIME):
             try:
@@ -194,9 +194,6 @@ class DiscoveryTask:
         self.on_change()
 
     async def _try(self, address: str, failures: dict[str, bool]) -> None:
-        from meshrt.cluster.wire.dialling import DialFailed, dial
-        from meshrt.cluster.wire.handshake import Rejection
-
         endpoint = self._endpoint(address)
         where = NodeName(f"discovery@{endpoint}", "discovery", address, self._port)
         attempts: list[tuple[str, int]] = []
@@ -269,6 +266,4 @@ async def _resolve(seed: str) -> list[str]:
 
 def outcome_of(failure: DialFailed) -> Outcome:
     """Convert a dial failure to the state machine's `Outcome`."""
-    from meshrt.cluster.formation.handshake_errors import outcome_of_rejection
-
     return Outcome.NO_ANSWER if failure.tcp else outcome_of_rejection(failure.rejection)

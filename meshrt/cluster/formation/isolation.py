@@ -17,6 +17,7 @@ from math import inf
 from meshrt.cluster.state.membership import FIRST_PAUSE, MAX_PEERS, MAX_STATIC_PAUSE
 from meshrt.system.terminal import escape_controls
 lazy from meshrt.cluster.wire.dialling import DialFailed
+lazy from meshrt.cluster.wire.handshake import Rejection
 
 _MAX_DETAIL = 300
 """The number of characters kept of an error, which can quote an unauthenticated peer."""
@@ -79,8 +80,6 @@ class Obstacles:
 
 def _reason_for(peer: str, failure: DialFailed) -> str:
     """Describe the obstacle that a failed dial implies. Return "" if no member is at `peer`."""
-    from meshrt.cluster.wire.handshake import Rejection
-
     if failure.is_lookup_failure:
         return describe_lookup_failure(peer, failure.reason)
     if failure.tcp or failure.own_name:

@@ -21,6 +21,7 @@ from meshrt.process.observe.health import Readiness, join_status, phase
 from meshrt.system import settings
 from meshrt.system.crash.report import report
 from meshrt.system.redaction import redact_data
+lazy from meshrt.process.observe.prometheus import render
 
 HEARTBEAT: Final = "b"
 HEALTH: Final = "h"
@@ -64,9 +65,6 @@ class Reporter:
         await self._send(kind, reply)
 
     async def _metrics(self) -> object:
-        # `prometheus_client` is optional. The node's own admin port has already loaded it.
-        from meshrt.process.observe.prometheus import render
-
         return labelled_families((await render()).decode(), self._number)
 
     async def _send(self, kind: str, reply: object) -> None:

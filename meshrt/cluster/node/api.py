@@ -47,6 +47,7 @@ from meshrt.system.crash.report import report_failed_call
 from meshrt.system.settings import REVOKED_TOKENS_FILE
 from meshrt.values import Err, Ok, Panic, Variant
 from meshrt.values.structs.bootstrap_status import BootstrapStatus
+lazy from meshrt.cluster.clients.client import pids
 
 IntLater = Generator[Any, Any, int]
 
@@ -387,8 +388,6 @@ def whereis(name: str) -> Pid:
 
 
 def _whereis_as_client(client: Client, name: str) -> Pid:
-    from meshrt.cluster.clients.client import pids
-
     pid: Pid = Suspending(pids.whereis)(client, name)
     return pid
 

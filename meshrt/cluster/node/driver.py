@@ -98,13 +98,25 @@ from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CLUSTER_NAME, DISCOVERY_SEED, REVOKED_TOKENS_FILE
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Atom
+lazy from meshrt.cluster.formation.handshake_errors import rejection_for, rejection_of_client
 lazy from meshrt.cluster.state.session import Session
 lazy from meshrt.cluster.terms.codec import TermCodec
-lazy from meshrt.cluster.wire.ca_certificates import Contexts
+lazy from meshrt.cluster.terms.functions import with_functions
+lazy from meshrt.cluster.terms.key_pids import with_key_pids
+lazy from meshrt.cluster.wire.ca_certificates import Contexts, configured_authority
 lazy from meshrt.cluster.wire.codec import MessageCodec
 lazy from meshrt.cluster.wire.connection import Connection, PeerInfo
-lazy from meshrt.cluster.wire.dialling import DialFailed, Listener, TransportConfig
-lazy from meshrt.cluster.wire.handshake import Rejection
+lazy from meshrt.cluster.wire.cookie_watcher import CookieWatcher
+lazy from meshrt.cluster.wire.dialling import (
+    HANDSHAKE_DEADLINE,
+    DialFailed,
+    Listener,
+    TransportConfig,
+    bind,
+    dial,
+)
+lazy from meshrt.cluster.wire.handshake import Identity, Rejection
+lazy from meshrt.cluster.wire.self_signed import client_context, make_credentials
 lazy from meshrt.cluster.wire.transport import TlsConnection
 lazy from meshrt.process.core.pid import Pid
 lazy from meshrt.process.sockets.renewal import Renewable
@@ -225,14 +237,9 @@ class Node:
     @cached_property
     def terms(self) -> TermCodec:
         """The codec for the values of peers. It is also valid after the node has stopped."""
-        from meshrt.cluster.terms.functions import with_functions
-
         return with_functions(self._new_codec())
 
     def _new_codec(self) -> TermCodec:
-        from meshrt.cluster.terms.codec import TermCodec
-        from meshrt.cluster.terms.key_pids import with_key_pids
-
         return with_key_pids(TermCodec(lambda v: pid_to_triple(v, self.cluster), self.pid))
 
     @property
@@ -266,12 +273,6 @@ class Node:
             self.is_starting = False
 
     async def _start(self, text: str, cookie: str, cookie_file: str) -> int:
-        # These imports take 0.1 s, so only programs that start a node should pay for them.
-        from meshrt.cluster.wire.codec import MessageCodec
-        from meshrt.cluster.wire.cookie_watcher import CookieWatcher
-        from meshrt.cluster.wire.dialling import HANDSHAKE_DEADLINE, TransportConfig, bind
-        from meshrt.cluster.wire.handshake import Identity
-
         # The simulator preloads once for all machines, and they share one allocator.
         if not RUN_MODE.is_simulated:
             preload()
@@ -565,15 +566,11 @@ class Node:
     def _decide(self, peer: PeerInfo) -> tuple[Rejection, str] | None:
         if peer.is_tool:
             return None
-        from meshrt.cluster.formation.handshake_errors import rejection_for
-
         return rejection_for(
             self.cluster.sessions.admit(peer.name, peer.creation), self.cluster.name
         )
 
     def _confirm(self, peer: PeerInfo) -> tuple[Rejection, str] | None:
-        from meshrt.cluster.formation.handshake_errors import rejection_for, rejection_of_client
-
         if peer.is_tool:
             return rejection_of_client(self.clients, peer) if peer.is_client else None
         decision = self.cluster.confirm(peer.name, peer.creation, self.now)
@@ -656,8 +653,6 @@ class Node:
         scheduler.wake()
 
     async def _dial(self, wire: TransportConfig, name: str, attempt: int) -> None:
-        from meshrt.cluster.wire.dialling import DialFailed, dial
-
         def inspect(peer: PeerInfo) -> str | None:
             is_needed = self.cluster.dial_answered(name, peer.creation, attempt)
             return None if is_needed else "no connection is needed"
@@ -777,9 +772,6 @@ def _update_node_feed(effect: do.MembershipChanged) -> None:
 
 def _make_credentials() -> tuple[Contexts, Renewable[Contexts] | None]:
     """Return this node's TLS contexts and, with mutual TLS, their source. Raises ValueError."""
-    from meshrt.cluster.wire.ca_certificates import configured_authority
-    from meshrt.cluster.wire.self_signed import client_context, make_credentials
-
     authority = configured_authority()
     if authority is None:
         return (make_credentials(), client_context()), None

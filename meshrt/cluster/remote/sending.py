@@ -23,6 +23,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
 lazy from meshrt.cluster.remote.remote_pid import RemotePid
+lazy from meshrt.cluster.terms.codec import Unsendable
 lazy from meshrt.cluster.wire.connection import Connection
 
 
@@ -127,9 +128,6 @@ class Sender:
 
 def unsendable_message(error: Exception) -> str:
     """Return the panic message for a serialization error. Re-raise any other exception."""
-    # This import is slow, and programs that start no node do not need it.
-    from meshrt.cluster.terms.codec import Unsendable
-
     if isinstance(error, TooLarge):
         size, limit = error.size, MAX_MESSAGE
         return f"cannot send {size} bytes to another node in one message: the limit is {limit}"

@@ -20,6 +20,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.system import log
 from meshrt.values.panic import NoStorePanic, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
+lazy from meshrt.cluster.clients.client.pids import failure_of
 
 
 def start_stream(client: Client, watch: Watch) -> Receiver:
@@ -27,9 +28,6 @@ def start_stream(client: Client, watch: Watch) -> Receiver:
 
     Raises `Panic` if the arguments or the presence of the watch are too large.
     """
-    # This import is slow, and only a client needs it.
-    from meshrt.cluster.clients.client.pids import failure_of
-
     receiver = Receiver(watch)
     buffer = receiver.buffer
     fields = *watch.request_fields(), encode_presence(watch) if watch.presence else None

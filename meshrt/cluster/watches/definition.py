@@ -20,6 +20,7 @@ from meshrt.process.behaviours.service import CALL_TIMEOUT, WATCH_PREFIX
 from meshrt.process.core.process import Process
 from meshrt.process.observe.value_preview import preview
 from meshrt.values.preemption_marks import preemptible_passthrough
+lazy from meshrt.cluster.clients.client.pids import ask
 
 MAX_ARGUMENTS: Final = 128 << 10
 """The maximum size of the serialized arguments of a watch, in bytes. Each poll repeats them."""
@@ -161,9 +162,6 @@ class Watch:
     def fetch(self, me: Process, timeout: float | None) -> Generator[Any, Any, bytes]:
         """Return the serialized value, like `get`."""
         if (client := current_client()) is not None:
-            # This import is slow, and only a client needs it.
-            from meshrt.cluster.clients.client.pids import ask
-
             seconds = max(self.definition.timeout if timeout is None else timeout, 0) / 1000
             data: bytes = yield from ask(me, client, "watch.get", self.request_fields(), seconds)
             return data

@@ -39,6 +39,7 @@ from meshrt.values.collections.list import List
 from meshrt.values.panic import Panic
 lazy from meshrt.cluster.wire.connection import Connection
 lazy from meshrt.cluster.wire.messages import ClientRequest, Incarnation
+lazy from meshrt.durable.entities.client_check import check_call, recorded_fields
 
 __mesh_preload__ = ("meshrt.durable.entities.client_check", "meshrt.durable.schema.comparison")
 
@@ -68,8 +69,6 @@ def authorize_stored(
     """Call `authorize` for a value that may have the optional fields of any recorded build."""
 
     def read_fields() -> Steps:
-        from meshrt.durable.entities.client_check import recorded_fields
-
         return recorded_fields(me, _driver())
 
     return authorize(me, connection, action, value, text=text, read_fields=read_fields)
@@ -142,9 +141,6 @@ def checked_driver(
     me: Process, request: ClientRequest, type_: str, deadline: float
 ) -> Generator[Any, Any, Driver]:
     """Return the driver. Raises `RequestFailed` if the cluster's builds cannot serve `request`."""
-    # Only a node with clients needs the check.
-    from meshrt.durable.entities.client_check import check_call
-
     driver = _driver()
     if type_ not in TYPES:
         yield from _check_type(me, driver, type_, deadline)

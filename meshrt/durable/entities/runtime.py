@@ -48,6 +48,7 @@ from meshrt.system.settings import CONNECT, STORE, InvalidSetting
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values.panic import NoStorePanic, Panic, StartupFailure
 from meshrt.values.preemption_marks import preemptible_passthrough
+lazy from meshrt.process.lazy_globals import evaluate_all
 
 TYPES: Final[dict[str, Behaviour]] = {}
 """The entity types of the loaded modules, by stored name."""
@@ -284,8 +285,6 @@ def _will_host() -> bool:
 
 @preemptible_passthrough
 def _host_after_lets(_me: Process) -> None:
-    from meshrt.process.lazy_globals import evaluate_all
-
     try:
         evaluate_all()
     except Panic as failure:

@@ -11,6 +11,8 @@ from typing import Final, NamedTuple
 
 from meshrt.durable.schema.json_form import from_data, to_data
 from meshrt.durable.schema.model import ANY_TEXT, Addresses, Endpoint, InvalidSchema, Schema
+lazy from meshrt.durable.schema.comparison import differences
+lazy from meshrt.durable.schema.renames import as_annotation
 
 # The characters of a type's name in the source. A conflict repeats it for each use of the type.
 _MAX_NAME: Final = 255
@@ -109,10 +111,6 @@ def _address(addresses: Addresses, text: str, signature: str) -> tuple[str, Endp
 
 def conflict(call: CallSchema, build: Schema) -> Conflict | None:
     """Return the reason why `build`, which hosts `call.name`, cannot serve `call`, or None."""
-    # Clients do not need the comparison.
-    from meshrt.durable.schema.comparison import differences
-    from meshrt.durable.schema.renames import as_annotation
-
     signature = call.endpoint.signature if call.endpoint else ""
     served = call_schema(build, call.kind, call.name, call.member, signature)
     if call.kind in ("signal", "stream"):

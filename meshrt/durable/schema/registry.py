@@ -5,7 +5,8 @@ Generated code registers a JSON string, which is parsed only if the program open
 
 from functools import lru_cache
 
-lazy from meshrt.durable.schema.model import Schema
+lazy from meshrt.durable.schema.call_schema import call_schema
+lazy from meshrt.durable.schema.model import Schema, merge
 
 SCHEMA_TEXTS: dict[str, str] = {}
 """The JSON text of each module's schema, by the module's Python name, in order of definition."""
@@ -31,8 +32,6 @@ def call_schema_text(kind: str, name: str, member: str = "", signature: str = ""
 
 @lru_cache(maxsize=4096)
 def _call_schema_text(_version: int, *call: str) -> str:
-    from meshrt.durable.schema.call_schema import call_schema
-
     schema = call_schema(current_schema(), *call)
     return "" if schema is None else schema.to_json()
 
@@ -44,6 +43,4 @@ def current_schema() -> Schema:
 
 @lru_cache(maxsize=1)
 def _merged(texts: tuple[str, ...]) -> Schema:
-    from meshrt.durable.schema.model import Schema, merge
-
     return merge(map(Schema.from_json, texts))

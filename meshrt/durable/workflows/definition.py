@@ -38,13 +38,13 @@ from meshrt.durable.workflows.rules import limits
 from meshrt.durable.workflows.rules.record import TYPE_PREFIX
 from meshrt.durable.workflows.scheduling.dispatcher import current_dispatcher
 from meshrt.process.core.process import Process
+lazy from meshrt.durable.workflows.deployment.evidence import add_sources
+lazy from meshrt.durable.workflows.entity_types import schedules
 
 __mesh_preload__ = ("meshrt.durable.workflows.deployment.evidence",)
 
 
 def _add_sources() -> None:
-    from meshrt.durable.workflows.deployment.evidence import add_sources
-
     add_sources()
 
 
@@ -75,8 +75,6 @@ def define_workflow(
         limiters.host()
     named_schedules.host()
     if workflow.cron:
-        from meshrt.durable.workflows.entity_types import schedules
-
         schedules.host()
     return workflow
 

@@ -11,6 +11,7 @@ from typing import Final, Literal
 
 from meshrt.process.core.run_state import RunLocal, per_run
 lazy from meshrt.process.core.pid import Pid
+lazy from meshrt.system import log
 
 Cause = Literal[
     "null_pid",
@@ -77,9 +78,6 @@ def record_dead_letter(pid: Pid, cause: Cause, site: str = "", service: str = ""
         _suppressed[key] += 1
         return
     _logged_at[key] = now
-    # The compiler imports this module with the standard library, and does not need `logging`.
-    from meshrt.system import log
-
     origin = f" from {site}" if site else ""
     receiver = f"{service} {pid}" if service else pid
     text = f"dropped a message{origin} to {receiver}: {_EXPLANATIONS[cause]}"

@@ -25,6 +25,7 @@ from meshrt.process.core.instrument import POLICY
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.timers import Timer, Timers
 lazy from meshrt.process.core.pid import Pid
+lazy from meshrt.system.crash.report import report
 
 QUEUE: Final[deque[Any]] = per_run(POLICY[0].new_run_queue() if POLICY else deque())
 ready: Final = QUEUE.append
@@ -64,8 +65,6 @@ class Posted:
         try:
             self.callback()
         except Exception as failure:
-            from meshrt.system.crash.report import report
-
             report(failure)
 
 

@@ -131,9 +131,6 @@ class Cores:
 
     async def _serve(self) -> None:
         """Run the fork server and the worker tasks until the idle timeout expires."""
-        # Import lazily, because most programs never use workers.
-        from meshrt.process.multicore.fork_server import ForkServer
-
         fork_server = None
         try:
             if self._retry_at > trio.current_time():
@@ -170,8 +167,6 @@ class Cores:
 
     async def _run_worker(self, fork_server: ForkServer, nursery: trio.Nursery) -> None:
         """Serve one worker slot: fork a worker when a batch arrives, and replace it if it exits."""
-        from meshrt.process.multicore.fork_server import Worker
-
         self.pool.workers += 1
         try:
             while self.count and (batch := await self._next()) is not None:

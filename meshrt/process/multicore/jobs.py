@@ -24,6 +24,7 @@ from meshrt.process.multicore.pool import Batch, new_key
 from meshrt.process.multicore.portable_functions import is_portable
 from meshrt.system.crash.report import WorkerPanic
 from meshrt.values.preemption_marks import preemptible_in_callback
+lazy from meshrt.process.multicore.serialization import NotPortable, decode, encode
 
 # The interval at which a job that has not started checks the cost estimate, in milliseconds.
 _POLL_MS: Final = 5
@@ -115,8 +116,6 @@ def _run_in_worker(
 
     Returns None if it must run locally instead. The caller must then call `done_here` afterwards.
     """
-    from meshrt.process.multicore.serialization import NotPortable, decode, encode
-
     started_at = thread_time()
     reply = _Reply(me, estimate)
     try:

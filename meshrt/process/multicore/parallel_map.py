@@ -27,6 +27,7 @@ from meshrt.process.multicore.portable_functions import is_portable
 from meshrt.system.crash.report import WorkerPanic, report
 from meshrt.values import Err, Ok
 from meshrt.values.collections.list import List
+lazy from meshrt.process.multicore.serialization import NotPortable, decode, encode
 
 # The target duration and the minimum duration of a batch, in seconds.
 _BATCH: Final = 0.02
@@ -164,8 +165,6 @@ class _Mapping:
 
     def share(self) -> Generator[Any, Any]:
         """Submit batches while offloading pays, and wait for all of them."""
-        from meshrt.process.multicore.serialization import NotPortable, encode
-
         try:
             function = encode(self.function)
         except NotPortable:
@@ -194,8 +193,6 @@ class _Mapping:
 
     def submit(self, function: bytes) -> None:
         """Serialize and submit the next batch."""
-        from meshrt.process.multicore.serialization import NotPortable, encode
-
         first, left = self.next, len(self.items) - self.next
         seconds = self.estimate.seconds
         # Batches shrink towards the end, so that all workers finish at about the same time.
@@ -222,8 +219,6 @@ class _Mapping:
             self.estimate.is_local_only |= reply is not None
             self.do_here(first, last)
             return
-        from meshrt.process.multicore.serialization import decode
-
         seconds, outcomes = reply
         started_at = thread_time()
         self.outcomes[first:last] = [_result(outcome) for outcome in decode(outcomes)]

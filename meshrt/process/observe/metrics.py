@@ -16,6 +16,7 @@ from typing import Any, Final
 
 from meshrt.system.redaction import hide_passwords
 from meshrt.values.panic import Panic
+lazy from meshrt.system import log
 
 Labels = tuple[str, ...]
 
@@ -99,9 +100,6 @@ class Metric:
         if labels not in self.series:
             self.series[labels] = [0] * (len(self.buckets) + 2) if self.kind == "histogram" else 0
         if is_full and not self.has_overflowed:
-            # The compiler imports this module too, and should not pay for `logging`.
-            from meshrt.system import log
-
             self.has_overflowed = True
             log.write(
                 "warning",

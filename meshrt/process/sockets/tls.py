@@ -30,9 +30,6 @@ def context(certificate: str, key: str, *, is_http: bool = True) -> Renewable[ss
     With `is_http`, it announces HTTP/1.1 (ALPN). Otherwise it lets clients half-close. If the files
     cannot be loaded, report the reason on standard error and raise `StartupFailure`.
     """
-    # Servers without TLS should not pay for importing `cryptography`.
-    from meshrt.process.sockets.renewal import Renewable
-
     try:
         return Renewable(partial(_load, certificate, key, is_http), (certificate,), key, _report)
     except (OSError, ValueError) as failure:

@@ -6,9 +6,13 @@ A program imports asyncio when it meets the first such value.
 
 import sys
 lazy from collections.abc import Callable, Iterator
+lazy from functools import partial
 lazy from typing import Any
 
+lazy from meshrt.python.calls.callers import CALLER
+lazy from meshrt.python.calls.django_support import release_async_connections
 lazy from meshrt.python.calls.event_loop import Portal
+lazy from meshrt.python.calls.thread import await_cleanup
 
 # The classes for which emitted code skips `to_unit`, and those for which it skips `awaited`.
 SCALAR_CLASSES = frozenset({type(None), bool, int, float, str, bytes})
@@ -23,8 +27,6 @@ def is_awaitable(value: object) -> bool:
 async def resolve(value: Any, kept: Any = ()) -> Any:
     """Await `value` if it is awaitable, and then each result that is not an instance of `kept`."""
     if "django.db" in sys.modules:
-        from meshrt.python.calls.django_support import release_async_connections
-
         release_async_connections()
     while is_awaitable(value):
         previous = value
@@ -49,18 +51,11 @@ def _block_on(value: Any, kept: Any) -> Any:
 
 
 def _open_portal(finish: Any = None) -> Portal:
-    from meshrt.python.calls.event_loop import Portal
-
     return Portal(finish)
 
 
 def blocking_items(iterable: Any) -> Iterator[Any]:
     """Yield the items of an async iterable, blocking the thread for each."""
-    from functools import partial
-
-    from meshrt.python.calls.callers import CALLER
-    from meshrt.python.calls.thread import await_cleanup
-
     iterator = aiter(iterable)
     finish = getattr(iterator, "aclose", None)
     portal = _open_portal(finish)

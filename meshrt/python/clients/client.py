@@ -16,6 +16,7 @@ from meshrt.python.conversion.timeouts import to_timeout
 from meshrt.python.errors import Mismatch
 from meshrt.python.hosting.cluster_calls import in_cluster, in_cluster_async
 from meshrt.python.hosting.inbound_calls import in_process, in_process_async
+lazy from meshrt.cluster.clients.client.pids import RoutedPid
 
 
 class Client:
@@ -36,9 +37,6 @@ class Client:
         Args:
             name: A `Name<T>` of this service, or its text. A name of `Global.register` works too.
         """
-        # This import is slow, and programs that use only pids do not need it.
-        from meshrt.cluster.clients.client.pids import RoutedPid
-
         return cls(name.pid if isinstance(name, NameHandle) else RoutedPid(to_str(name)))
 
     def __eq__(self, other: object) -> bool:

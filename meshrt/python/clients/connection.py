@@ -25,6 +25,7 @@ from meshrt.python.errors import ClientError, ClusterUnreachable, NotConnected, 
 from meshrt.python.exception_mapping import client_error_class
 from meshrt.system.connect_policy import CONNECT_POLICY
 from meshrt.system.threads import check_thread_can_wait
+lazy from meshrt.cluster.clients.client.groups import unsubscribed_members
 
 
 def connect(
@@ -149,7 +150,4 @@ def disconnect() -> None:
 def _has_local_members() -> bool:
     if not MEMBERS:
         return False
-    # Most clients use no group, and need not import this.
-    from meshrt.cluster.clients.client.groups import unsubscribed_members
-
     return bool(unsubscribed_members())

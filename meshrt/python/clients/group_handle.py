@@ -15,6 +15,7 @@ from meshrt.python.conversion.convert import to_typed_name
 from meshrt.python.conversion.timeouts import to_timeout
 from meshrt.python.hosting.cluster_calls import in_cluster, in_cluster_async
 from meshrt.values.structs.typed_names import Group
+lazy from meshrt.cluster.clients.client.groups import publish
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -51,9 +52,6 @@ class GroupHandle[T]:
 
 def _publish(me: Process, group: Group, message: object, timeout: float) -> Generator[Any, Any]:
     if (client := current_client()) is not None:
-        # This import is slow, and only a client needs it.
-        from meshrt.cluster.clients.client.groups import publish
-
         yield from publish(me, client, group, message, timeout)
         return
     key = group.text, group.type

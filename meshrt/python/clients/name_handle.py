@@ -7,6 +7,7 @@ from typing import Any
 from meshrt.python.conversion.convert import to_typed_name
 from meshrt.python.conversion.pid_handle import PidHandle
 from meshrt.values.structs.typed_names import Name, global_name
+lazy from meshrt.cluster.clients.client.pids import RoutedPid
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -23,9 +24,6 @@ class NameHandle:
     @property
     def pid(self) -> PidHandle:
         """A handle for whichever process has the name when a message is sent."""
-        # This import is slow, and programs that use only pids do not need it.
-        from meshrt.cluster.clients.client.pids import RoutedPid
-
         pid = RoutedPid(global_name(self.name.text, self.name.type))
         return PidHandle(pid, self.convert, self.message_type)
 

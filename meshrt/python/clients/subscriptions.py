@@ -10,6 +10,7 @@ from datetime import timedelta
 from math import inf
 from time import monotonic
 from typing import Any, Final, Self
+lazy import asyncio
 
 import trio
 from sniffio import current_async_library
@@ -262,8 +263,6 @@ def _cancel(buffers: dict[int, EventBuffer]) -> None:
 async def checkpoint() -> None:
     """Let the other tasks of asyncio or Trio run."""
     if current_async_library() == "asyncio":
-        import asyncio
-
         await asyncio.sleep(0)
     else:
         await trio.lowlevel.checkpoint()

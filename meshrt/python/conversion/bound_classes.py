@@ -13,6 +13,14 @@ from meshrt.python.errors import Mismatch
 from meshrt.python.exception_mapping import text_of
 from meshrt.python.imports.name_lookup import declared_class
 from meshrt.values import TYPES, Panic, Some
+lazy from meshrt.python.conversion.class_fields import (
+    can_be_unset,
+    fields_of_class,
+    instantiate,
+    is_unset,
+    other_data_of,
+    values_of,
+)
 
 _BINDINGS: dict[type, Binding | DataBinding] = {}
 
@@ -93,8 +101,6 @@ class Binding:
     """
 
     def __init__(self, struct: Any) -> None:
-        from meshrt.python.conversion.class_fields import can_be_unset, fields_of_class
-
         self.struct = struct
         self.title = f"`{struct.mesh_bound_class}`"
         self.cls = declared_class(struct.mesh_bound_class, struct.__module__)
@@ -141,8 +147,6 @@ class Binding:
         return self.struct if entry is None else entry[1]
 
     def _instantiate(self, values: list[Any]) -> Any:
-        from meshrt.python.conversion.class_fields import instantiate
-
         named = dict(zip(self.names, values, strict=True))
         for name in self.unset_if_none:
             if named[name] is None:
@@ -161,8 +165,6 @@ class Binding:
 
         Raises `Mismatch` if a field is missing, or if the struct would lose a value.
         """
-        from meshrt.python.conversion.class_fields import other_data_of, values_of
-
         struct = self.struct
         if isinstance(instance, dict):
             rest = dict(instance)
@@ -207,8 +209,6 @@ class Binding:
 
     def _option_of(self, instance: Any, name: str, value: Any) -> Any:
         """Return None for a field that is unset, and `Some(None)` for an explicit None."""
-        from meshrt.python.conversion.class_fields import is_unset
-
         if is_unset(instance, name):
             return None
         return Some(None) if value is None and self.unset_if_none[name] else value

@@ -9,13 +9,22 @@ import sys
 from array import array
 from collections import deque
 from operator import countOf, index
+lazy import json
 lazy from collections.abc import Callable, Mapping, Sequence
+lazy from datetime import UTC, datetime, timedelta
+lazy from decimal import Decimal as Number
+lazy from enum import Enum
 lazy from typing import Any, NoReturn
 
 from meshrt.python.calls.awaitables import blocking_items
 from meshrt.python.errors import Mismatch
 from meshrt.system.redaction import abbreviate
 from meshrt.values import INT_MAX, INT_MIN, Atom, Err, Map, Ok
+lazy from meshrt.library.types import LIBRARY_TYPES
+lazy from meshrt.python.conversion.class_fields import is_text_class
+lazy from meshrt.values.calendar.civil import from_microseconds, to_microseconds
+lazy from meshrt.values.decimal import Decimal
+lazy from meshrt.values.json.canonical import canonical
 
 __mesh_preemptible__ = True
 
@@ -59,8 +68,6 @@ def wrong(value: Any, expected: str) -> NoReturn:
 
 
 def _enum_value(value: Any, expected: str) -> Any:
-    from enum import Enum
-
     return value.value if isinstance(value, Enum) else wrong(value, expected)
 
 
@@ -109,8 +116,6 @@ def to_str(value: Any) -> str:
     """Convert a `str`, or a value that has a standard text such as a UUID, to an exact `str`."""
     if isinstance(value, str):
         return str.__str__(value)
-    from meshrt.python.conversion.class_fields import is_text_class
-
     return str(value) if is_text_class(type(value)) else to_str(_enum_value(value, "String"))
 
 
@@ -319,8 +324,6 @@ def to_fields(value: Any, struct: Any) -> Sequence[Any]:
 
 def from_json(text: str) -> Any:
     """Convert a document to Python values. Raises ValueError if a number overflows a float."""
-    import json
-
     return json.loads(text, parse_float=_finite_float)
 
 
@@ -341,10 +344,6 @@ def _as_json(value: Any) -> Any:
 
 def to_json(value: Any) -> str:
     """Convert a Python value to canonical JSON. NaN and infinity raise `Mismatch`."""
-    import json
-
-    from meshrt.values.json.canonical import canonical
-
     try:
         return canonical(json.loads(json.dumps(value, allow_nan=False, default=_as_json)))
     except (TypeError, ValueError) as failure:
@@ -353,19 +352,11 @@ def to_json(value: Any) -> str:
 
 def from_datetime(value: Any) -> Any:
     """Convert a DateTime to an aware `datetime` in UTC."""
-    from datetime import UTC, datetime, timedelta
-
-    from meshrt.values.calendar.civil import to_microseconds
-
     return datetime(1970, 1, 1, tzinfo=UTC) + timedelta(microseconds=to_microseconds(value))
 
 
 def to_datetime(value: Any) -> Any:
     """Convert an aware `datetime` to a DateTime. Raises `Mismatch` for any other value."""
-    from datetime import UTC, datetime, timedelta
-
-    from meshrt.values.calendar.civil import from_microseconds
-
     if not isinstance(value, datetime):
         wrong(value, "DateTime")
     if value.utcoffset() is None:
@@ -376,10 +367,6 @@ def to_datetime(value: Any) -> Any:
 
 def to_decimal(value: Any) -> Any:
     """Convert a finite `decimal.Decimal` or an integer to a Decimal."""
-    from decimal import Decimal as Number
-
-    from meshrt.values.decimal import Decimal
-
     if value.__class__ is Decimal:
         return value
     if value.__class__ is int or (isinstance(value, Number) and value.is_finite()):
@@ -399,8 +386,6 @@ def to_iterator(value: Any) -> Any:
 
 def to_library_value(value: Any, name: str) -> Any:
     """Return `value` if it has the library type `name`, for which Python has no equivalent."""
-    from meshrt.library.types import LIBRARY_TYPES
-
     classes = LIBRARY_TYPES[name].classes if name in LIBRARY_TYPES else ()
     own = [f"{base.__module__}.{base.__name__}" for base in type(value).__mro__]
     fits = getattr(type(value), "mesh_type", None) == name or any(map(classes.__contains__, own))

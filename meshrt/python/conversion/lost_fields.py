@@ -10,6 +10,7 @@ lazy from typing import Any
 from meshrt.python.errors import Mismatch
 from meshrt.values.containers import container_of
 from meshrt.values.unknown_fields import EXTENDED_CLASSES
+lazy from meshrt.cluster.terms.codec import DISUSED_FIELDS, unknown_keys_of
 
 # By struct: the key of an unknown field, and the arguments that have no such field.
 type Sent = dict[Any, tuple[str, list[Any]]]
@@ -50,8 +51,6 @@ def without_loss(sent: Sent | None, result: Any) -> Any:
 
 
 def _keys_in_use(value: Any) -> list[str]:
-    from meshrt.cluster.terms.codec import DISUSED_FIELDS, unknown_keys_of
-
     return [k for k in unknown_keys_of(value) if (value.mesh_type, k) not in DISUSED_FIELDS]
 
 

@@ -32,8 +32,9 @@ from meshrt.python.imports.name_lookup import declared_class
 from meshrt.values import NONE, TYPES, Atom, Err, List, Map, Ok, Queue, Set, Some
 from meshrt.values.collections.iter import Iter
 from meshrt.values.decimal import Decimal
+lazy from meshrt.process.core.message_types import with_type
 lazy from meshrt.process.core.pid import Pid
-lazy from meshrt.python.conversion.pid_handle import PidHandle
+lazy from meshrt.python.conversion.pid_handle import PidHandle, is_ambiguous, to_pid
 
 TYPE_CHECKING = False
 
@@ -223,9 +224,6 @@ def plain(value: Any) -> Any:
 
 def handle_of(pid: Pid, message: Any = None) -> PidHandle:
     """Return a handle for a pid whose messages have the descriptor `message`."""
-    # A program without processes must not import Trio.
-    from meshrt.python.conversion.pid_handle import PidHandle
-
     if message not in (None, MESSAGE):
         return PidHandle(pid, partial(to_mesh, type_=message), message)
     if hasattr(pid, "is_python_actor"):
@@ -241,8 +239,6 @@ class _UntypedMessage(str):
 
 def _untyped_message(pid: Pid, value: Any) -> Any:
     """Return the object to send to an untyped pid whose reader may be Mesh or Python code."""
-    from meshrt.process.core.message_types import with_type
-
     type_ = _UntypedMessage(MESSAGE)
     message = to_mesh(value, type_)
     return with_type(pid, message, MESSAGE) if type_.is_ambiguous else message
@@ -315,8 +311,6 @@ def to_mesh(value: Any, type_: Any = None) -> Any:
         case "Result" if value.__class__ in (Ok, Err):
             return value.__class__(to_mesh(value._0, parts[value.mesh_tag]))
         case "Pid":
-            from meshrt.python.conversion.pid_handle import to_pid
-
             return to_pid(value, *parts)
         case "Fun":
             return _mesh_function(convert.to_function(value), type_)
@@ -352,8 +346,6 @@ def _read_untyped(value: Any, type_: str | None) -> Any:
     own = getattr(value, "mesh_arguments", ()) if declared and type_ == MESSAGE else ()
     kind = {"datetime": "DateTime", "Decimal": "Decimal"}.get(cls.__name__, "Python")
     if isinstance(type_, _UntypedMessage):
-        from meshrt.python.conversion.pid_handle import is_ambiguous
-
         type_.is_ambiguous |= is_ambiguous([kind, *own])
     if declared is not None:
         return _read_declared(value, declared.mesh_type, own or (type_,) * declared.mesh_parameters)

@@ -16,6 +16,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.conversion.convert import wrong
 from meshrt.python.errors import Mismatch
+lazy from meshrt.python.hosting.cluster_calls import in_cluster
 
 _AMBIGUOUS = ("DateTime", "Json", "Message")
 
@@ -75,9 +76,6 @@ class PidHandle:
 
 
 def _deliver(pid: Any, message: object) -> None:
-    # A Mesh program that only calls Python does not need the embedding.
-    from meshrt.python.hosting.cluster_calls import in_cluster
-
     in_cluster(lambda _result: None, Suspending(pid.deliver), None, (message,))
 
 

@@ -8,6 +8,7 @@ from collections.abc import Callable, Generator
 from concurrent.futures import Future, InvalidStateError
 from contextlib import suppress
 from typing import Any, Final
+lazy import asyncio
 
 import trio
 from outcome import capture
@@ -176,8 +177,6 @@ async def in_process_async[R](
 async def await_future[R](future: Future[R]) -> R:
     """Await a concurrent future in asyncio or Trio. Cancelling the wait cancels the future."""
     if current_async_library() == "asyncio":
-        import asyncio
-
         return await asyncio.wrap_future(future)
     task, token = trio.lowlevel.current_task(), current_trio_token()
     waits = True

@@ -5,6 +5,7 @@ A context belongs to one thread or task, but steps run in others. Those start wi
 """
 
 import sys
+lazy import decimal
 lazy from typing import Any, Final
 
 # The documented values of `decimal.DefaultContext`.
@@ -28,8 +29,6 @@ class SharedDecimalChanges:
     def __exit__(self, *_failure: object) -> None:
         for name, value in _settings().items():
             if value != self._before[name]:
-                import decimal
-
                 setattr(decimal.DefaultContext, name, getattr(decimal.getcontext(), name))
 
 

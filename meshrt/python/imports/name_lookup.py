@@ -12,6 +12,7 @@ from importlib import import_module
 from importlib.machinery import all_suffixes
 from importlib.util import module_from_spec
 lazy from collections.abc import Callable, Sequence
+lazy from functools import cache
 lazy from types import ModuleType
 lazy from typing import Any, Final
 
@@ -32,6 +33,11 @@ from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import DJANGO_DATABASES
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
+lazy from meshrt.process.lazy_globals import LazyGlobal, LazyLet
+lazy from meshrt.python.calls.awaitables import awaited, is_awaitable
+lazy from meshrt.python.calls.django_support import guard_databases, set_up
+lazy from meshrt.python.hosting.inbound_calls import in_process
+lazy from meshrt.python.imports.project_package import offer
 
 _setting_up: Final = RLock()
 _finished_setups: Final[set[str]] = set()
@@ -51,8 +57,6 @@ def package(dotted: str) -> Any:
 
 def lazy_package(dotted: str) -> Callable[[], Any]:
     """Return a function that returns `package(dotted)`. Its first call imports the package."""
-    from meshrt.process.lazy_globals import LazyGlobal
-
     importer = sys._getframe(1).f_globals
     _find_project(importer, dotted.partition(".")[0])
     return LazyGlobal(lambda: (_resolve(importer, dotted),)).reader(0)
@@ -66,8 +70,6 @@ def import_packages(importer: dict[str, Any], packages: Sequence[str]) -> None:
 
 def deferred_package(dotted: str) -> Callable[[], Any]:
     """Return a function like that of `lazy_package`, for a package that a node may never need."""
-    from functools import cache
-
     importer = sys._getframe(1).f_globals
     _find_project(importer, dotted.partition(".")[0])
 
@@ -112,8 +114,6 @@ def run_setup() -> None:
     with _setting_up:
         if setup_name() in _finished_setups or (function := _find_setup()) is None:
             return
-        from meshrt.python.calls.awaitables import awaited, is_awaitable
-
         try:
             with SharedDecimalChanges():
                 result = function()
@@ -200,8 +200,6 @@ def load_program(modules: Sequence[str]) -> None:
     """Import a program for a Python host, without evaluating its top-level `let`s.
 
     `modules` are Python names, with dependencies first."""
-    from meshrt.process.lazy_globals import LazyGlobal, LazyLet
-
     RUN_MODE.is_hosted = True
     LazyLet.run_in_process = _run_in_process
     __import__(PACKAGE)
@@ -214,7 +212,6 @@ def load_program(modules: Sequence[str]) -> None:
 
 def _run_in_process(function: Callable[[], Any]) -> Any:
     """Call `function` in a new process for Mesh code in a thread, and re-raise its panic."""
-    from meshrt.python.hosting.inbound_calls import in_process
 
     @preemptible_in_callback
     def attempt() -> Any:
@@ -263,27 +260,19 @@ def import_wrappers(names: Sequence[str]) -> None:
 
 def _module(importer: dict[str, Any], name: str) -> Any:
     if hasattr(sys.modules.get(PACKAGE), WRAPPERS_ATTRIBUTE):
-        from meshrt.python.imports.project_package import offer
-
         offer(package_name())
     setup = python_setup()
     try:
         if setup is not None and setup[2] and name not in sys.stdlib_module_names:
-            from meshrt.python.calls.django_support import set_up
-
             set_up(setup[2])
         elif not RUN_MODE.is_simulated and (
             DJANGO_DATABASES.is_set() or CONNECT_POLICY.mode == "ignore"
         ):
-            from meshrt.python.calls.django_support import guard_databases
-
             # In a test, even the module's top-level code must not reach a real database.
             guard_databases()
         module = import_module(name)
         if "django" in sys.modules:
             # Without `[python] django`, the module may set up Django itself.
-            from meshrt.python.calls.django_support import guard_databases
-
             guard_databases()
         return module
     except ModuleNotFoundError as error:

@@ -12,6 +12,7 @@ from importlib.machinery import ModuleSpec
 from traceback import walk_stack
 from types import ModuleType
 from typing import Any, NoReturn
+lazy import tomllib
 
 from meshrt.system.loading.loader import (
     PACKAGE,
@@ -99,8 +100,6 @@ class _Finder:
 
 def project_name(path: str) -> str:
     """Return the name in a project's manifest, or "". A built program may have no manifest."""
-    import tomllib
-
     try:
         with open(os.path.join(path, "mesh.toml"), "rb") as file:
             return str(tomllib.load(file)["package"]["name"])

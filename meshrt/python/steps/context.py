@@ -19,6 +19,8 @@ from meshrt.python.errors import NotInStep
 from meshrt.python.steps.databases import Connection, finish, finish_async
 from meshrt.values.panic import Panic, RetryRequested
 from meshrt.values.structs.workflows import Stream
+lazy from meshrt.python.hosting.inbound_calls import in_process, in_process_async, stopped_attempt
+lazy from meshrt.python.steps.transaction_steps import transact
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,8 +69,6 @@ class Step:
         If the commit fails, this method raises an exception that fails the attempt. Do not catch
         it, because only the next attempt can find out whether the commit was applied.
         """
-        from meshrt.python.steps.transaction_steps import transact
-
         result: T = finish(transact(connection, function, self._key, self._caller, is_async=False))
         return result
 
@@ -76,8 +76,6 @@ class Step:
         self, connection: Connection, function: Callable[[], Awaitable[T]]
     ) -> T:
         """Await `function()` like `transaction`, with an async connection or session."""
-        from meshrt.python.steps.transaction_steps import transact
-
         steps = transact(connection, function, self._key, self._caller, is_async=True)
         result: T = await finish_async(steps)
         return result
@@ -94,16 +92,12 @@ class Step:
                 too large.
         """
         if call := self._emit_or_defer(stream, value):
-            from meshrt.python.hosting.inbound_calls import in_process
-
             with acting_for(self._caller):
                 in_process(bool, *call)
 
     async def aemit[T](self, stream: StreamHandle[T], value: T) -> None:
         """Like `emit`, but wait in asyncio or Trio."""
         if call := self._emit_or_defer(stream, value):
-            from meshrt.python.hosting.inbound_calls import in_process_async
-
             with acting_for(self._caller):
                 await in_process_async(bool, *call)
 
@@ -128,8 +122,6 @@ class Step:
 
 
 def _emit(me: Process, stream: Stream, value: object) -> Generator[Any, Any]:
-    from meshrt.python.hosting.inbound_calls import stopped_attempt
-
     if (step := step_of(me)) is None:
         raise stopped_attempt()
     return step.emit(me, stream, value)

@@ -14,6 +14,7 @@ from meshrt.system import log
 from meshrt.system.platforms import require_posix
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import WORKERS
+lazy from meshrt.python.workers.driver import current_driver
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.python.workers.driver",)
@@ -63,8 +64,6 @@ def in_worker(
             _warn_of_thread(site)
         return _in_node(me, site, arguments, needs_setup=True)
     require_posix(f"the Python worker process of `{site.function}`")
-    from meshrt.python.workers.driver import current_driver
-
     use = step.workers if step else WorkerUse()
     return current_driver().call(me, use, site.function, site.target, arguments)
 

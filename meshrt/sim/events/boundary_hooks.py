@@ -12,6 +12,7 @@ from meshrt.sim import patches
 from meshrt.sim.boundaries import reach, reach_in_process
 from meshrt.sim.events.recording import call_text, record
 from meshrt.values.preemption_marks import preemptible_passthrough
+lazy from meshrt.sim.events.commit_events import handler_label
 
 if TYPE_CHECKING:
     from meshrt.library.functions import LibraryFunction
@@ -50,7 +51,6 @@ def _announce_entity_replies(_module: object) -> None:
     from meshrt.durable.entities.rules.caller import Call
     from meshrt.durable.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
     from meshrt.durable.entities.rules.protocol import OK
-    from meshrt.sim.events.commit_events import handler_label
 
     class Announcer(EntityInstrument):
         def call_started(self, me: object, call: Call, steps: Steps) -> Steps:

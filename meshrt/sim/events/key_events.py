@@ -16,6 +16,9 @@ from meshrt.sim.events.recording import call_text, is_polling, machine_of, name_
 from meshrt.sim.kernel import Incarnation, on_kill, sim
 from meshrt.sim.outside_keys import reject_outside_machines
 from meshrt.sim.results import TEST
+lazy from meshrt.cluster.sharding.protocol import entries as ops
+lazy from meshrt.cluster.sharding.protocol.region import Loss
+lazy from meshrt.cluster.sharding.protocol.slots import Saved, Snapshot, Stopped
 
 # The `Instances` of each incarnation.
 _hosts: Final[dict[Incarnation, list[Any]]] = {}
@@ -80,9 +83,6 @@ def _install(_module: object) -> None:
     from meshrt.cluster.sharding.driver import PARTS
     from meshrt.cluster.sharding.instance import Blocked
     from meshrt.cluster.sharding.instances import LOSSES, Instances
-    from meshrt.cluster.sharding.protocol import entries as ops
-    from meshrt.cluster.sharding.protocol.region import Loss
-    from meshrt.cluster.sharding.protocol.slots import Saved, Snapshot, Stopped
     from meshrt.cluster.sharding.router import Router
     from meshrt.cluster.sharding.services import SERVICES
     from meshrt.process.behaviours.call_failure import CallFailed

@@ -9,6 +9,7 @@ from typing import Any, Final
 from meshrt.sim import addresses
 from meshrt.sim.events.watch_events import unwrapped
 from meshrt.sim.kernel import mesh_position, sim
+lazy from meshrt.cluster.wire import names
 
 # The host and the number of a remote pid. The rest would only make a report longer.
 _REMOTE_PID: Final = re.compile(r"<[\w-]+@([\w.-]+?)(?::\d+)?\.(\d+)\.\d+>")
@@ -77,8 +78,6 @@ def group_text(key: str | tuple[str, str]) -> str:
 @cache
 def machine_of(node: str) -> str:
     """Return the machine in a node name, or the name itself if it has another host."""
-    from meshrt.cluster.wire import names
-
     try:
         return addresses.locate(names.parse(node).host)[0]
     except OSError:

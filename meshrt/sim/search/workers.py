@@ -24,6 +24,7 @@ from multiprocessing.connection import Connection, Pipe, wait
 from os import _exit
 from types import FrameType
 from typing import Any, Final, NamedTuple, NoReturn
+lazy import cmd
 
 from meshrt.sim.failures import fail_with_processes, truncate
 from meshrt.sim.kernel import mesh_position, sim
@@ -272,8 +273,6 @@ def _failure_result(kind: str, message: str, position: Position | None = None) -
 
 def _debugger_hook() -> Any:
     """Return a `sys.breakpointhook` that stops all machines and reads commands from the user."""
-    import cmd
-
     start = os.getcwd()
     streams = open(0, closefd=False), open(1, "w", closefd=False)  # noqa: SIM115
 

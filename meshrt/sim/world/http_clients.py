@@ -14,6 +14,7 @@ from difflib import get_close_matches
 from typing import TYPE_CHECKING, Any, Final
 
 import trio
+lazy import httpcore2
 lazy from httpx2 import Response
 
 from meshrt.sim import addresses, boundaries, patches
@@ -192,8 +193,6 @@ def _install(_module: object) -> None:
 @patches.each_copy("meshrt.web.client.pool")
 def _connect_pools_in_memory(pool: Any) -> None:
     import logging
-
-    import httpcore2
 
     async def connect_tcp(_backend: object, host: str, port: int, **_options: object) -> object:
         with _raising(httpcore2.ConnectError):

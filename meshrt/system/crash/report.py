@@ -17,6 +17,7 @@ import time
 from contextlib import suppress
 from typing import Any, Final, NamedTuple
 lazy from collections.abc import Callable, Iterator
+lazy from traceback import format_exception
 lazy from types import CodeType, FrameType, TracebackType
 
 from meshrt.system.crash.history import CrashHistory
@@ -29,7 +30,9 @@ from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import FOREIGN, preemptible_in_callback
 from meshrt.values.python_objects import is_from_key
 from meshrt.values.to_string import error_text
-lazy from meshrt.system.crash.portable_exceptions import Chain
+lazy from meshrt.system.crash.portable_exceptions import MAX_FRAMES, Chain, from_chain, to_chain
+lazy from meshrt.system.crash.python_traceback import python_traceback
+lazy from meshrt.system.log import CONTEXT
 
 EXAMINE: list[Callable[[BaseException], object]] = []
 """Hooks that are called with each reported failure, such as the post-mortem debugger."""
@@ -137,16 +140,12 @@ hooks: Final = Hooks()
 
 def export_panic(failure: BaseException) -> tuple[Any, ...]:
     """Return the arguments for a `WorkerPanic` that represents `failure`."""
-    from meshrt.system.crash.python_traceback import python_traceback
-
     traces = _stack_trace(failure), python_traceback(failure), _chain(failure)
     return message_of(failure), position_of(failure), *traces
 
 
 def _chain(failure: BaseException) -> Chain:
     """Describe a failure, or else the exception that has caused it, below its Mesh frames."""
-    from meshrt.system.crash.portable_exceptions import MAX_FRAMES, to_chain
-
     if isinstance(failure, WorkerPanic):
         return failure.chain
     source = (isinstance(failure, Panic) and failure.__cause__) or failure
@@ -261,8 +260,6 @@ def _write(
 def _copy(failure: BaseException) -> BaseException | None:
     # The attributes of an exception can run arbitrary code, and an import needs a descriptor.
     with suppress(Exception):
-        from meshrt.system.crash.portable_exceptions import from_chain
-
         return from_chain(_chain(failure))
     return None
 
@@ -288,8 +285,6 @@ def recent_reports() -> list[dict[str, Any]]:
 
 def node_name() -> str:
     """Return the name of this node, or "" if it has not started."""
-    from meshrt.system.log import CONTEXT
-
     return str(CONTEXT.get("node", dict)().get("node", ""))
 
 
@@ -453,9 +448,6 @@ def _stack_trace(failure: BaseException) -> list[str]:
 
 def export_traceback(exception: BaseException) -> tuple[Any, ...]:
     """Return the application's frames, and the traceback as lines, as stored and as data."""
-    from meshrt.system.crash.portable_exceptions import to_chain
-    from meshrt.system.crash.python_traceback import python_traceback
-
     lines = _application_frames(exception), _traceback_lines(exception)
     return *lines, python_traceback(exception), to_chain(exception)
 
@@ -476,8 +468,6 @@ def _application_frames(exception: BaseException) -> list[str]:
 
 def _traceback_lines(failure: BaseException) -> list[str]:
     """Return Python's traceback, indented so that no exception's text can forge a log line."""
-    from traceback import format_exception
-
     if isinstance(failure, ExportedException):
         return failure.traceback
     # Omit the frames through which the runtime has called the Python code.

@@ -12,11 +12,15 @@ import os
 import sys
 from _frozen_importlib import ModuleSpec  # `importlib.machinery` is slower to import.
 lazy from collections.abc import Callable, Mapping, Sequence
+lazy from importlib.machinery import SourceFileLoader
 lazy from types import CodeType, ModuleType
 lazy from typing import Any
+lazy from zipimport import zipimporter
 
 from meshrt.system import settings
 from meshrt.system.run_mode import RUN_MODE
+lazy from meshrt.system.loading.module_aliases import SEPARATOR, alias_code, aliases
+lazy from meshrt.system.log import configure, report
 
 type PythonSetup = tuple[str, tuple[str, ...], str, str]
 """A project's directory, or "" in a build, and `[python] path`, `django` and `setup`."""
@@ -111,8 +115,6 @@ class ProgramFinder:
         """Return the code of an alias, or of a directory of aliases. Otherwise return None."""
         if not name.startswith(f"{PACKAGE}."):
             return None
-        from meshrt.system.loading.module_aliases import SEPARATOR, alias_code, aliases
-
         # `from mesh.a.b import c` asks for `mesh.a__b.c`.
         name = name.replace(SEPARATOR, ".")
         targets = aliases(self._codes)
@@ -177,8 +179,6 @@ def install_built(main: str, paths: Mapping[str, str], packages: Sequence[str] =
 
 def reload_built(main: str) -> bool:
     """Install the build that now has the path `main`. Otherwise report why, and return False."""
-    from meshrt.system.log import report
-
     try:
         # Under another name than `__main__`, the script checks the versions and calls
         # `install_built`, but does not start the program.
@@ -192,13 +192,9 @@ def reload_built(main: str) -> bool:
 def _reader(main: str) -> Callable[[str], bytes]:
     """Return a function that reads the current files of a build, whose script is `main`."""
     if os.path.isfile(root := os.path.dirname(main)):
-        from zipimport import zipimporter
-
         archive = zipimporter(root)
         archive.invalidate_caches()
         return archive.get_data
-    from importlib.machinery import SourceFileLoader
-
     return SourceFileLoader("__main__", main).get_data
 
 
@@ -229,6 +225,4 @@ def start_logging() -> None:
     RUN_MODE.is_standalone = True
     if settings.is_json():
         # Python modules can warn or log while the program imports them.
-        from meshrt.system.log import configure
-
         configure()

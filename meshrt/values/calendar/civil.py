@@ -26,9 +26,6 @@ def from_microseconds(count: int) -> Instant:
     """Return the DateTime for microseconds since 1970: an `int` if it is a whole millisecond."""
     if count % 1000 == 0:
         return count // 1000
-    # Importing `fractions` takes several milliseconds.
-    from meshrt.values.calendar.precise_instant import PreciseInstant
-
     return PreciseInstant(count, 1000)
 
 

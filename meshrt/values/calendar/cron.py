@@ -13,6 +13,10 @@ hours, so `check` rejects that.
 from collections.abc import Iterator
 from datetime import UTC, datetime
 
+lazy from cronsim import CronSim, CronSimError
+
+lazy from meshrt.values.calendar.zones import Zone
+
 __mesh_preload__ = ("cronsim", "meshrt.values.calendar.zones")
 
 # The library searches 50 years from its start, which covers the 28-year cycle of the weekdays.
@@ -61,11 +65,6 @@ def latest_slot(expression: str, zone: str, not_after_ms: int) -> int:
 
 
 def _slots(expression: str, zone: str, start_seconds: int, *, reverse: bool) -> Iterator[int]:
-    # Most programs with workflows have no schedule.
-    from cronsim import CronSim, CronSimError
-
-    from meshrt.values.calendar.zones import Zone
-
     try:
         info = UTC if zone == "UTC" else Zone(zone).info
     except LookupError:

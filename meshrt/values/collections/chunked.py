@@ -5,6 +5,7 @@ input of up to two chunks is processed in a single call.
 """
 
 from itertools import islice
+lazy from bisect import bisect_left
 lazy from collections.abc import Callable, Iterable, Sequence
 lazy from typing import Any
 
@@ -121,8 +122,6 @@ def sorted_in_chunks(values: Sequence[Any], key: Callable[[Any], Any] | None = N
     """
     if len(values) <= 2 * CHUNK_SIZE:
         return sorted(values, key=key)
-    from bisect import bisect_left  # Imported late: most programs have no such lists.
-
     runs = [
         sorted(values[at : at + CHUNK_SIZE], key=key) for at in range(0, len(values), CHUNK_SIZE)
     ]

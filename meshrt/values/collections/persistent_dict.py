@@ -115,9 +115,6 @@ class PersistentDict(DictVersion):
 
     def _token(self, key: Any, number: int) -> KeyHandle:
         """Create and register a token for a computed key whose hash is `number`."""
-        # Imported late, because most programs have no computed keys.
-        from meshrt.values.collections.custom_keys import KeyHandle
-
         token = KeyHandle(key)
         assert self._undo_log is not None
         assert self._undo_log.tokens is not None
@@ -335,8 +332,6 @@ class PersistentDict(DictVersion):
         """Return `keys` with each token replaced by its key."""
         if self._undo_log is None or self._undo_log.tokens is None:
             return keys
-        from meshrt.values.collections.custom_keys import KeyHandle
-
         return [key.key if key.__class__ is KeyHandle else key for key in keys]
 
     def filter_keys(self, other: Self, *, is_present: bool) -> list[Any]:

@@ -7,6 +7,7 @@ the rest and reports all errors.
 
 from itertools import accumulate
 lazy from collections.abc import Callable
+lazy from json import JSONDecoder
 lazy from typing import Any
 
 from meshrt.values.json.numerals import integer_or_numeral
@@ -67,9 +68,6 @@ def _reject_constant(_name: str) -> Any:
 
 
 def _scanner(integer: Callable[[str], Any]) -> Scanner:
-    # The json module imports `re`, and many programs only write JSON.
-    from json import JSONDecoder
-
     decoder = JSONDecoder(
         parse_int=integer, parse_float=str.encode, parse_constant=_reject_constant
     )

@@ -4,6 +4,7 @@ This module has few imports, so that a program that only creates responses does 
 """
 
 lazy from collections.abc import Generator
+lazy from copy import copy
 lazy from typing import Any
 
 from meshrt.values import Panic
@@ -62,8 +63,6 @@ class Response:
 
     def with_field(self, name: str, value: str) -> Response:
         """Return a copy with an additional header field."""
-        from copy import copy
-
         response = copy(self)
         response.fields = (*self.fields, (name, value))
         return response

@@ -12,6 +12,7 @@ from functools import cache
 from typing import Any, Final
 
 import trio
+lazy import httpx2
 
 from meshrt.process.core.process import Process
 from meshrt.process.sockets.tls import HALF_CLOSE, EncryptedSocket
@@ -107,8 +108,6 @@ def _tls_context() -> ssl.SSLContext:
 
     That context cannot be shared, because it offers the protocol `http/1.1` to each server.
     """
-    import httpx2
-
     context = httpx2.create_ssl_context()
     context.options |= HALF_CLOSE
     return context

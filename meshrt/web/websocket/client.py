@@ -47,6 +47,7 @@ from meshrt.web.websocket.connection_ids import HIGH_WATER_MARK, encode
 from meshrt.web.websocket.frames import LOST, CloseFrame, failure, fit_reason
 from meshrt.web.websocket.options import Options
 from meshrt.web.websocket.owned import open_session, own_closing
+lazy from meshrt.web.client.pool import shared_tls_context
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.web.client.pool",)
@@ -355,8 +356,6 @@ def _connect(url: str, link: OutboundConnection) -> connect:
     options = link.options
     context: ssl.SSLContext | None = None
     if url[:4].lower() == "wss:":
-        from meshrt.web.client.pool import shared_tls_context
-
         context = shared_tls_context()
     return connect(
         url,

@@ -3,7 +3,7 @@
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.unique_ids import new_id
 from meshrt.values import Panic
-lazy from meshrt.web.websocket.backpressure import Peer
+lazy from meshrt.web.websocket.backpressure import Peer, wait
 
 HIGH_WATER_MARK = 1 << 20
 """The high-water mark: a sender blocks when more than this many bytes are buffered for the peer."""
@@ -36,7 +36,5 @@ def send(number: int, message: str | bytes) -> int:
     if peer is None:
         return -1
     if peer.unsent > HIGH_WATER_MARK:
-        from meshrt.web.websocket.backpressure import wait
-
         wait(peer)
     return 0 if peer.send_message(message) else -1

@@ -24,6 +24,7 @@ from meshrt.system.settings import CONNECT
 from meshrt.values.panic import NoStorePanic
 lazy from meshrt.cluster.clients.client.background import BackgroundClient
 lazy from meshrt.cluster.clients.client.requests import Outcome, Request
+lazy from meshrt.cluster.clients.client.target import InvalidTarget, parse_target
 
 
 class Client(Protocol):
@@ -92,9 +93,6 @@ def current_client() -> Client | None:
     if client is None:
         if CONNECT_POLICY.mode == "refuse":
             return TEST_WITHOUT_FIXTURE
-        from meshrt.cluster.clients.client.background import BackgroundClient
-        from meshrt.cluster.clients.client.target import InvalidTarget, parse_target
-
         try:
             client = HOST_CLIENT.setdefault(None, BackgroundClient(parse_target(None, None)))
         except InvalidTarget as error:

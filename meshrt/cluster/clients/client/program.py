@@ -24,6 +24,7 @@ from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.process.groups import MEMBERS
 from meshrt.system.connect_policy import CONNECT_POLICY
 from meshrt.values import Err, Ok
+lazy from meshrt.cluster.clients.client.groups import adopt_members
 
 # The seconds for which the start tries to reach a node.
 _CONNECT_TIMEOUT: Final = 5.0
@@ -109,8 +110,6 @@ def start(
     try:
         status, text = yield from _greet(me, client)
         if status == OK and MEMBERS:
-            from meshrt.cluster.clients.client.groups import adopt_members
-
             adopt_members(client)
             # The gateway serves requests in order, so this reply follows the joins.
             yield from _greet(me, client)

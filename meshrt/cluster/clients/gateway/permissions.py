@@ -20,7 +20,13 @@ from meshrt.cluster.wire.statuses import FORBIDDEN, INCOMPATIBLE, MATCH_BUILDS
 from meshrt.process.behaviours.service import WATCH_PREFIX
 from meshrt.process.core.run_state import per_run
 from meshrt.system.terminal import safe_line
-lazy from meshrt.cluster.terms.type_check import FieldTypes
+lazy from meshrt.cluster.terms.type_check import (
+    FieldTypes,
+    IllTyped,
+    UnknownDefinition,
+    UnknownField,
+    check_term,
+)
 lazy from meshrt.cluster.wire.connection import Connection
 lazy from meshrt.cluster.wire.tokens import Claims
 lazy from meshrt.process.core.process import Process
@@ -140,9 +146,6 @@ def authorize(
             raise _not_granted(claims, action, text)
     if value is None:
         return
-    # Only a node with such clients needs the check.
-    from meshrt.cluster.terms.type_check import IllTyped, UnknownDefinition, UnknownField
-
     try:
         try:
             yield from _check(me, value, {})
@@ -166,8 +169,6 @@ def _matches(patterns: Iterable[str], text: str) -> bool:
 
 
 def _check(me: Process, value: Value, other_fields: FieldTypes) -> Steps:
-    from meshrt.cluster.terms.type_check import check_term
-
     for _ in check_term(
         value.data, value.type, is_signature=value.is_signature, other_fields=other_fields
     ):

@@ -35,8 +35,10 @@ from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.values import Panic
+lazy from meshrt.cluster.terms.codec import UnknownType
 lazy from meshrt.cluster.wire.connection import Connection
 lazy from meshrt.cluster.wire.tokens import Claims
+lazy from meshrt.cluster.wire.type_versions import difference
 
 Steps = Generator[Any, Any, Any]
 
@@ -220,9 +222,6 @@ def _subscribe(me: Process, connection: Connection, request: ClientRequest) -> S
 
 def _checked_group(request: ClientRequest) -> tuple[str, str]:
     """Return the group of a subscription. Raises `RequestFailed` if its type differs here."""
-    # Programs that start no node do not need this.
-    from meshrt.cluster.wire.type_versions import difference
-
     match request.args:
         case (str(text), str(type_), tuple(versions)):
             pass
@@ -249,9 +248,6 @@ def _node() -> Any:
 
 
 def _decode(request: ClientRequest, data: bytes) -> Any:
-    # This import is slow, and programs that start no node do not need it.
-    from meshrt.cluster.terms.codec import UnknownType
-
     try:
         return _node().client_terms.decode(data)
     except UnknownType as error:

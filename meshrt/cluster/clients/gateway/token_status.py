@@ -8,7 +8,7 @@ import trio
 from meshrt.cluster.wire.peer_log import PREFIX, Reporter
 from meshrt.system import log
 from meshrt.system.settings import REVOKED_TOKENS_FILE
-lazy from meshrt.cluster.wire.tokens import Claims
+lazy from meshrt.cluster.wire.tokens import NAME, Claims
 
 # The seconds between two reads of the file.
 _READ_INTERVAL: Final = 1.0
@@ -53,8 +53,6 @@ class TokenStatus:
 
         A file with a problem can add names, but removes none.
         """
-        from meshrt.cluster.wire.tokens import NAME
-
         path, problem = REVOKED_TOKENS_FILE.get(), ""
         names = set()
         try:

@@ -12,6 +12,9 @@ from meshrt.durable.entities.schemas.tasks import Task
 from meshrt.durable.schema.evidence import Evidence
 from meshrt.durable.schema.model import Schema
 from meshrt.durable.store.tables import SqlStore
+lazy from meshrt.durable.entities.schemas.check import Check
+lazy from meshrt.durable.entities.schemas.refusal import refusal_lines
+lazy from meshrt.durable.entities.schemas.unhosted import abandoned_types
 
 # The seconds between two log lines about a search.
 _PROGRESS_INTERVAL: Final = 5.0
@@ -63,10 +66,6 @@ def _check(
     only_warns: bool,
     record: Callable[[dict[str, set[Evidence]]], Task[bool]],
 ) -> Task[None]:
-    from meshrt.durable.entities.schemas.check import Check
-    from meshrt.durable.entities.schemas.refusal import refusal_lines
-    from meshrt.durable.entities.schemas.unhosted import abandoned_types
-
     check = Check(store, build, history, progress_logger(candidate.log))
     delay = _FIRST_DELAY
     while True:

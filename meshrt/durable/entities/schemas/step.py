@@ -13,6 +13,7 @@ from meshrt.durable.store.tables import SqlStore
 from meshrt.system.settings import SCHEMA_CHECK
 from meshrt.values import TYPES
 lazy from meshrt.durable.entities.schemas.records import History
+lazy from meshrt.durable.entities.schemas.start_up import admit
 
 # The seconds between two updates of `DISUSED_FIELDS`.
 _REFRESH_INTERVAL: Final = 5.0
@@ -40,8 +41,6 @@ class SchemaStep:
         if not SCHEMA_TEXTS:
             # The program has only leases or clustered work, whose data the runtime defines.
             return
-        from meshrt.durable.entities.schemas.start_up import admit
-
         build = current_schema()
         checks = [create(self._store, candidate.log) for create in CODE_CHECKS]
         identity = candidate.member, build, [check.code for check in checks]
@@ -67,8 +66,6 @@ class SchemaStep:
         await complete(self._find_disused_fields())
 
     def _find_disused_fields(self) -> Task[None]:
-        from meshrt.durable.entities.schemas.records import History
-
         history = self._history = self._history or History(self._store)
         yield from history.read()
         is_declared = {

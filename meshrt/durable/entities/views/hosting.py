@@ -47,8 +47,6 @@ class ViewHosting:
                     return self._host.settings.heartbeat
                 if not await view_hosts.has_views(store):
                     return None
-            from meshrt.durable.entities.views.keeper import Keeper
-
             self._keeper = Keeper(self._host, self._writer, store, self._clock)
         return await self._keeper.admit(candidate)
 

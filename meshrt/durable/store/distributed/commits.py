@@ -26,6 +26,7 @@ from meshrt.durable.store.distributed.statements import (
 )
 from meshrt.durable.store.interface import LEASE_PREFIX, NEVER, Commit, Message
 from meshrt.durable.store.statements import Row, Statement, via
+lazy from meshrt.durable.store.distributed.views import PLAIN
 
 _LOCK: Final = """
 INSERT INTO _mesh_store_fences VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET seq = excluded.seq"""
@@ -120,8 +121,6 @@ def with_id_buckets(rows: Sequence[Row]) -> list[Row]:
 def _view_rows(commit: Commit) -> list[Statement]:
     if not commit.views:
         return []
-    from meshrt.durable.store.distributed.views import PLAIN
-
     return [statement for view in commit.views for statement in PLAIN.writes(view)]
 
 

@@ -45,8 +45,10 @@ from meshrt.durable.store.schema import SCHEMA_VERSION
 from meshrt.durable.store.shards import shard_name
 from meshrt.durable.store.statements import Parameters, Row, Statement, via
 from meshrt.durable.store.tables import ClaimChanges, SqlStore
+lazy from meshrt.durable.store.distributed import views
 lazy from meshrt.durable.store.distributed.connection import DistributedConnection
 lazy from meshrt.durable.store.distributed.schema_changes import SchemaChanges
+lazy from meshrt.durable.store.distributed.views import COCKROACH, PLAIN
 lazy from meshrt.durable.store.view_tables import Dialect
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
@@ -248,8 +250,6 @@ class DistributedStore(SqlStore):
     # Views.
 
     def view_dialect(self) -> Dialect:
-        from meshrt.durable.store.distributed.views import COCKROACH, PLAIN
-
         return COCKROACH if self.is_cockroach else PLAIN
 
     async def introspect(self, sql: str) -> list[Row]:
@@ -260,8 +260,6 @@ class DistributedStore(SqlStore):
         return await self._run(sql, lambda connection: connection.introspect(sql), 0.0)
 
     async def change_schema_if(self, condition: str, statements: Sequence[str]) -> None:
-        from meshrt.durable.store.distributed import views
-
         if self._changes is None:
             await load_driver(_CHANGES)
             self._changes = sys.modules[_CHANGES].SchemaChanges(self.url, self.name)

@@ -45,6 +45,7 @@ from meshrt.durable.store.tables import OldestSnapshot, SqlStore
 from meshrt.sql.postgres.lazy_open import NOT_INSTALLED
 lazy from meshrt.durable.store.postgres.connection import Connection
 lazy from meshrt.durable.store.postgres.view_indexes import IndexBuilder
+lazy from meshrt.durable.store.postgres.views import POSTGRES
 lazy from meshrt.durable.store.view_tables import Dialect
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
@@ -380,13 +381,9 @@ class PostgresStore(SqlStore):
         return (await self.select_records(OldestSnapshot, _OLDEST_SNAPSHOT))[0]
 
     def view_dialect(self) -> Dialect:
-        from meshrt.durable.store.postgres.views import POSTGRES
-
         return POSTGRES
 
     async def change_indexes(self, table: str, wanted: Collection[Index]) -> bool:
-        from meshrt.durable.store.postgres.view_indexes import IndexBuilder
-
         if table not in self._builders:
             # Its statements wait for older transactions, but no commit waits for them.
             connection = sys.modules[_DRIVER].Connection(self.url, self.name, False, lock_timeout=0)
@@ -516,8 +513,6 @@ def _write_states(states: str, mark: str = "0") -> str:
 
 
 def _states_with_views(commit: Commit, parameters: _Parameters) -> dict[str, str]:
-    from meshrt.durable.store.postgres.views import POSTGRES
-
     parts = {}
     marks = ""
     # Each order of the views would be a statement to prepare.

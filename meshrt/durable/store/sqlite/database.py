@@ -14,6 +14,7 @@ import signal
 import sqlite3
 import time
 from contextlib import suppress
+lazy import re
 lazy from collections.abc import Callable, Sequence
 lazy from typing import Any
 
@@ -164,8 +165,6 @@ def _rows(
 
 
 def _first_match(data: bytes, pattern: str) -> str | None:
-    import re
-
     match = re.search(pattern, data.decode("latin-1"))
     return None if match is None else match[0]
 

@@ -42,6 +42,8 @@ from meshrt.durable.store.tables import SqlStore
 from meshrt.system.descriptors import is_exhausted
 from meshrt.system.forking import close_on_fork
 lazy from meshrt.durable.store.sqlite.database import Reply, Step
+lazy from meshrt.durable.store.sqlite.view_indexes import advance
+lazy from meshrt.durable.store.sqlite.views import SQLITE
 lazy from meshrt.durable.store.view_tables import Dialect
 
 type Request = tuple[bool, Sequence[Step], int]
@@ -233,13 +235,9 @@ class SqliteStore(SqlStore):
         return False
 
     def view_dialect(self) -> Dialect:
-        from meshrt.durable.store.sqlite.views import SQLITE
-
         return SQLITE
 
     async def change_indexes(self, table: str, wanted: Collection[Index]) -> bool:
-        from meshrt.durable.store.sqlite.view_indexes import advance
-
         return await advance(self, table, wanted)
 
     async def _has_tables(self) -> bool:
@@ -460,8 +458,6 @@ def creation() -> list[str]:
 
 
 def _states_with_views(commit: Commit) -> list[Step]:
-    from meshrt.durable.store.sqlite.views import SQLITE
-
     age = commit.member.age
     marks = {view.type: view.id for view in commit.views}
     rows = [(*row, age, marks.get(row.type, 0)) for row in commit.states]

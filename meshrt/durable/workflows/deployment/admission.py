@@ -49,8 +49,6 @@ class ReplayCheck:
         self.rest: Task[None] | None = None
 
     def run(self, marks: Sequence[Evidence], *, only_warns: bool) -> Task[list[Evidence]]:
-        from meshrt.durable.schema.evidence import Evidence
-
         workflows = new_workflows(marks)
         if any(workflow not in self._checked for workflow in workflows):
             self._checked = workflows
@@ -77,8 +75,6 @@ class ReplayCheck:
         ] + current
 
     def _check(self, marks: Sequence[Evidence], only_warns: bool) -> Task[None]:
-        from meshrt.durable.workflows.admin.build_check import BuildCheck
-
         check = BuildCheck(self._store, self._checked, marks)
         is_complete = yield from check.begin()
         while scheduler.exiting:

@@ -11,6 +11,7 @@ from meshrt.durable.workflows.registry import Workflow
 from meshrt.durable.workflows.rules.journal import PATCH, Entry
 from meshrt.durable.workflows.rules.record import Record
 from meshrt.process.core.process import Process
+lazy from meshrt.durable.entities.interface.schemas import read_marks
 
 __mesh_preload__ = ("meshrt.durable.entities.interface.schemas",)
 
@@ -28,8 +29,6 @@ def patch_history_of(
     has_history = build.patches or build.deprecated or record.version not in ("", build.digest)
     if not (has_history or any(entry.operation.kind == PATCH for entry in entries)):
         return PatchHistory()
-    from meshrt.durable.entities.interface.schemas import read_marks
-
     histories = _histories.setdefault(driver, {})
     key = workflow.name, build.digest, record.version
     if key not in histories:

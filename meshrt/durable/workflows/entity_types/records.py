@@ -65,6 +65,7 @@ from meshrt.system.redaction import abbreviate
 from meshrt.system.settings import WORKFLOW_RETENTION_MS
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.preemption_marks import preemptible_passthrough
+lazy from meshrt.durable.workflows.admin import dashboard
 
 if is_tracing():
     from meshrt.durable.workflows.monitoring import spans
@@ -519,9 +520,6 @@ _GUARDS: Final[dict[str, Callable[..., bool]]] = {
 
 
 async def _reply_to_dashboard(*query: Any) -> dict[str, Any]:
-    # Only a node is ever asked.
-    from meshrt.durable.workflows.admin import dashboard
-
     return await dashboard.handle_query(*query)
 
 
