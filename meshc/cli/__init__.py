@@ -11,9 +11,9 @@ lazy import errno
 
 from meshrt.system import restart_signal
 from meshrt.system.settings import InvalidSetting
+lazy from meshc.cli import windows_streams
 lazy from meshc.cli.arguments import execute
 lazy from meshc.cli.commands.run import run
-lazy from meshc.cli.windows_streams import prepare_streams
 lazy from meshc.reporting.reporter import Reporter, internal_error_text
 lazy from meshrt.system.crash_mode import shows_tracebacks
 lazy from meshrt.system.platforms import NeedsPosix
@@ -25,7 +25,7 @@ INTERRUPTED = 130
 def main(argv: list[str] | None = None) -> int:
     """Run the command line `argv` (default: `sys.argv[1:]`) and return the exit status."""
     if sys.platform == "win32":
-        prepare_streams()
+        windows_streams.prepare_streams()
     arguments = sys.argv[1:] if argv is None else argv
     if arguments[:1] == ["run"]:
         restart_signal.defer()

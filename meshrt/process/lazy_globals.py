@@ -15,7 +15,7 @@ lazy from typing import Any, Final
 from meshrt.system.loading.loader import EVALUATING_LETS, LAZY_GLOBALS
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
-lazy from meshrt.process.core.process import Process
+lazy from meshrt.process.api import Process, Suspending, scheduler
 lazy from meshrt.process.core.run_state import per_run
 lazy from meshrt.system.crash.report import message_of
 
@@ -142,8 +142,6 @@ class LazyLet(LazyGlobal):
         return f"cannot initialize `let {self.pattern}` at {place}: {reason}"
 
     def _wait(self, caller: Process | int) -> None:
-        from meshrt.process.api import Process, Suspending, scheduler
-
         if not isinstance(caller, int):
             Suspending(Process.sleep)(_POLL_MS)
         elif scheduler.token is not None and caller == scheduler.thread:
@@ -167,8 +165,6 @@ _run_lets: Final = _RunLets()
 
 def _caller() -> Process | int:
     """Return the process that runs the calling code, or else the identifier of its thread."""
-    from meshrt.process.api import Process, scheduler
-
     thread, process = get_ident(), scheduler.running
     return process if thread == scheduler.thread and isinstance(process, Process) else thread
 

@@ -26,8 +26,8 @@ lazy from meshrt.process.observe import log_context, mailbox_watch
 lazy from meshrt.process.observe.crash_context import describe
 lazy from meshrt.process.observe.readiness_wait import report_to
 lazy from meshrt.process.observe.tracing import startup
-lazy from meshrt.system.crash.report import Context, check_end, hooks
-lazy from meshrt.system.log import report_at_startup, report_exit
+lazy from meshrt.system import log
+lazy from meshrt.system.crash.report import Context, check_end, hooks, report
 lazy from meshrt.system.platforms import require_posix
 lazy from meshrt.system.service_manager import ServiceManager
 lazy from meshrt.system.tracing_switch import is_tracing
@@ -80,10 +80,10 @@ def start(
         else:
             restart_signal.stop_deferring()
         main = load_main(entry)
-        if run_setup := getattr(sys.modules.get(PACKAGE), "__mesh_setup__", None):
+        run_setup = getattr(sys.modules.get(PACKAGE), "__mesh_setup__", None)
+        if run_setup and not TEST_MODE.is_active:
             # It may configure `logging`, through which the node also reports its workers' errors.
-            if not TEST_MODE.is_active:
-                run_setup()
+            run_setup()
         if uses_processes:
             return run(main, halt=halt, admin=admin, manager=manager)
         result = main()
@@ -97,14 +97,12 @@ def start(
             return request.code
         if request.code is None or not settings.is_json():
             raise
-        report_exit(request.code)
+        log.report_exit(request.code)
         return 1
     except Exception as failure:
         if failure.__class__.__name__ == "BdbQuit":
             # The user has quit the debugger.
             return 1
-        from meshrt.system.crash.report import report
-
         report(failure)
         return 1
 
@@ -133,16 +131,14 @@ def check_program_settings() -> bool:
     except settings.InvalidSetting as error:
         level, messages = "error", [str(error)]
     for message in messages:
-        report_at_startup(level, message)
+        log.report_at_startup(level, message)
     return level != "error"
 
 
 def check_host_settings() -> None:
     """Raise `InvalidSetting` if a Python host has an invalid setting. Log the warnings."""
     for message in settings.check():
-        from meshrt.system.log import report
-
-        report("warning", settings.LOGGER, message)
+        log.report("warning", settings.LOGGER, message)
 
 
 def run(

@@ -14,7 +14,7 @@ from meshrt.system.offload import OFFLOAD
 from meshrt.values.collections.chunked import join
 lazy from meshrt.regex.nodes import Pattern
 lazy from meshrt.regex.pike_vm import PikeVM
-lazy from meshrt.regex.re2_binding import Compiled, Span
+lazy from meshrt.regex.re2_types import Compiled, Span
 lazy from meshrt.regex.re_fast_path import Simple, for_lines
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
@@ -104,11 +104,11 @@ class Regex:
         """
         before = self._uses
         self._uses += 1 + len(text) // _LINE
-        if before < _OFTEN <= self._uses and len(self.source) <= _SHORT:
-            if simple := for_lines(self._compiled_forms().pattern):
-                # First, because the other two make other threads use it.
-                self._for_lines = simple.compiled
-                self._simple, self._longest_line = simple, simple.longest
+        is_due = before < _OFTEN <= self._uses and len(self.source) <= _SHORT
+        if is_due and (simple := for_lines(self._compiled_forms().pattern)):
+            # First, because the other two make other threads use it.
+            self._for_lines = simple.compiled
+            self._simple, self._longest_line = simple, simple.longest
         if len(text) <= self._longest_line:
             return True
         return for_all and self._simple is not None and self._simple.is_quick_for(text)

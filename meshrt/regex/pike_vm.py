@@ -15,7 +15,7 @@ from meshrt.regex.classes import WORD
 from meshrt.regex.emit import TooLarge, char_class
 from meshrt.regex.nodes import Alternate, Assertion, Chars, Concat, Group, Node, Pattern, Repeat
 from meshrt.regex.re2_binding import compile_pattern, search
-lazy from meshrt.regex.re2_binding import Compiled
+lazy from meshrt.regex.re2_types import Compiled
 
 type Slots = tuple[int, ...]
 

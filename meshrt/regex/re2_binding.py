@@ -1,28 +1,16 @@
 """The only module that imports RE2's Python binding, which it loads on first use."""
 
-lazy from re2 import _re2 as binding
+lazy from re2 import _re2
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, Protocol
-
-    Span = tuple[int, int]
-
-    class Compiled(Protocol):
-        def Match(self, anchor: Any, text: bytes, start: int, stop: int) -> list[Span]: ...
-
-        def ok(self) -> bool: ...
-
-        def error(self) -> bytes: ...
-
+lazy from meshrt.regex.re2_types import Compiled, Span
 
 __mesh_preemptible__ = True
 
 # The size limit of a compiled pattern in bytes, the same as in Rust's `regex` crate.
 _LARGEST = 10 << 20
 
-_re2: Any = None
-_unanchored: Any = None
+# The anchor of each search, which takes long to look up in the binding.
+_unanchored: object = None
 
 
 class EngineError(ValueError):
@@ -31,10 +19,8 @@ class EngineError(ValueError):
 
 def compile_pattern(pattern: str) -> Compiled:
     """Compile a pattern in RE2 syntax. Raises `EngineError`."""
-    global _re2, _unanchored
-    if _re2 is None:
-        # In this order, because another thread uses both as soon as `_re2` is set.
-        _unanchored, _re2 = binding.RE2.Anchor.UNANCHORED, binding
+    global _unanchored
+    _unanchored = _re2.RE2.Anchor.UNANCHORED
     options = _re2.RE2.Options()
     options.log_errors = False
     options.max_mem = _LARGEST

@@ -7,86 +7,87 @@ All methods are generators that a process runs with `yield from`, so only that p
 blocks. They return `Err(message)` on failure instead of raising.
 """
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Generator, Sequence
-    from typing import Any, Literal, Protocol
+from typing import Any, Literal, Protocol
+lazy from collections.abc import Generator, Sequence
 
-    from meshrt.process.api import Process
-    from meshrt.values import Variant
+lazy from meshrt.process.api import Process
+lazy from meshrt.values import Variant
 
-    Dialect = Literal["postgresql", "sqlite"]
+type Dialect = Literal["postgresql", "sqlite"]
 
-    class Connection(Protocol):
-        """A connection that runs statements sequentially. Concurrent callers wait in a queue.
 
-        A PostgreSQL server error has the form `SQLSTATE⇥constraint⇥table⇥column⇥message`. SQLite
-        errors and client-side errors consist of only the message.
+class Connection(Protocol):
+    """A connection that runs statements sequentially. Concurrent callers wait in a queue.
+
+    A PostgreSQL server error has the form `SQLSTATE⇥constraint⇥table⇥column⇥message`. SQLite
+    errors and client-side errors consist of only the message.
+    """
+
+    @property
+    def dialect(self) -> Dialect: ...
+
+    def query(
+        self, me: Process, sql: str, parameters: Sequence[str]
+    ) -> Generator[Any, Any, Variant]:
+        """Return `Ok` with a `List` of the result rows, including those from `RETURNING`.
+
+        Each row is a `Map` from column names to strings, in column order. NULL is
+        `sql_strings.NULL`.
         """
+        ...
 
-        @property
-        def dialect(self) -> Dialect: ...
+    def execute(
+        self, me: Process, sql: str, parameters: Sequence[str]
+    ) -> Generator[Any, Any, Variant]:
+        """Return `Ok` with the number of affected rows, which may be 0."""
+        ...
 
-        def query(
-            self, me: Process, sql: str, parameters: Sequence[str]
-        ) -> Generator[Any, Any, Variant]:
-            """Return `Ok` with a `List` of the result rows, including those from `RETURNING`.
 
-            Each row is a `Map` from column names to strings, in column order. NULL is
-            `sql_strings.NULL`.
-            """
-            ...
+class Session(Connection, Protocol):
+    """A driver's connection, which runs statements sequentially."""
 
-        def execute(
-            self, me: Process, sql: str, parameters: Sequence[str]
-        ) -> Generator[Any, Any, Variant]:
-            """Return `Ok` with the number of affected rows, which may be 0."""
-            ...
+    @property
+    def usable(self) -> bool:
+        """Whether the connection is still believed to work."""
+        ...
 
-    class Session(Connection, Protocol):
-        """A driver's connection, which runs statements sequentially."""
+    @property
+    def in_transaction(self) -> bool:
+        """Whether a transaction is open, or may be open after the pending statements."""
+        ...
 
-        @property
-        def usable(self) -> bool:
-            """Whether the connection is still believed to work."""
-            ...
+    @property
+    def is_aborted(self) -> bool:
+        """Whether the current transaction has failed and can only be rolled back."""
+        ...
 
-        @property
-        def in_transaction(self) -> bool:
-            """Whether a transaction is open, or may be open after the pending statements."""
-            ...
+    def test(self, me: Process, seconds: float) -> Generator[Any, Any, bool]:
+        """Run a health check, and return whether the database responds within `seconds`."""
+        ...
 
-        @property
-        def is_aborted(self) -> bool:
-            """Whether the current transaction has failed and can only be rolled back."""
-            ...
+    def reset(self) -> None:
+        """Roll back any open transaction before the next statement runs."""
+        ...
 
-        def test(self, me: Process, seconds: float) -> Generator[Any, Any, bool]:
-            """Run a health check, and return whether the database responds within `seconds`."""
-            ...
+    def end(self) -> None:
+        """Close the connection after the queued statements have run."""
+        ...
 
-        def reset(self) -> None:
-            """Roll back any open transaction before the next statement runs."""
-            ...
+    def close(self) -> None:
+        """Close the connection immediately, if the driver supports that."""
+        ...
 
-        def end(self) -> None:
-            """Close the connection after the queued statements have run."""
-            ...
 
-        def close(self) -> None:
-            """Close the connection immediately, if the driver supports that."""
-            ...
+class Pool(Connection, Protocol):
+    """A connection pool. `query` and `execute` check out a connection for one statement."""
 
-    class Pool(Connection, Protocol):
-        """A connection pool. `query` and `execute` check out a connection for one statement."""
+    def checkout(self, me: Process) -> Generator[Any, Any, Variant]:
+        """Return `Ok` with a `Connection` for exclusive use until it is checked in.
 
-        def checkout(self, me: Process) -> Generator[Any, Any, Variant]:
-            """Return `Ok` with a `Connection` for exclusive use until it is checked in.
+        The connection is checked in automatically when the process exits.
+        """
+        ...
 
-            The connection is checked in automatically when the process exits.
-            """
-            ...
-
-        def checkin(self, me: Process, connection: Connection) -> Generator[Any, Any]:
-            """Return a connection to the pool, rolling back any open transaction."""
-            ...
+    def checkin(self, me: Process, connection: Connection) -> Generator[Any, Any]:
+        """Return a connection to the pool, rolling back any open transaction."""
+        ...

@@ -6,7 +6,6 @@ An input is Bytes or a String, which is encoded as UTF-8. Digests are lower-case
 lazy import hashlib
 lazy import hmac
 lazy import re
-lazy from hmac import compare_digest
 lazy from os import urandom
 
 lazy from cryptography.hazmat.primitives.kdf.argon2 import Argon2id
@@ -81,7 +80,7 @@ def secure_compare(a: Data, b: Data) -> bool:
 
     Example: Crypto.secure_compare("secret", "secret")  # => true
     """
-    return compare_digest(bytes_of(a), bytes_of(b))
+    return hmac.compare_digest(bytes_of(a), bytes_of(b))
 
 
 @mesh("Crypto.uuid4", "() -> String")

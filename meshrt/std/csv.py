@@ -6,6 +6,7 @@ A field that contains a separator, a quote or a newline is enclosed in quotes.
 from _csv import __spec__ as _spec
 from _frozen_importlib import module_from_spec
 from io import StringIO
+lazy from collections.abc import Iterator
 
 from meshrt.library.functions import mesh
 from meshrt.std.string_lazy_split import LONG, PART
@@ -15,7 +16,6 @@ from meshrt.values.collections.chunked import CHUNK_SIZE, build_dict, dict_from_
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from _csv import Error, Reader, reader, writer
-    from collections.abc import Iterator
 
 __mesh_preemptible__ = True
 

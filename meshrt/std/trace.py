@@ -1,6 +1,5 @@
 """`Trace`: spans of the program's own, and the propagation of a trace through messages."""
 
-from functools import cache
 lazy from collections.abc import Callable, Generator
 lazy from typing import Any
 
@@ -13,14 +12,6 @@ lazy from meshrt.process.api import Process
 lazy from meshrt.process.observe.tracing import spans
 
 
-@cache
-def _spans() -> Any:
-    """Return the module `spans`, or None if tracing is off. The compiler must not load it."""
-    if not is_tracing():
-        return None
-    return spans
-
-
 @mesh("Trace.span", "(String, () -> T) -> T", suspends=True)
 @preemptible_passthrough
 def span(me: Process, name: str, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
@@ -31,7 +22,7 @@ def span(me: Process, name: str, function: Callable[..., Any]) -> Generator[Any,
 
     Example: Trace.span("add", fn -> 2 + 3 end)  # => 5
     """
-    if (spans := _spans()) is None:
+    if not is_tracing():
         return (yield from call(me, function))
     parent, name = spans.CURRENT.get(me), spans.clip(name)
     started = spans.Span(parent, name) if parent else spans.start_trace(None, name, spans.INTERNAL)
@@ -46,7 +37,7 @@ def set_(name: str, value: str) -> None:
 
     Example: Trace.set("shop.items", "3")
     """
-    if (spans := _spans()) and (current := spans.CURRENT.get(scheduler.running)):
+    if is_tracing() and (current := spans.CURRENT.get(scheduler.running)):
         current.set(name, value)
 
 
@@ -56,7 +47,7 @@ def context() -> str:
 
     Example: let context = Trace.context()
     """
-    if (spans := _spans()) and (current := spans.CURRENT.get(scheduler.running)):
+    if is_tracing() and (current := spans.CURRENT.get(scheduler.running)):
         return str(current.context)
     return ""
 
@@ -73,7 +64,7 @@ def resume(
 
     Example: Trace.resume(Trace.context(), "add", fn -> 2 + 3 end)  # => 5
     """
-    if (spans := _spans()) and (parent := spans.parse_context(context)):
+    if is_tracing() and (parent := spans.parse_context(context)):
         started = spans.Span(parent, spans.clip(name), spans.CONSUMER)
         return (yield from spans.run_in(started, call, me, function))
     return (yield from call(me, function))

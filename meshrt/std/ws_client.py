@@ -7,6 +7,7 @@ from meshrt.library.functions import mesh
 from meshrt.values import Err
 lazy from meshrt.process.api import Process
 lazy from meshrt.values import Variant
+lazy from meshrt.web.websocket.client import OutboundConnection, start
 lazy from meshrt.web.websocket.options import DEFAULTS, Options
 
 _NOT_INSTALLED = "Ws.connect needs websockets 17.4 or later: pip install 'mesh-lang-py[websocket]'"
@@ -35,9 +36,10 @@ def connect(
              receive do event -> event end  # => Socket(Text("hello"))
     """
     try:
-        from meshrt.web.websocket.client import OutboundConnection, start
+        # The first use of the name imports the package.
+        connection = OutboundConnection(me, wrap, options or DEFAULTS)
     except ImportError as error:
         if (error.name or "").partition(".")[0] != "websockets":
             raise
         return Err(_NOT_INSTALLED)
-    return (yield from start(me, url, OutboundConnection(me, wrap, options or DEFAULTS)))
+    return (yield from start(me, url, connection))

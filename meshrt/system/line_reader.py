@@ -8,20 +8,20 @@ blocked in it at exit still holds its lock, which is a fatal error for the inter
 import os
 import sys
 from _thread import allocate_lock
+lazy from collections.abc import Callable, Iterator
+lazy from typing import Any
 
 from meshrt.library.functions import parks
 from meshrt.system.offload import OFFLOAD
 from meshrt.system.os_errors import system_text
 from meshrt.values import Panic
 
+# A line that is not valid UTF-8 is represented as bytes.
+type Line = str | bytes
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections import deque
-    from collections.abc import Callable, Iterator
-    from typing import Any
-
-    # A line that is not valid UTF-8 is represented as bytes.
-    Line = str | bytes
 else:
     # Importing `collections` itself would add 2 ms to start-up.
     from _collections import deque

@@ -35,32 +35,11 @@ from meshrt.values.number import (
 from meshrt.values.panic import Panic
 from meshrt.values.structural import at_least, equal, less, order
 from meshrt.values.to_string import display, float_text, inspect
-
-# Many programs do not use these names, so their modules are imported on first access.
-_LAZY_MODULES = {
-    "hash_value": "hashing",
-    "Map": "collections.map",
-    "Queue": "collections.queue",
-    "Range": "collections.range",
-    "Set": "collections.set",
-}
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from meshrt.values.collections.map import Map
-    from meshrt.values.collections.queue import Queue
-    from meshrt.values.collections.range import Range
-    from meshrt.values.collections.set import Set
-    from meshrt.values.hashing import hash_value
-else:
-
-    def __getattr__(name):
-        if name not in _LAZY_MODULES:
-            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-        module = __import__(f"{__name__}.{_LAZY_MODULES[name]}", fromlist=[name])
-        attribute = globals()[name] = getattr(module, name)
-        return attribute
-
+lazy from meshrt.values.collections.map import Map
+lazy from meshrt.values.collections.queue import Queue
+lazy from meshrt.values.collections.range import Range
+lazy from meshrt.values.collections.set import Set
+lazy from meshrt.values.hashing import hash_value
 
 __all__ = [
     "ABSENT",

@@ -30,7 +30,7 @@ EXEMPT = {
     "meshrt.std": {"load"},
     "meshrt.system.settings": {"check"},
     # If tracing is on, the start of the run has already imported the module.
-    "meshrt.std.trace": {"_spans"},
+    "meshrt.std.trace": {"span", "set_", "context", "resume"},
     "meshrt.system.recursion_limit": {"_enlarge"},
 }
 
@@ -52,23 +52,42 @@ print(*sys.modules)
 """
 
 
+def _modules(statement: ast.Import | ast.ImportFrom) -> Iterator[tuple[str, str]]:
+    """Yield each name that an import binds, and the module that it loads."""
+    for alias in statement.names:
+        if isinstance(statement, ast.Import):
+            yield alias.asname or alias.name.partition(".")[0], alias.name
+        else:
+            name = f"{statement.module}.{alias.name}"
+            path = ROOT / name.replace(".", "/")
+            is_module = path.is_dir() or path.with_suffix(".py").is_file()
+            yield alias.asname or alias.name, name if is_module else statement.module
+
+
+def _executed(node: ast.AST) -> Iterator[ast.AST]:
+    """Like `ast.walk`, without the annotations, which Python does not evaluate."""
+    yield node
+    annotations = [getattr(node, field, None) for field in ("annotation", "returns", "bound")]
+    for child in ast.iter_child_nodes(node):
+        if child not in annotations:
+            yield from _executed(child)
+
+
 def lazy_imports(module: str) -> Iterator[tuple[str, str]]:
-    """Yield the function and the imported module for each function-level import in `module`."""
+    """Yield the name of each function in `module` with each module that a call of it may import."""
     path = ROOT / module.replace(".", "/")
-    text = (path / "__init__.py" if path.is_dir() else path.with_suffix(".py")).read_text()
-    if "    import " not in text and "    from " not in text:
-        return
-    for function in ast.walk(ast.parse(text)):
+    tree = ast.parse(
+        (path / "__init__.py" if path.is_dir() else path.with_suffix(".py")).read_text()
+    )
+    lazy = [pair for node in tree.body if getattr(node, "is_lazy", 0) for pair in _modules(node)]
+    for function in ast.walk(tree):
         if not isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef):
             continue
-        for node in ast.walk(function):
-            if isinstance(node, ast.Import):
-                yield from ((function.name, alias.name) for alias in node.names)
-            elif isinstance(node, ast.ImportFrom):
-                for alias in node.names:
-                    name = f"{node.module}.{alias.name}"
-                    is_module = (ROOT / f"{name.replace('.', '/')}.py").is_file()
-                    yield function.name, name if is_module else str(node.module)
+        for node in _executed(function):
+            if isinstance(node, ast.Import | ast.ImportFrom):
+                yield from ((function.name, imported) for _, imported in _modules(node))
+            elif isinstance(node, ast.Name):
+                yield from ((function.name, imported) for name, imported in lazy if name == node.id)
 
 
 def test_node_preloads_every_module_that_it_imports_lazily() -> None:

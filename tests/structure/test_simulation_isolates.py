@@ -98,15 +98,27 @@ def test_every_patched_module_exists_and_is_private() -> None:
 
 
 def test_no_shared_module_binds_a_private_module(shared: dict[str, ast.Module]) -> None:
-    """An import inside a function is allowed, because it finds the running machine's copy."""
+    """An import inside a function is allowed, because it finds the running machine's copy.
+
+    A `lazy` import is not: it would bind the copy of the first machine that uses it.
+    """
     found = [
         f"{name} imports {imported}"
         for name, tree in shared.items()
-        if not name.startswith(SIMULATOR)
-        for imported in imports(tree.body)
+        # A lazy import in the simulator itself could first be used while a machine runs.
+        for imported in imports(
+            [node for node in tree.body if getattr(node, "is_lazy", 0)]
+            if name.startswith(SIMULATOR)
+            else tree.body
+        )
         if is_private(imported)
     ]
     assert found == []
+
+
+def test_lazy_import_counts_as_a_binding() -> None:
+    source = "lazy from meshrt.process import api\nlazy import logging\ndef f():\n    import mesh"
+    assert [*imports(ast.parse(source).body)] == ["meshrt.process.api", "logging"]
 
 
 def test_shared_modules_have_only_the_known_state(shared: dict[str, ast.Module]) -> None:

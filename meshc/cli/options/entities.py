@@ -138,7 +138,6 @@ def execute(options: argparse.Namespace) -> int:
         raise UsageError("--all needs a TYPE")
     if options.action == "delete" and options.all and options.key is not None:
         raise UsageError("--all cannot be combined with KEY")
-    if options.action == "set-package":
-        if not is_name(options.name):
-            raise UsageError(f"not a package name: '{options.name}'")
+    if options.action == "set-package" and not is_name(options.name):
+        raise UsageError(f"not a package name: '{options.name}'")
     return entities(options)

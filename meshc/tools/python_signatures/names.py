@@ -11,6 +11,7 @@ from contextlib import suppress
 from functools import cache
 from importlib import import_module
 from importlib.util import find_spec
+from types import LazyImportType
 from typing import Any
 
 from meshc.diagnostics.suggest import suggest
@@ -103,6 +104,10 @@ class Scope(dict[str, Any]):
     def __missing__(self, name: str) -> Any:
         # This also ends the recursion of an alias that refers to itself.
         self[name] = self.globals.get(name, getattr(builtins, name, Any))
+        if isinstance(self[name], LazyImportType):
+            lazy_import, self[name] = self[name], Any
+            with suppress(Exception, SystemExit):
+                self[name] = lazy_import.resolve()
         for statement in self.statements:
             if definition := _definitions(statement).get(name):
                 with suppress(Exception, SystemExit):

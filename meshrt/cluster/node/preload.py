@@ -4,8 +4,8 @@ An import opens a file, so it fails while clients hold all file descriptors. In 
 tasks, that failure would stop the program. A node therefore imports these modules when it starts.
 Programs that start no node do not pay for them.
 
-The imports of the library functions that the program uses are read from their bytecode. Those of
-every node are listed here. A module that only some programs load lists its own in
+The bytecode of the library functions that the program uses shows which lazy imports they need.
+Those of every node are listed here. A module that only some programs load lists its own in
 `__mesh_preload__`. `tests/structure/test_node_imports.py` checks that the lists are complete.
 """
 
@@ -14,7 +14,7 @@ import sys
 from collections.abc import Iterable
 from contextlib import suppress
 from importlib import import_module
-from types import CodeType, FunctionType
+from types import CodeType, FunctionType, LazyImportType
 from typing import Final
 
 _ALWAYS: Final = (
@@ -67,17 +67,12 @@ def preload_library() -> None:
     for name, module in list(sys.modules.items()):
         if name.startswith("meshrt."):
             for dependency in vars(module).get("__mesh_preload__", ()):
-                _load(dependency)
-
-
-def _load(module: str, names: tuple[str, ...] = ()) -> None:
-    # The function that needs a missing package reports that when it is called.
-    with suppress(ImportError):
-        __import__(module, fromlist=names)
+                with suppress(ImportError):
+                    import_module(dependency)
 
 
 def _preload_library_functions(values: Iterable[object], seen: set[CodeType]) -> None:
-    """Execute the imports of the standard library's functions in `values`, and of their helpers."""
+    """Resolve the lazy imports of the library functions in `values`, and of their helpers."""
     for value in list(values):
         if isinstance(value, FunctionType) and str(value.__module__).startswith("meshrt.std."):
             function = getattr(value, "__wrapped__", value)
@@ -88,13 +83,13 @@ def _preload_code(code: CodeType, namespace: dict[str, object], seen: set[CodeTy
     if code in seen:
         return
     seen.add(code)
-    # The constant that precedes an import is the list of names in `from MODULE import NAMES`.
-    names = None
     for instruction in dis.get_instructions(code):
-        if instruction.opname == "LOAD_CONST":
-            names = instruction.argval
-        elif instruction.opname == "IMPORT_NAME":
-            _load(instruction.argval, names or ())
+        if instruction.opname == "LOAD_GLOBAL":
+            value = namespace.get(instruction.argval)
+            if isinstance(value, LazyImportType):
+                # The function that needs a missing package reports that when it is called.
+                with suppress(ImportError):
+                    value.resolve()
     for constant in code.co_consts:
         if isinstance(constant, CodeType):
             _preload_code(constant, namespace, seen)

@@ -19,8 +19,8 @@ lazy from zipimport import zipimporter
 
 from meshrt.system import settings
 from meshrt.system.run_mode import RUN_MODE
+lazy from meshrt.system import log
 lazy from meshrt.system.loading.module_aliases import SEPARATOR, alias_code, aliases
-lazy from meshrt.system.log import configure, report
 
 type PythonSetup = tuple[str, tuple[str, ...], str, str]
 """A project's directory, or "" in a build, and `[python] path`, `django` and `setup`."""
@@ -184,7 +184,9 @@ def reload_built(main: str) -> bool:
         # `install_built`, but does not start the program.
         exec(_reader(main)(main), {"__file__": main, "__name__": "reloaded"})
     except (Exception, SystemExit) as error:
-        report("error", "mesh.launcher", f"{os.path.dirname(main)}: {error}", prefix="[launcher] ")
+        log.report(
+            "error", "mesh.launcher", f"{os.path.dirname(main)}: {error}", prefix="[launcher] "
+        )
         return False
     return True
 
@@ -225,4 +227,4 @@ def start_logging() -> None:
     RUN_MODE.is_standalone = True
     if settings.is_json():
         # Python modules can warn or log while the program imports them.
-        configure()
+        log.configure()

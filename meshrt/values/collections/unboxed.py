@@ -5,13 +5,14 @@ Generated code calls them for operations that do not fit in an inline expression
 the only owner.
 """
 
+lazy from typing import Any, NoReturn
+
 from meshrt.values.collections.chunked import CHUNK_SIZE, update_dict
 from meshrt.values.panic import Panic
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections import defaultdict, deque
-    from typing import Any, NoReturn
 else:
     from _collections import defaultdict, deque
 

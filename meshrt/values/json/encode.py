@@ -7,26 +7,18 @@ value's class instead.
 No function here recurses through C code, so only the call depth limits the nesting of a value.
 """
 
+from _json import encode_basestring  # The `json` module would import `re`.
 from types import NoneType
+lazy from collections.abc import Callable
+lazy from typing import Any
 
 from meshrt.values import List, Map, NoneVariant, Panic, Some, float_text
 from meshrt.values.collections.chunked import CHUNK_SIZE, join, join_values, sorted_in_chunks
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
-
-    def json_string(text: str) -> str:
-        """Return `text` as a quoted and escaped JSON string."""
-else:
-    try:
-        # Use the C accelerator directly, because the `json` module would import `re`.
-        from _json import encode_basestring as json_string
-    except ImportError:
-        from json.encoder import py_encode_basestring as json_string
-
 __mesh_preemptible__ = True
+
+json_string = encode_basestring
+"""Return a text as a quoted and escaped JSON string."""
 
 type Encoder = Callable[[Any], str]
 """A function that returns the JSON text of the values of one type."""

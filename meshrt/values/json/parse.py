@@ -8,6 +8,7 @@ the rest and reports all errors.
 from itertools import accumulate
 lazy from collections.abc import Callable
 lazy from json import JSONDecoder
+lazy from json.decoder import scanstring  # type: ignore[attr-defined]
 lazy from typing import Any
 
 from meshrt.values.json.numerals import integer_or_numeral
@@ -142,8 +143,6 @@ class _WindowReader(Reader):
         return scanned[0]
 
     def _string(self) -> str:
-        from json.decoder import scanstring  # type: ignore[attr-defined]
-
         string: str
         try:
             string, end = scanstring(self._text, self._at)

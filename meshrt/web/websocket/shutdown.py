@@ -12,7 +12,7 @@ All of this must fit in the 10 seconds of `before_shutdown`, so each step has a 
 
 from collections.abc import Iterator
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final, Protocol
 
 import trio
 
@@ -20,27 +20,26 @@ from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.observe.runtime_metrics import WEBSOCKETS, Sample, collector
 
-if TYPE_CHECKING:
-    from typing import Protocol
 
-    class ActiveConnection(Protocol):
-        """A connection whose process runs the program's callbacks."""
+class ActiveConnection(Protocol):
+    """A connection whose process runs the program's callbacks."""
 
-        def depart(self) -> None:
-            """Begin to close because the program is shutting down."""
+    def depart(self) -> None:
+        """Begin to close because the program is shutting down."""
 
-    class ServerConnection(Protocol):
-        """A connection that a `Departure` closes."""
 
-        @property
-        def is_idle(self) -> bool:
-            """Whether the program has handled all messages, and waits for the next one."""
+class ServerConnection(Protocol):
+    """A connection that a `Departure` closes."""
 
-        def go_away(self) -> None:
-            """Send the close frame, and continue to deliver messages."""
+    @property
+    def is_idle(self) -> bool:
+        """Whether the program has handled all messages, and waits for the next one."""
 
-        def end_input(self) -> None:
-            """Deliver the close event, without waiting for the client."""
+    def go_away(self) -> None:
+        """Send the close frame, and continue to deliver messages."""
+
+    def end_input(self) -> None:
+        """Deliver the close event, without waiting for the client."""
 
 
 AWAY: Final = 1001

@@ -1,6 +1,6 @@
 """The classes to which `bound.mpl` binds its structs."""
 
-from __future__ import annotations
+from __future__ import annotations  # noqa: TID251 (applications still have it)
 
 from dataclasses import dataclass, field
 from enum import Enum

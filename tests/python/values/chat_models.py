@@ -1,6 +1,6 @@
 """The pydantic models to which `bound.mpl` binds its structs."""
 
-from __future__ import annotations
+from __future__ import annotations  # noqa: TID251 (applications still have it)
 
 from enum import Enum
 from typing import Literal

@@ -21,6 +21,8 @@ from __future__ import annotations
 import enum, functools, threading
 from dataclasses import dataclass
 from typing import *
+lazy from datetime import datetime
+lazy from absent import LazilyAbsent
 if TYPE_CHECKING:
     from decimal import Decimal
     from absent import Absent
@@ -60,6 +62,7 @@ async def total(count: Annotated[int, "*"], mode: Literal["a"]) -> Decimal: ...
 async def stream() -> AsyncIterator[tuple[int, str]]: yield
 def each(visit: Callable[[int], float]) -> Iterable[int]: ...
 def loose(a: Any, b: Named, c: T, d: Absent, e: Tree, f) -> int | str: ...
+def lazily(value: LazilyAbsent) -> datetime: ...
 def size(size: Size) -> Size: ...
 def put(item: Item) -> None: ...
 def get() -> Item: ...
@@ -105,6 +108,7 @@ type Mode do A end
 @python("shop.each") fn e3(visit :: Fun() -> Int) # Fun() -> Int
 @python("shop.loose") fn f1(a :: Int, b :: Atom, c :: Int?, d :: Int, e :: Int, f :: Int) -> Int
 @python("shop.size") fn f2(size :: Atom) -> String # Atom
+@python("shop.lazily") fn f3(value :: Int) -> Bool # Bool
 @python("shop.read") fn g1(key :: Int) -> Int
 @python("shop.read") fn g2(key :: String) -> String # String
 @python("shop.read") fn g3(key :: Float) # Float
