@@ -19,7 +19,7 @@ from meshrt.std import string as strings
 from meshrt.values import NONE, List, Map, Queue, Range, Set, Some, wrap
 from tests.support.tiers import examples
 
-ENDED = object()
+ENDED = sentinel("ENDED")
 
 
 class Model:

@@ -19,7 +19,7 @@ from tests.web.watch_clients import EventFollower, SocketFollower, run_node
 
 pytestmark = pytest.mark.slow
 
-FRESH: Any = object()
+FRESH = sentinel("FRESH")
 KEYS = ["", "-", "~", "/", "~0", "~1", "a/b", "__proto__", "length", "0", "10", '"', "é\n", "😀"]
 KEYS += [f"k{number}" for number in range(20)]
 FIELDS = ["id", "xid", "class", "items", "value", "length", "__proto__", "größe", "mesh_name"]

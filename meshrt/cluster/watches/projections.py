@@ -51,7 +51,7 @@ _FEW_BYTES: Final = 1024
 _SWEEP_BATCH: Final = 2000
 
 # The state of a projection that has no value yet.
-_NEVER: Final = object()
+_NEVER = sentinel("_NEVER")
 
 
 class _Projection:

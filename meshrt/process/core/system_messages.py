@@ -15,7 +15,7 @@ from meshrt.values import Atom, display
 DOWN: Final = Atom("down")
 EXIT: Final = Atom("exit")
 
-NO_REPLACEMENT: Final = object()
+NO_REPLACEMENT = sentinel("NO_REPLACEMENT")
 """The replacement of a monitor that delivers the system message itself."""
 
 # The classes of the parts of each system message.

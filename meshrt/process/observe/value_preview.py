@@ -19,7 +19,7 @@ __mesh_preemptible__ = True
 LIMIT: Final = 1000
 """The maximum number of characters of a preview, without the final `…`."""
 
-UNAVAILABLE: Final = object()
+UNAVAILABLE = sentinel("UNAVAILABLE")
 """A stand-in for a value that optimized code no longer holds in its ordinary form."""
 
 _BEING_CHANGED: Final = "(being changed)"

@@ -56,7 +56,7 @@ _RETRY: Final = 32
 # wait at least 5 ms for the GIL each time it wakes up.
 _SWITCH_INTERVAL: Final = 0.0005
 
-_EXHAUSTED: Final = object()
+_EXHAUSTED = sentinel("_EXHAUSTED")
 
 _free: Final[list[Worker]] = []
 _pinned: Final[dict[Process, Worker]] = per_run({})

@@ -9,7 +9,7 @@ from contextlib import suppress
 from datetime import timedelta
 from math import inf
 from time import monotonic
-from typing import Any, Final, Self
+from typing import Any, Self
 lazy import asyncio
 
 import trio
@@ -37,8 +37,8 @@ from meshrt.python.hosting.inbound_calls import await_future
 from meshrt.values.panic import Panic
 
 # The results of a read that finds no message.
-_EMPTY: Final = object()
-_CLOSED: Final = object()
+_EMPTY = sentinel("_EMPTY")
+_CLOSED = sentinel("_CLOSED")
 
 
 def subscribe[T](

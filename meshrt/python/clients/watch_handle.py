@@ -7,7 +7,7 @@ from collections.abc import Callable, Generator
 from concurrent.futures import Future
 from contextlib import suppress
 from datetime import timedelta
-from typing import Any, Final, NamedTuple, Self
+from typing import Any, NamedTuple, Self
 
 import trio
 
@@ -28,8 +28,8 @@ from meshrt.python.hosting.inbound_calls import SUBMIT_TO_NODE, await_future, su
 from meshrt.values.panic import Panic
 
 # The results of a read that finds no value.
-_EMPTY: Final = object()
-_CLOSED: Final = object()
+_EMPTY = sentinel("_EMPTY")
+_CLOSED = sentinel("_CLOSED")
 
 
 class _Stream(NamedTuple):

@@ -4,11 +4,11 @@ A *change* consists of a key, its new value or `ABSENT` to delete it, and its fo
 `UndoLog.places` or None.
 """
 
-lazy from typing import Any, Final
+lazy from typing import Any
 
 lazy from meshrt.values.collections.custom_keys import Tokens
 
-ABSENT: Final = type("Absent", (), {"__slots__": ()})()
+ABSENT = sentinel("ABSENT")
 
 
 class UndoLog:

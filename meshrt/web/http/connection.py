@@ -50,8 +50,8 @@ _GENERATOR: Final = types.GeneratorType
 
 # Values of `Process.awaiting`: the process waits for the output to be flushed, or for more of a
 # request body.
-_SENT: Final = object()
-_MORE: Final = object()
+_SENT = sentinel("_SENT")
+_MORE = sentinel("_MORE")
 
 ON_HEAD: Final[list[Callable[[Connection, Head], None]]] = []
 """Hooks that see the head of each request, once it has been parsed and routed."""

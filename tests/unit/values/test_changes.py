@@ -50,7 +50,7 @@ def check(old: Any, new: Any) -> int:
 
 # A type is a function that returns a random value, or a variation of the given one.
 RandomType = Callable[[Any], Any]
-FRESH = object()
+FRESH = sentinel("FRESH")
 LEAVES: list[list[Any]] = [
     [True, False],
     list(range(60)),

@@ -24,7 +24,7 @@ from tests.support.websocket_frames import client_frame
 from tests.web.http_client import request
 from tests.web.websocket_client import handshake
 
-TAKING = object()
+TAKING = sentinel("TAKING")
 LARGE = Update("x" * (1 << 20), None)
 
 both_transports = pytest.mark.parametrize("head", [handshake(), request("/")], ids=["ws", "sse"])
