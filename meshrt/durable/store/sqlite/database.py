@@ -13,6 +13,7 @@ import os
 import signal
 import sqlite3
 import time
+import weakref
 from contextlib import suppress
 lazy import re
 lazy from collections.abc import Callable, Sequence
@@ -110,11 +111,17 @@ class Database:
         connection.create_function("store_time", 0, self._clock)
         connection.create_function("first_match", 2, _first_match)
         self._connection = connection
+        if self._path == MEMORY:
+            # The data must outlive the nodes of a test, so no node can close this connection.
+            self._finalizer = weakref.finalize(self, connection.close)
+            self._finalizer.atexit = False
         return connection
 
     def close(self) -> None:
         """Close the connection."""
         if self._connection is not None:
+            if self._path == MEMORY:
+                self._finalizer.detach()
             self._connection.close()
             self._connection = None
 

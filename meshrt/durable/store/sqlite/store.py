@@ -8,7 +8,6 @@ import socket
 import sqlite3
 import subprocess
 import sys
-import weakref
 from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 from functools import cache, lru_cache
@@ -145,9 +144,6 @@ class SqliteStore(SqlStore):
         self.path = path if path == MEMORY else os.path.abspath(path)
         super().__init__(f"the store {self.path}")
         self._database = Database(self.path, read_only, clock)
-        if path == MEMORY:
-            # Closing it discards the data, so it outlives the nodes of a test and has no owner.
-            weakref.finalize(self, self._database.close).atexit = False
         # A missing directory in `MESH_STORE` is an error, because it may be an unmounted volume.
         self.creates_directory = False
 
