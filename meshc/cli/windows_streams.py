@@ -2,8 +2,8 @@
 
 import io
 import sys
+lazy import ctypes
 lazy import msvcrt
-lazy from ctypes import byref, c_ulong, c_void_p, windll
 
 assert sys.platform == "win32"
 
@@ -17,7 +17,7 @@ def prepare_streams() -> None:
         sys.stderr.reconfigure(encoding="utf-8", errors=sys.stderr.errors)
     for stream in (sys.stdout, sys.stderr):
         if stream is not None and stream.isatty():
-            handle = c_void_p(msvcrt.get_osfhandle(stream.fileno()))
-            mode = c_ulong()
-            if windll.kernel32.GetConsoleMode(handle, byref(mode)):
-                windll.kernel32.SetConsoleMode(handle, mode.value | _ESCAPE_SEQUENCES)
+            handle = ctypes.c_void_p(msvcrt.get_osfhandle(stream.fileno()))
+            mode = ctypes.c_ulong()
+            if ctypes.windll.kernel32.GetConsoleMode(handle, ctypes.byref(mode)):
+                ctypes.windll.kernel32.SetConsoleMode(handle, mode.value | _ESCAPE_SEQUENCES)

@@ -1,26 +1,27 @@
 """Generic AST traversal and rewriting."""
 
-import re
 from collections.abc import Callable, Iterator
 from dataclasses import fields, replace
 from operator import is_
-from types import UnionType
+from types import NoneType, UnionType
 from typing import Any, get_args
 
+from meshc.source import Span
 from meshc.syntax import tree
 
-_WITHOUT_NODES = frozenset(
-    {"str", "bool", "int", "float", "None", "tuple", "frozenset", "Span", ""}
-)
+_WITHOUT_NODES = (str, bool, int, float, NoneType, Span, ...)
+
+
+def _may_hold_nodes(annotation: object) -> bool:
+    arguments = get_args(annotation)
+    return any(map(_may_hold_nodes, arguments)) if arguments else annotation not in _WITHOUT_NODES
 
 
 class _FieldNames(dict[type, tuple[str, ...]]):
     """For each class, the names of the fields whose annotations allow them to contain nodes."""
 
     def __missing__(self, cls: type) -> tuple[str, ...]:
-        names = self[cls] = tuple(
-            f.name for f in fields(cls) if not set(re.split(r"\W+", str(f.type))) <= _WITHOUT_NODES
-        )
+        names = self[cls] = tuple(f.name for f in fields(cls) if _may_hold_nodes(f.type))
         return names
 
 

@@ -16,7 +16,7 @@ from types import FrameType, FunctionType, TracebackType
 from typing import Any, Final
 lazy import termios
 
-lazy import pydevd
+lazy import pydevd  # type: ignore[import-not-found]
 
 from meshrt.library.functions import PARKS, parks
 from meshrt.process.core.scheduler import scheduler
@@ -176,7 +176,6 @@ def install_debugpy_hook() -> None:
     This uses the input hook for GUI event loops, which debugpy calls repeatedly while it waits.
     Does nothing if no debugger is attached.
     """
-    import pydevd  # type: ignore[import-not-found]
     from pydev_ipython.inputhook import set_inputhook  # type: ignore[import-not-found]
 
     debugger = pydevd.get_global_debugger()

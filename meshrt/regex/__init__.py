@@ -10,6 +10,7 @@ takes time linear in the length of the input. RE2 does most of the matching.
     size_estimate         the estimated size of a compiled pattern
     emit                  translation of the AST to RE2 syntax
     re2_binding           the binding to RE2
+    re2_types             the types of that binding
     pike_vm               a slow, linear matcher for Unicode `\b` and for very large patterns
     re_fast_path          Python's `re` for short input, where it is certain to be fast
     pattern               compiled patterns and their matches

@@ -1,5 +1,6 @@
 """`Trace`: spans of the program's own, and the propagation of a trace through messages."""
 
+from functools import cache
 lazy from collections.abc import Callable, Generator
 lazy from typing import Any
 
@@ -9,7 +10,13 @@ from meshrt.process.core.suspending import call
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.preemption_marks import preemptible_passthrough
 lazy from meshrt.process.api import Process
-lazy from meshrt.process.observe.tracing import spans
+lazy from meshrt.process.observe.tracing import spans as spans_module
+
+
+@cache
+def _spans() -> Any:
+    """Return the module `spans`, or None if tracing is off. The compiler must not load it."""
+    return spans_module if is_tracing() else None
 
 
 @mesh("Trace.span", "(String, () -> T) -> T", suspends=True)
@@ -22,7 +29,7 @@ def span(me: Process, name: str, function: Callable[..., Any]) -> Generator[Any,
 
     Example: Trace.span("add", fn -> 2 + 3 end)  # => 5
     """
-    if not is_tracing():
+    if (spans := _spans()) is None:
         return (yield from call(me, function))
     parent, name = spans.CURRENT.get(me), spans.clip(name)
     started = spans.Span(parent, name) if parent else spans.start_trace(None, name, spans.INTERNAL)
@@ -37,7 +44,7 @@ def set_(name: str, value: str) -> None:
 
     Example: Trace.set("shop.items", "3")
     """
-    if is_tracing() and (current := spans.CURRENT.get(scheduler.running)):
+    if (spans := _spans()) and (current := spans.CURRENT.get(scheduler.running)):
         current.set(name, value)
 
 
@@ -47,7 +54,7 @@ def context() -> str:
 
     Example: let context = Trace.context()
     """
-    if is_tracing() and (current := spans.CURRENT.get(scheduler.running)):
+    if (spans := _spans()) and (current := spans.CURRENT.get(scheduler.running)):
         return str(current.context)
     return ""
 
@@ -64,7 +71,7 @@ def resume(
 
     Example: Trace.resume(Trace.context(), "add", fn -> 2 + 3 end)  # => 5
     """
-    if is_tracing() and (parent := spans.parse_context(context)):
+    if (spans := _spans()) and (parent := spans.parse_context(context)):
         started = spans.Span(parent, spans.clip(name), spans.CONSUMER)
         return (yield from spans.run_in(started, call, me, function))
     return (yield from call(me, function))

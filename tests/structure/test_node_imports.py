@@ -30,7 +30,7 @@ EXEMPT = {
     "meshrt.std": {"load"},
     "meshrt.system.settings": {"check"},
     # If tracing is on, the start of the run has already imported the module.
-    "meshrt.std.trace": {"span", "set_", "context", "resume"},
+    "meshrt.std.trace": {"_spans"},
     "meshrt.system.recursion_limit": {"_enlarge"},
 }
 

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.sim import patches
 from meshrt.sim.boundaries import reach, reach_in_process
+from meshrt.sim.events.commit_events import handler_label
 from meshrt.sim.events.recording import call_text, record
 from meshrt.values.preemption_marks import preemptible_passthrough
-lazy from meshrt.sim.events.commit_events import handler_label
 
 if TYPE_CHECKING:
     from meshrt.library.functions import LibraryFunction

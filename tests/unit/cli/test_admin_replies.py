@@ -1,6 +1,7 @@
 """The decoding of a node's JSON replies into records, and the JSON that the tools print."""
 
 import json
+import sys
 from dataclasses import asdict, replace
 from typing import Any
 
@@ -98,10 +99,16 @@ def test_error_locates_the_malformed_field(reply: object, problem: str) -> None:
 
 def test_tree_that_is_nested_too_deeply_is_an_error() -> None:
     child: object = CHILD
-    for _ in range(100_000):
+    for _ in range(2000):
         child = {**CHILD, **RULES, "children": [child]}
-    with pytest.raises(AdminRequestError, match="nested too deeply"):
-        decode(Overview, overview(child), "a")
+    # A program that ran in this process may have raised the limit.
+    limit = sys.getrecursionlimit()
+    sys.setrecursionlimit(1000)
+    try:
+        with pytest.raises(AdminRequestError, match="nested too deeply"):
+            decode(Overview, overview(child), "a")
+    finally:
+        sys.setrecursionlimit(limit)
 
 
 def test_process_on_another_node_is_queried_there(monkeypatch: pytest.MonkeyPatch) -> None:

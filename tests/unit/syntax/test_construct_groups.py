@@ -1,7 +1,7 @@
 """The checks of a new construct that mypy cannot make: its group, its builder and its keyword."""
 
 import re
-from dataclasses import fields
+from annotationlib import Format, get_annotations
 from pathlib import Path
 from typing import get_args
 
@@ -19,8 +19,8 @@ def expressions_that_hold(*names: str) -> set[type]:
     return {
         cls
         for cls in EXPRESSIONS
-        for field in fields(cls)
-        if set(names).intersection(re.findall(r"\w+", str(field.type)))
+        for annotation in get_annotations(cls, format=Format.STRING).values()
+        if set(names).intersection(re.findall(r"\w+", annotation))
     }
 
 

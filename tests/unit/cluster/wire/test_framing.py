@@ -3,6 +3,7 @@
 import dataclasses
 import struct
 import sys
+from annotationlib import Format, get_annotations
 from typing import Any
 
 import msgpack
@@ -101,11 +102,19 @@ def sample_of(annotation: str) -> Any:
     return SAMPLES[by_name[annotation]]
 
 
+def field_types(cls: Any) -> list[str]:
+    """Return the annotation of each field as it is written in the source."""
+    written = {}
+    for base in reversed(cls.__mro__):
+        written |= get_annotations(base, format=Format.STRING)
+    return [written[field.name] for field in dataclasses.fields(cls)]
+
+
 def sample_message(cls: Any) -> Message:
     if cls is SendMany:
         # The fields of `SendMany` must be consistent with each other.
         return SendMany(2**32 - 1, (2**63 - 1, 2, 1, 0, 7, 1), (SAMPLES["term"], 2, (3,)))
-    message: Message = cls(*[sample_of(str(field.type)) for field in dataclasses.fields(cls)])
+    message: Message = cls(*map(sample_of, field_types(cls)))
     return message
 
 
@@ -152,10 +161,10 @@ def test_field_count_and_types_are_validated(cls: type[Message]) -> None:
     for wrong in filter(None, (whole[:-1], (*whole, 1))):
         with pytest.raises(ProtocolError, match=cls.__name__):
             message_of(wrong)
-    for at, field in enumerate(dataclasses.fields(cls), 1):  # type: ignore[arg-type]
-        if field.type == "Term":
+    for at, annotation in enumerate(field_types(cls), 1):
+        if annotation == "Term":
             continue
-        for junk in (-1, 1.5, "x" if "bytes" in field.type else b"x", [1], {"a": 1}, object()):
+        for junk in (-1, 1.5, "x" if "bytes" in annotation else b"x", [1], {"a": 1}, object()):
             with pytest.raises(ProtocolError, match=cls.__name__):
                 message_of((*whole[:at], junk, *whole[at + 1 :]))
 

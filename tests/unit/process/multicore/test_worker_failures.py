@@ -8,7 +8,7 @@ import trio
 from trio.testing import MockClock
 
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.multicore import fork_server
+from meshrt.process.multicore import driver
 from meshrt.process.multicore.driver import Cores
 
 
@@ -19,7 +19,7 @@ def test_lack_of_descriptors_delays_workers_but_does_not_disable_them(
     number: int, workers: int, seconds: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(scheduler, "nursery", None, raising=False)
-    monkeypatch.setattr(fork_server, "ForkServer", Mock(side_effect=OSError(number, "")))
+    monkeypatch.setattr(driver, "ForkServer", Mock(side_effect=OSError(number, "")))
     cores = Cores(2)
 
     async def start_five_times() -> float:
