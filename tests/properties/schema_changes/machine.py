@@ -19,7 +19,6 @@ from meshrt import values
 from meshrt.cluster.terms.codec import RETIRED_FIELDS
 from meshrt.durable.entities import runtime
 from meshrt.durable.entities.admin.states import rewrite_states
-from meshrt.durable.entities.schemas import start_up
 from meshrt.durable.entities.schemas.start_up import admit
 from meshrt.durable.entities.schemas.tasks import Task
 from meshrt.durable.schema.comparison import differences
@@ -216,7 +215,7 @@ class Machine:
                 driver.stop()
 
         with build.loaded() as module, pytest.MonkeyPatch.context() as patch:
-            patch.setattr(start_up, "admit", admission)
+            patch.setattr("meshrt.durable.entities.schemas.step.admit", admission)
             status = program.run(main, halt=True)
         if failures:
             raise failures[0]
