@@ -5,10 +5,12 @@ import gzip
 import logging
 import os
 import socket
+import sys
 import zlib
 from collections.abc import Iterator
 from pathlib import Path
 from time import thread_time
+from types import AsyncGeneratorType
 
 import httpx2
 import pytest
@@ -338,6 +340,21 @@ def test_oversized_body_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     bomb = answer(200, gzip.compress(bytes(2 << 20)), "Content-Encoding: gzip")
     assert fetch(bomb) == Err("the body is larger than 1 MiB")
     assert isinstance(fetch(answer(200, bytes(1 << 20))), Ok)
+
+
+def test_abandoned_body_leaves_no_generator_open(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(exchange, "MAX_BODY", 1)
+
+    async def fetch_part(url: str) -> None:
+        started: list[AsyncGeneratorType[object, None]] = []
+        # Trio restores the previous hooks when it exits.
+        sys.set_asyncgen_hooks(firstiter=started.append)
+        assert isinstance(await exchange.send(Pool(max_idle=0), Request("GET", url)), Err)
+        assert started
+        assert [generator for generator in started if generator.ag_frame is not None] == []
+
+    with Server(lambda _request: chunks(b"first", b"second")) as server:
+        trio.run(fetch_part, server.url)
 
 
 # ---------------------------------------------------------------- limits and failures
