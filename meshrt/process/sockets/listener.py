@@ -26,6 +26,8 @@ lazy from meshrt.process.sockets.rotation import Rotation
 _BACKLOG: Final = 1024
 _ACCEPT_BATCH: Final = 64
 
+_LAST_PORT: Final = 65535
+
 _NO_IPV6: Final = {errno.EAFNOSUPPORT, errno.EADDRNOTAVAIL}
 
 # The minimum time between two warnings about the connection limit, in seconds.
@@ -38,8 +40,10 @@ SHARED_LISTEN: Final[list[Callable[[int, str], socket.socket]]] = []
 def listen(port: int, address: str = "") -> socket.socket:
     """Return a socket that listens on `port` of `address`, or of all IPv6 and IPv4 addresses.
 
-    Port 0 selects a free port. Raises OSError, or OverflowError if `port` is out of range.
+    Port 0 selects a free port. Raises OSError, OverflowError if `port` is out of range, or
+    TypeError if `address` cannot be encoded.
     """
+    _check_arguments(port, address)
     if address:
         family = socket.AF_INET6 if ":" in address else socket.AF_INET
         return socket.create_server((address, port), family=family, backlog=_BACKLOG)
@@ -52,6 +56,19 @@ def listen(port: int, address: str = "") -> socket.socket:
             if failure.errno not in _NO_IPV6:
                 raise
     return socket.create_server(("", port), backlog=_BACKLOG)
+
+
+def _check_arguments(port: int, address: str) -> None:
+    """Raise the errors of `bind` after which `socket.create_server` leaves its socket open."""
+    if "\0" in address:
+        raise TypeError("host name must not contain null character")
+    if not address.isascii():
+        try:
+            address.encode("idna")
+        except UnicodeError:
+            raise TypeError("encoding of hostname failed") from None
+    if not 0 <= port <= _LAST_PORT:
+        raise OverflowError(f"bind(): port must be 0-{_LAST_PORT}.")
 
 
 def listen_error(failure: OSError | OverflowError | TypeError) -> str:
