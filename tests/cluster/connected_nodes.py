@@ -78,6 +78,7 @@ class Node:
         self.connections: list[TlsConnection] = []
         self.rejection: tuple[Rejection, str] | None = None
         self.asked: list[PeerInfo] = []
+        self.raw_streams: list[trio.SocketStream] = []
 
     def decide(self, peer: PeerInfo) -> tuple[Rejection, str] | None:
         self.asked.append(peer)
@@ -94,11 +95,16 @@ class Node:
 @asynccontextmanager
 async def nodes(*names: str, **wire: Any) -> AsyncIterator[tuple[list[Node], trio.Nursery]]:
     started = [Node(name, **wire) for name in names]
-    async with trio.open_nursery() as nursery:
+    try:
+        async with trio.open_nursery() as nursery:
+            for node in started:
+                nursery.start_soon(node.serve)
+            yield started, nursery
+            nursery.cancel_scope.cancel()
+    finally:
         for node in started:
-            nursery.start_soon(node.serve)
-        yield started, nursery
-        nursery.cancel_scope.cancel()
+            for stream in node.raw_streams:
+                stream.socket.close()
 
 
 def run(test: Callable[..., Awaitable[None]], *args: Any) -> None:
@@ -134,7 +140,10 @@ async def connect(a: Node, b: Node, nursery: trio.Nursery) -> TlsConnection:
 
 
 async def raw_tcp(node: Node) -> trio.SocketStream:
-    return await trio.open_tcp_stream("127.0.0.1", node.name.port)
+    """Open a TCP connection to `node`. It is closed at the latest when `nodes` exits."""
+    stream = await trio.open_tcp_stream("127.0.0.1", node.name.port)
+    node.raw_streams.append(stream)
+    return stream
 
 
 async def read_to_end(stream: Any) -> bytes:

@@ -2,6 +2,7 @@
 
 import socket
 from collections.abc import Awaitable, Callable
+from contextlib import closing
 from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any
@@ -15,7 +16,6 @@ from meshrt.cluster.formation.discovery_task import MAX_DIALS, DiscoveryTask
 from meshrt.cluster.state.cluster import Cluster
 from meshrt.cluster.state.settings import Settings
 from meshrt.cluster.terms.codec import TermCodec
-from meshrt.cluster.wire import dialling
 from meshrt.cluster.wire.codec import MessageCodec
 from meshrt.cluster.wire.dialling import DialFailed, TransportConfig
 from meshrt.cluster.wire.handshake import Acceptor, Hello, Identity
@@ -65,14 +65,14 @@ def resolving_to(addresses: list[str]) -> Callable[[str], Awaitable[list[str]]]:
 
 async def claim_name_and_stall(listener: socket.socket) -> None:
     sock, _ = await trio.to_thread.run_sync(listener.accept)
-    stream = TlsStream(sock, CREDENTIALS.server_context, server_side=True)
-    await stream.handshake()
-    machine = Acceptor(Identity(CLAIMED, 5, "another"), CREDENTIALS.certificate_hash)
-    while not any(isinstance(event, Hello) for event in machine.receive(await stream.receive())):
-        pass
-    machine.accept()
-    await stream.send(machine.data_to_send())
-    await trio.sleep_forever()
+    with closing(TlsStream(sock, CREDENTIALS.server_context, server_side=True)) as stream:
+        await stream.handshake()
+        machine = Acceptor(Identity(CLAIMED, 5, "another"), CREDENTIALS.certificate_hash)
+        while not any(isinstance(item, Hello) for item in machine.receive(await stream.receive())):
+            pass
+        machine.accept()
+        await stream.send(machine.data_to_send())
+        await trio.sleep_forever()
 
 
 def test_host_that_claims_a_name_but_never_authenticates_times_out(
@@ -111,7 +111,7 @@ def test_addresses_and_concurrent_dials_are_limited(monkeypatch: pytest.MonkeyPa
         count.now -= 1
         raise DialFailed("nobody there", tcp=True)
 
-    monkeypatch.setattr(dialling, "dial", dial)
+    monkeypatch.setattr(discovery_task, "dial", dial)
 
     async def test() -> None:
         host = Host()
@@ -131,7 +131,7 @@ def test_rejection_message_is_truncated_and_escaped_in_the_log(
     async def dial(_wire: TransportConfig, name: NodeName, **_options: Any) -> None:
         raise DialFailed(f"{name} refused: \x1b[2J" + "x" * 100_000)
 
-    monkeypatch.setattr(dialling, "dial", dial)
+    monkeypatch.setattr(discovery_task, "dial", dial)
 
     async def test() -> None:
         host = Host()
@@ -156,7 +156,7 @@ def test_changing_dns_results_do_not_suppress_other_log_lines(
     async def dial(_wire: TransportConfig, _name: NodeName, **_options: Any) -> None:
         raise DialFailed("nobody there", tcp=True)
 
-    monkeypatch.setattr(dialling, "dial", dial)
+    monkeypatch.setattr(discovery_task, "dial", dial)
 
     async def test() -> None:
         host = Host()

@@ -420,7 +420,10 @@ def test_peer_that_stops_reading_causes_a_write_timeout() -> None:
         async with nodes("a@127.0.0.1:0", write_timeout=0.02) as ((a,), nursery):
 
             async def never_read(connection: TlsConnection) -> None:
-                await trio.sleep_forever()
+                try:
+                    await trio.sleep_forever()
+                finally:
+                    connection.abort()
 
             b = Node("b@127.0.0.1:0")
             nursery.start_soon(b.listener.serve, b.wire, b.decide, never_read)

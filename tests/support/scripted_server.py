@@ -126,9 +126,12 @@ class Server(ThreadingTCPServer):
     def finish_request(self, request: object, client_address: object) -> None:
         """Perform the TLS handshake, if any, and serve the connection. Runs in its own thread."""
         assert isinstance(request, socket.socket)
-        if self._context is not None:
-            request = self._context.wrap_socket(request, server_side=True)
-        Connection(request, client_address, self)
+        if self._context is None:
+            Connection(request, client_address, self)
+            return
+        # The base class closes only `request`, from which `wrap_socket` takes the descriptor.
+        with self._context.wrap_socket(request, server_side=True) as wrapped:
+            Connection(wrapped, client_address, self)
 
     def handle_error(self, request: object, client_address: object) -> None:
         """Ignore errors, because clients may disconnect at any time."""
