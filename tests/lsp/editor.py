@@ -55,6 +55,8 @@ class Editor:
         status: int = self.wait(server.wait())
         self.wait(self.client.stop())
         self.loop.call_soon_threadsafe(self.loop.stop)
+        self.thread.join()
+        self.loop.close()
         return status
 
     # ------------------------------------------------------------ documents

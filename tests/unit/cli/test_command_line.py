@@ -250,18 +250,18 @@ def test_run_reports_no_error_for_a_broken_pipe(tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(
         'fn main() do\n  for n in 0..100000 do\n    println("line ${n}")\n  end\nend\n'
     )
-    running = forking.Popen(
+    with forking.Popen(
         [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl")],
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
         text=True,
-    )
-    assert running.stdout is not None
-    assert running.stderr is not None
-    assert running.stdout.readline() == "line 0\n"
-    running.stdout.close()
-    assert running.stderr.read() == ""
-    assert running.wait(60) != 0
+    ) as running:
+        assert running.stdout is not None
+        assert running.stderr is not None
+        assert running.stdout.readline() == "line 0\n"
+        running.stdout.close()
+        assert running.stderr.read() == ""
+        assert running.wait(60) != 0
 
 
 @pytest.mark.slow

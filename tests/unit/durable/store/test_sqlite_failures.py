@@ -349,6 +349,10 @@ class SlowStore(SqliteProcessStore):
             await trio.sleep(self.seconds)
         return self._database.run(*request)
 
+    async def aclose(self) -> None:
+        await super().aclose()
+        self._database.close()
+
     def deadline(self, operation: Any, *arguments: Any) -> int | None:
         """Return the seconds after which an operation fails, or None if it succeeds."""
         try:
