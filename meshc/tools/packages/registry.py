@@ -10,7 +10,7 @@ from base64 import b64encode
 from contextlib import ExitStack
 from http.client import HTTPException
 from typing import Any
-from urllib.error import URLError
+from urllib.error import HTTPError, URLError
 from urllib.parse import unquote_to_bytes, urlsplit
 from urllib.request import HTTPRedirectHandler, Request, build_opener
 
@@ -221,8 +221,13 @@ def _download(url: str) -> bytes:
     if parts.username is not None:
         credentials = unquote_to_bytes(f"{parts.username}:{parts.password or ''}")
         request.add_unredirected_header("Authorization", f"Basic {b64encode(credentials).decode()}")
-    with build_opener(_SafeRedirects).open(request, timeout=TIMEOUT_SECONDS) as response:
-        data: bytes = response.read(MAX_BYTES + 1)
+    try:
+        with build_opener(_SafeRedirects).open(request, timeout=TIMEOUT_SECONDS) as response:
+            data: bytes = response.read(MAX_BYTES + 1)
+    except HTTPError as error:
+        # The exception is also the response, whose connection is still open.
+        error.close()
+        raise
     return data
 
 

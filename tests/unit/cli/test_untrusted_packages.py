@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from http.server import HTTPServer, SimpleHTTPRequestHandler
 from pathlib import Path
+from urllib.error import HTTPError
 
 import pytest
 
@@ -368,6 +369,12 @@ def test_downloads_are_limited_in_size_and_scheme(
     assert "insecure URL" in run("deps", "--registry", f"http://{server[0]}/ftp", status=1)
     monkeypatch.setattr(registry, "MAX_BYTES", 10)
     assert "is too large" in run("deps", "--registry", f"http://{server[0]}", status=1)
+
+
+def test_error_response_of_a_registry_is_closed(server: tuple[str, list[str | None]]) -> None:
+    with pytest.raises(HTTPError, match="404") as raised:
+        registry._download(f"http://{server[0]}/missing/1.0.0.tar.gz")
+    assert raised.value.closed
 
 
 @pytest.mark.parametrize(
