@@ -19,12 +19,12 @@ from configparser import RawConfigParser
 from contextlib import contextmanager
 from pathlib import Path
 from urllib.error import URLError
-from urllib.request import urlopen
 
 import pytest
 
 from tests.docs.code_blocks import BLOCKS, ROOT, TIMEOUT
 from tests.support.free_ports import reserved_ports
+from tests.support.urls import read_url
 
 CHAPTER = BLOCKS[ROOT / "docs" / "guide" / "10-deploying.md"]
 PROJECT = ("meshc", "meshrt", "docs", "pyproject.toml", "README.md", "LICENSE")
@@ -105,8 +105,8 @@ def health(port: int, others: int) -> dict[str, object]:
     until = time.monotonic() + TIMEOUT
     while True:
         try:
-            with urlopen(f"http://127.0.0.1:{port}/health") as answer:
-                printed: dict[str, object] = json.load(answer)
+            body = read_url(f"http://127.0.0.1:{port}/health", TIMEOUT)
+            printed: dict[str, object] = json.loads(body)
         except URLError:
             printed = {}
         if printed.get("others") == others or time.monotonic() > until:

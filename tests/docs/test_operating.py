@@ -17,6 +17,7 @@ from meshrt.process.observe.metrics import Metric
 from tests.cluster.mesh_programs import TIMEOUT, Program, killing_programs
 from tests.docs.code_blocks import BLOCKS, ROOT
 from tests.support.free_ports import reserved_ports
+from tests.support.urls import read_url
 from tests.web.http_client import port_of
 
 PAGE = ROOT / "docs/guide/11-operating.md"
@@ -122,8 +123,9 @@ def wait_for_query(port: int, query: str, expected: str) -> None:
         assert time.monotonic() < deadline, (query, found)
         time.sleep(0.1)
         url = f"http://127.0.0.1:{port}/api/v1/query?query={query}"
-        with suppress(OSError), urlopen(url, timeout=TIMEOUT) as response:
-            found = [each["value"][1] for each in json.load(response)["data"]["result"]]
+        with suppress(OSError):
+            results = json.loads(read_url(url, TIMEOUT))["data"]["result"]
+            found = [each["value"][1] for each in results]
 
 
 @pytest.mark.external

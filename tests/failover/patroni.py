@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import Any, Final, NamedTuple
-from urllib.request import Request, urlopen
+from urllib.request import Request
 
 import psycopg
 import yaml
@@ -23,6 +23,7 @@ from tests.support import conda_forge
 from tests.support.conda_forge import INSTALL_DIR, Missing
 from tests.support.isolation import is_isolated
 from tests.support.postgres.programs import find
+from tests.support.urls import read_url
 
 CONFIGURATION: Final = Path(__file__).parents[2] / "samples" / "patroni" / "patroni.yml"
 
@@ -162,8 +163,7 @@ class Machine:
         """Send a request to Patroni's REST API, and return the response. Raises `OSError`."""
         data = None if body is None else json.dumps(body).encode()
         request = Request(f"http://{self.address}:8008{path}", data)
-        with urlopen(request, timeout=2 if body is None else PATIENCE) as response:
-            return bytes(response.read())
+        return read_url(request, 2 if body is None else PATIENCE)
 
     def status(self) -> dict[str, Any]:
         """Return Patroni's description of the server, which is empty if it does not answer."""
