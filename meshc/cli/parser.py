@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable
 from copy import copy
 from typing import Any, NoReturn
 
-from meshrt.system.terminal import safe_line
+lazy from meshrt.system.terminal import safe_line
 
 USAGE_ERROR = 2
 

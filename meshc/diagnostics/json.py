@@ -1,7 +1,7 @@
 """JSON renderer for diagnostics, with one object per line."""
 
-import json
 from typing import Any
+lazy import json
 
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.diagnostics.text import clamp

@@ -6,12 +6,12 @@ lazy from json import dumps
 
 from meshc import ProjectError
 from meshrt.system import settings
-from meshrt.system.redaction import hide_passwords
-from meshrt.system.terminal import escape_controls, safe_line
 lazy from meshc.diagnostics import render, render_json
 lazy from meshc.diagnostics.diagnostic import Diagnostic
 lazy from meshc.manifest.schema import ManifestError
 lazy from meshc.reporting.github_annotations import annotation, annotation_of
+lazy from meshrt.system.redaction import hide_passwords
+lazy from meshrt.system.terminal import escape_controls, safe_line
 
 FAILURE_CODE = "C0001"
 

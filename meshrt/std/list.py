@@ -13,8 +13,8 @@ lazy from typing import Any
 from meshrt.library.functions import mesh
 from meshrt.values import EMPTY_LIST, NONE, List, Panic, Some, Variant
 from meshrt.values.collections.chunked import list_in_chunks
-from meshrt.values.collections.iter import cursor_of
-from meshrt.values.collections.sorting import ascending, by_comparison, by_keys
+lazy from meshrt.values.collections.iter import cursor_of
+lazy from meshrt.values.collections.sorting import ascending, by_comparison, by_keys
 
 __mesh_preemptible__ = True
 

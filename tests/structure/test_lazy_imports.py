@@ -45,6 +45,14 @@ def imports_in_functions(tree: ast.Module) -> Iterator[str]:
                     yield from (f"{node.module}.{alias.name}" for alias in node.names)
 
 
+def _resolved(field: ast.AnnAssign, head: str) -> set[str]:
+    """Return the names that a class with these bases and decorators looks up for a field."""
+    if isinstance(field.annotation, ast.Constant) and "dataclass" in head:
+        # A dataclass checks whether the first name in a string is `ClassVar`.
+        return {*re.findall(r"^\w+", str(field.annotation.value))}
+    return {node.id for node in ast.walk(field.annotation) if isinstance(node, ast.Name)}
+
+
 def lazy_names_in_fields(tree: ast.Module) -> Iterator[str]:
     """Yield the lazily imported names in annotations that the creation of a class evaluates."""
     imports = [node for node in tree.body if getattr(node, "is_lazy", 0)]
@@ -55,9 +63,8 @@ def lazy_names_in_fields(tree: ast.Module) -> Iterator[str]:
         head = " ".join(map(ast.unparse, [*cls.bases, *cls.decorator_list]))
         if cls.decorator_list or re.search("NamedTuple|Protocol|TypedDict", head):
             for field in cls.body:
-                for node in ast.walk(field.annotation) if isinstance(field, ast.AnnAssign) else ():
-                    if isinstance(node, ast.Name) and node.id in lazy:
-                        yield f"{cls.name}.{field.target.id}"
+                if isinstance(field, ast.AnnAssign) and lazy & _resolved(field, head):
+                    yield f"{cls.name}.{field.target.id}"
 
 
 def test_functions_import_only_what_cannot_be_lazy(modules: dict[str, ast.Module]) -> None:
@@ -73,7 +80,9 @@ def test_functions_import_only_what_cannot_be_lazy(modules: dict[str, ast.Module
 def test_no_record_resolves_a_lazy_import(modules: dict[str, ast.Module]) -> None:
     example = "lazy from a import B\nclass C(NamedTuple):\n    d: list[B]\n    e: 'B'"
     assert [*lazy_names_in_fields(ast.parse(example))] == ["C.d"]
+    example = "lazy from a import B\n@dataclass\nclass C:\n    d: 'list[B]'\n    e: 'B | None'"
+    assert [*lazy_names_in_fields(ast.parse(example))] == ["C.e"]
     found = [
         f"{name}.{field}" for name, tree in modules.items() for field in lazy_names_in_fields(tree)
     ]
-    assert found == [], "put these annotations in quotes"
+    assert found == [], "use quotes, and for a dataclass also `if TYPE_CHECKING`"

@@ -1,7 +1,7 @@
 """Canonical forms of the default values of struct fields, which builds compare with each other."""
 
-import json
 import operator
+lazy import json
 
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context

@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from math import inf
 from time import monotonic
-from typing import Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.cluster.remote.rpc_server import Caller
 from meshrt.cluster.sharding.admission import Admission
@@ -44,9 +44,12 @@ from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.collections.list import List
 lazy from meshrt.cluster.node.driver import Node
-lazy from meshrt.cluster.state.session import Session
 lazy from meshrt.cluster.wire.connection import Connection
 lazy from meshrt.process.core.timers import Timer
+
+# A dataclass would resolve a lazy import, even in quotes.
+if TYPE_CHECKING:
+    from meshrt.cluster.state.session import Session
 
 # The seconds between two attempts to send slots on a busy connection.
 _SEND_INTERVAL: Final = 0.002

@@ -28,7 +28,7 @@ from typing import TYPE_CHECKING, Protocol
 from meshrt.cluster.state.effects import Close, Dial, Emit, Report, Resolve
 from meshrt.cluster.state.session_links import SessionLinks
 from meshrt.cluster.terms.primitives import PidTriple
-lazy from meshrt.cluster.wire.messages import ShardView
+from meshrt.cluster.wire.messages import ShardView
 
 if TYPE_CHECKING:
     from meshrt.cluster.wire.connection import Connection
@@ -171,7 +171,7 @@ class Session:
     links: SessionLinks = field(default_factory=SessionLinks)
     claims: dict[int, float] = field(default_factory=dict)
     contested: bool = False
-    shard_view: "ShardView | None" = None
+    shard_view: ShardView | None = None
 
     @property
     def is_listed(self) -> bool:

@@ -5,11 +5,14 @@ and at most once. No message arrives after `closed`.
 """
 
 from dataclasses import dataclass
-from typing import Protocol
+from typing import TYPE_CHECKING, Protocol
 
 from meshrt.cluster.wire.messages import Message
 from meshrt.cluster.wire.outbox import Outbox
-lazy from meshrt.cluster.wire.tokens import Claims
+
+# A dataclass would resolve a lazy import, even in quotes.
+if TYPE_CHECKING:
+    from meshrt.cluster.wire.tokens import Claims
 
 TOOL = 1
 """The handshake flag of an admin tool, which sends one query and does not join the cluster."""

@@ -18,7 +18,7 @@ from meshrt.values.collections.chunked import CHUNK_SIZE, join, join_values, sor
 __mesh_preemptible__ = True
 
 json_string = encode_basestring
-"""Return a text as a quoted and escaped JSON string."""
+"""Return its argument as a quoted and escaped JSON string."""
 
 type Encoder = Callable[[Any], str]
 """A function that returns the JSON text of the values of one type."""

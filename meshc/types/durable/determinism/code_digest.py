@@ -8,12 +8,12 @@ A declaration counts only as far as the code depends on it, so a state can get a
 change of the digest. Formatting, encoding or comparing a value depends on its whole declaration.
 """
 
-import json
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import fields
 from hashlib import sha256
 from typing import Final
+lazy import json
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span

@@ -5,7 +5,7 @@ A turn changes nothing but itself. The owner applies the result, so a panic leav
 
 from collections.abc import Callable, Generator, Mapping
 from dataclasses import dataclass, field
-from typing import Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.cluster.terms.codec import Unsendable, without_unknown_fields
 from meshrt.cluster.terms.stored import (
@@ -51,7 +51,10 @@ from meshrt.system.crash.report import crash_site
 from meshrt.system.redaction import abbreviate
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
-lazy from meshrt.durable.entities.rules.view import View, ViewRow
+
+# A dataclass would resolve a lazy import, even in quotes.
+if TYPE_CHECKING:
+    from meshrt.durable.entities.rules.view import View, ViewRow
 
 _MAX_TEXT: Final = 4096
 
