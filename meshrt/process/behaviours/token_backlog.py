@@ -8,7 +8,6 @@ holds the arguments, and refuses further requests at a limit. The gateway then t
 
 from collections import defaultdict, deque
 from collections.abc import Iterable
-from dataclasses import dataclass
 from time import monotonic
 from typing import Any, Final, NamedTuple
 
@@ -52,9 +51,9 @@ def label_of(arguments: tuple[Any, ...]) -> Label | None:
     return None
 
 
-@dataclass(slots=True)
+# Every program with actors loads this module, and need not import `dataclasses`.
 class _Backlog:
-    size: int = 0
+    size = 0
 
 
 _backlogs: Final[defaultdict[str, _Backlog]] = per_run(defaultdict(_Backlog))
