@@ -8,7 +8,7 @@ The same private attributes lead to the generator that reads a body. `httpx2` le
 garbage collector if the caller stops reading early, so this module also closes that generator.
 """
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncGenerator, AsyncIterator
 from contextlib import aclosing
 from operator import attrgetter
 from typing import Any, Final
@@ -26,7 +26,7 @@ class _ClosingStream:
 
     def __init__(self, stream: Any) -> None:
         self._stream = stream
-        self._chunks = aiter(stream)
+        self._chunks: AsyncGenerator[bytes] = aiter(stream)
 
     def __aiter__(self) -> AsyncIterator[bytes]:
         return self._chunks
