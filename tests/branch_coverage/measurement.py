@@ -105,3 +105,4 @@ def read(directory: Path) -> Iterator[FileCoverage]:
             [Block(path, run[0], run[-1], len(run)) for run in runs],
             sorted(source.lineno for (source, _), is_taken in taken.items() if not is_taken),
         )
+    analyser.get_data().close(force=True)
