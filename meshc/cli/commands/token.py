@@ -80,8 +80,10 @@ def _check_grants(grants: tuple[str, ...], known: list[Definition], path: str) -
         if not found:
             owners = {each.name.rpartition(".")[2]: each.actions for each in known}
             names = [*owners, *(f"{owner}.{name}" for owner in owners for name in owners[owner])]
-            owner = grant.partition(":")[0].rpartition(".")[0].rpartition(".")[2]
+            owner = grant.partition(":")[0].rpartition(".")[0]
             closest = suggest(grant.partition(":")[0], names)
-            choices = ", ".join(owners.get(owner, owners))
+            # Definitions in different modules can have the same short name.
+            exact = next((each.actions for each in known if each.name == owner), None)
+            choices = ", ".join(exact or owners.get(owner.rpartition(".")[2], owners))
             advice = f"Did you mean `{closest}`?" if closest else f"Use one of: {choices}"
             raise UsageError(f"the project '{path}' has no `{grant}`. {advice}")

@@ -63,3 +63,14 @@ def test_grants_are_checked_against_the_project(tmp_path: Path) -> None:
         status, text, error = create(tmp_path, "--allow", grant)
         assert (status, text) == (2, "") and message in error
     assert create(tmp_path, "--allow", "Savings.Account.deposit,renamed,Group.publish:a*")[0] == 0
+
+
+@pytest.mark.slow
+def test_unknown_handler_lists_those_of_the_entity_in_the_named_module(tmp_path: Path) -> None:
+    (tmp_path / "mesh.toml").write_text('[package]\nname = "bank"\nversion = "0.1.0"\n')
+    (tmp_path / "savings.mpl").write_text(ENTITY.replace("Deposit", "Save"))
+    (tmp_path / "main.mpl").write_text(f"{ENTITY}fn main() = ()\n")
+    for module, handler in ("Main", "deposit"), ("Savings", "save"):
+        status, text, error = create(tmp_path, "--allow", f"{module}.Account.withdraw")
+        assert (status, text) == (2, "")
+        assert f"has no `{module}.Account.withdraw`. Use one of: keys, {handler}\n" in error
