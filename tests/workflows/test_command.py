@@ -239,6 +239,42 @@ def test_requests_that_cannot_work_store_nothing(operator: Operator) -> None:
 
 
 @pytest.mark.slow
+def test_early_signal_gets_its_type_from_the_project(operator: Operator) -> None:
+    Path("signals.mpl").write_text(
+        'fn level() -> Signal<Int> = Signal.of("level")\n'
+        'fn count() -> Signal<Int> = Signal.of("either")\n'
+        'fn text() -> Signal<String> = Signal.of("either")\n'
+        'fn vote(name :: String) -> Signal<Bool> = Signal.of("vote of ${name}")\n'
+    )
+
+    def send(line: str) -> subprocess.CompletedProcess[str]:
+        arguments = shlex.split(f"signal added a {line} --project signals.mpl")
+        return operator.fork("workflows", *arguments)
+
+    for line, reason in {
+        "levle 1": "no signal `levle`. Its signals are: either, level.",
+        "either 1": "pass one of the signal's types with --type: Int, String",
+        "level true --type Bool": "cannot have the type Bool, only: Int\n",
+        "'vote of Ada' 1.5 --type Float": "cannot have the type Float, only: Bool, Int, String",
+    }.items():
+        result = send(line)
+        assert result.returncode == 1 and reason in result.stderr, result
+    assert operator.casts() == []
+    for line, type_ in {
+        "level 3": "Int",
+        "either '\"a\"' --type String": "String",
+        "'vote of Ada' true --type Bool": "Bool",
+    }.items():
+        result = send(line)
+        assert f"type: {type_}\n" in result.stdout, result
+    assert [request["message"] for request in operator.report("show added a")["requests"]] == [
+        'signal("level", 3)',
+        'signal("either", "a")',
+        'signal("vote of Ada", true)',
+    ]
+
+
+@pytest.mark.slow
 def test_bulk_change_applies_only_to_the_runs_that_were_shown(
     operator: Operator, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -329,6 +365,60 @@ def test_check_names_each_run_and_line_without_any_effect(operator: Operator) ->
     assert [finding[:3] for finding in findings] == [finding[:3] for finding in expected]
     for finding, (*_, text) in zip(findings, expected, strict=True):
         assert text in finding[3]
+
+
+RENEWAL = """
+fn go() -> Signal<Bool> = Signal.of("go")
+
+@workflow fn renewal() -> Int do
+  let cents = PRICE
+  let _ = Workflow.receive(go(), 86400000)
+  cents
+end
+
+fn main() do
+  case Env.args() do
+    ["start", id] ->
+      let run = Workflow.start(id, renewal)
+      while Workflow.status(run).unwrap().state != Waiting do
+        Timer.sleep(1)
+      end
+    ["finish", id] ->
+      let run = Workflow.handle(id, renewal)
+      Workflow.signal(run, go(), true)
+      println("${Workflow.await(run, 60000)}")
+    _ -> ()
+  end
+end
+"""
+
+
+@pytest.mark.slow
+def test_check_says_when_each_stage_of_a_patch_can_be_removed(tmp_path: Path) -> None:
+    def output(*arguments: str) -> str:
+        result = meshc("sqlite:store.db", tmp_path, *arguments)
+        assert result.returncode == 0, result.stdout + result.stderr
+        return result.stdout
+
+    def deploy(price: str, run: str) -> None:
+        (tmp_path / "main.mpl").write_text(RENEWAL.replace("PRICE", price))
+        output("run", "main.mpl", "--", "start", run)
+
+    def advice() -> str:
+        line = output("workflows", "check", "main.mpl").splitlines()[0]
+        return line.removeprefix('patch "price" of Main.renewal: ')
+
+    deprecation = 'Workflow.deprecate_patch("price")'
+    safe = "if all nodes run this build, it is safe to"
+    deploy("1500", "old")
+    deploy('if Workflow.patched("price") do 900 else 1500 end', "patched")
+    assert advice() == "keep it for 1 unfinished run"
+    assert output("run", "main.mpl", "--", "finish", "old") == "Ok(1500)\n"
+    assert advice() == f"{safe} replace it and its old path with `{deprecation}`"
+    deploy(f"900\n  {deprecation}", "deprecated")
+    assert advice() == "keep it for 1 unfinished run"
+    assert output("run", "main.mpl", "--", "finish", "patched") == "Ok(900)\n"
+    assert advice() == f"{safe} remove `{deprecation}`"
 
 
 @pytest.mark.slow
