@@ -1,5 +1,6 @@
 """Non-blocking writes to pipes, sockets, terminals and files."""
 
+import ctypes
 import os
 import pty
 import socket
@@ -16,20 +17,42 @@ from meshrt.system.nonblocking_write import Sink
 LOTS = bytes(range(256)) * 8192
 
 
-PIPES = ["pipe", "borrowed pipe", "polled", "socket", "shared"]
+PIPES = ["pipe", "borrowed pipe", "polled", "socket", "polled socket", "shared"]
+
+RWF_NOWAIT = 8
+
+
+def pwritev(descriptor: int, buffers: tuple[bytes | memoryview], offset: int, flags: int) -> int:
+    """Call pwritev2(2) with one buffer, as `os.pwritev` does if it supports flags."""
+    data = bytes(*buffers)
+    address = ctypes.cast(data, ctypes.c_void_p).value
+    vector = (ctypes.c_size_t * 2)(address, len(data))
+    libc = ctypes.CDLL(None, use_errno=True)
+    sent: int = libc.pwritev2(descriptor, vector, 1, ctypes.c_long(offset), flags)
+    if sent < 0:
+        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+    return sent
+
+
+@pytest.fixture(autouse=True)
+def _nowait(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Provide RWF_NOWAIT if Python was built for an old glibc, as conda-forge's build is."""
+    if not hasattr(os, "RWF_NOWAIT"):
+        monkeypatch.setattr(os, "pwritev", pwritev)
+        monkeypatch.setattr(nonblocking_write, "_NOWAIT", RWF_NOWAIT)
 
 
 @pytest.fixture
 def ends(request: pytest.FixtureRequest, monkeypatch: Any) -> Iterator[tuple[int, int]]:
     """Yield the read and write file descriptors of the requested kind of channel."""
-    if request.param == "socket":
+    if "socket" in request.param:
         ours, theirs = (end.detach() for end in socket.socketpair())
     elif "terminal" in request.param:
         ours, theirs = pty.openpty()
         tty.setraw(theirs)
     else:
         ours, theirs = os.pipe()
-    if request.param == "polled":
+    if "polled" in request.param:
         monkeypatch.setattr(nonblocking_write, "_NOWAIT", 0)
     if request.param in ("borrowed terminal", "borrowed pipe", "polled", "shared"):
         monkeypatch.setattr(nonblocking_write, "_reopen", lambda _descriptor: None)
@@ -105,6 +128,13 @@ def test_write_to_a_named_pipe_does_not_block(
     with pytest.raises(BrokenPipeError):
         target.send(b"x")
     os.close(writing)
+
+
+def test_write_to_a_socket_whose_peer_has_closed_fails() -> None:
+    ours, theirs = socket.socketpair()
+    ours.close()
+    with theirs, pytest.raises(BrokenPipeError):
+        Sink(theirs.fileno()).send(b"x")
 
 
 def test_regular_file_accepts_the_whole_write(tmp_path: Path) -> None:
