@@ -247,6 +247,49 @@ def main(me):
     assert ran.log == [("linked", [1011, "released"])]
 
 
+def test_frames_stay_in_order_if_wrapping_waits(program: Program) -> None:
+    ran = program(f"""{SOCKET}
+async def double(text):
+    return text * 2
+
+def wrap(me, frame):
+    if frame == Text("0"):
+        yield from me.sleep(1)
+    return (yield from me.trio(double, frame._0))
+
+def main(me):
+    wire = connect(me, Suspending(wrap))
+    wire.feed(3)
+    wire.session.end("end")
+    for _ in range(4):
+        log.append((yield from receive(me)))
+""")
+    assert ran.log == ["00", "11", "22", "endend"]
+
+
+def test_exit_signal_interrupts_wrapping_that_waits(program: Program) -> None:
+    ran = program(f"""{SOCKET}
+def main(me):
+    def wrap(socket, frame):
+        if frame == Text("0"):
+            me.send("waiting")
+            try:
+                yield from socket.sleep(3_600_000)
+            finally:
+                log.append("unwound")
+        return frame
+
+    wire = connect(me, Suspending(wrap))
+    wire.feed(2)
+    yield from receive(me)
+    wire.socket.interrupt(KILLED)
+    log.append((yield from receive(me)))
+    yield from settle(me)
+    log.append(wire.events)
+""")
+    assert ran.log == ["unwound", Close("killed"), [1011, "released"]]
+
+
 def test_socket_writes_only_frames(program: Program) -> None:
     ran = program(f"""{SOCKET}
 def main(me):
