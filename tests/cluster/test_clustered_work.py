@@ -270,6 +270,7 @@ def test_continuity_and_diagnostics_commands_show_records(start: Start) -> None:
         "truncated: false",
         "records: (none)",
     ]
+    assert cluster("diagnostics", node.name).stdout.endswith("\nentries: (none)\n")
     _, attempt, _ = node.tell("do", "photo\x1b", "7")
     node.tell("do", "second", "7")
     node.await_phase("photo\x1b", "completed")

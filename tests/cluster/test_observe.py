@@ -226,3 +226,28 @@ def test_small_screen_truncates_the_process_list_first() -> None:
     lines = crop_to_screen(overview_lines(decode(Overview, found, "n@h"), "n@h"), 20, 15)
     assert len(lines) == 14 and max(map(len, lines)) == 20
     assert lines[-3:] == ["S <0.2> (one_for_one", "├─ b not running (pe", "└─ … 7 more"]
+
+
+def test_tree_indents_the_children_of_nested_supervisors() -> None:
+    def child(name: str, restarts: int = 0) -> dict[str, object]:
+        return {"name": name, "pid": "<0.1>", "restart": "permanent", "restarts": restarts}
+
+    def supervisor(name: str, *children: object, left_out: int = 0) -> dict[str, object]:
+        rules = {"strategy": "one_for_all", "limit": "3", "left_out": left_out}
+        return child(name) | rules | {"children": list(children)}
+
+    tree = supervisor(
+        "Shop",
+        supervisor("tills", child("first", 1), child("second", 2)),
+        supervisor("carts", child("cart"), left_out=4),
+    )
+    found = {"total": 0, "runnable": 0, "processes": [], "supervisors": [tree]}
+    assert overview_lines(decode(Overview, found, "n@h"), "n@h")[-7:] == [
+        "Shop <0.1> (one_for_all, at most 3)",
+        "├─ tills <0.1> (permanent, one_for_all, at most 3)",
+        "│  ├─ first <0.1> (permanent, 1 restart)",
+        "│  └─ second <0.1> (permanent, 2 restarts)",
+        "└─ carts <0.1> (permanent, one_for_all, at most 3)",
+        "   ├─ cart <0.1> (permanent)",
+        "   └─ … 4 more",
+    ]
