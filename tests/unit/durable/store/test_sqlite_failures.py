@@ -279,7 +279,8 @@ def test_child_has_its_own_group_ignores_sigterm_and_is_restarted() -> None:
     with joined(store := SqliteProcessStore("store.db")):
         child = store.child
         assert child is not None and os.getpgid(child.pid) == child.pid
-        child.send_signal(signal.SIGTERM)
+        for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+            child.send_signal(number)
         assert write(store, 2) and store.child is child
         child.kill()
         child.wait()
