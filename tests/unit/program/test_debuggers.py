@@ -101,7 +101,8 @@ def test_pdb_commands_use_the_current_binding_of_each_name(program: Path) -> Non
 
 def test_post_mortem_shows_the_current_binding(program: Path) -> None:
     program.write_text(SHADOWED.replace("from + len", "from / (len - 1)"))
-    assert "(pdb) 200\n" in run(program, "p cents\nc\n", "--pdb").stdout
+    output = run(program, "p cents\nargs\nc\n", "--pdb").stdout
+    assert "(pdb) 200\n(pdb) cents = 200\nfrom = 7\n" in output
 
 
 def test_quitting_pdb_exits_without_a_crash_report(program: Path) -> None:
