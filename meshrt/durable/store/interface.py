@@ -617,7 +617,8 @@ class Store(Protocol):
 
 
 _SIGN = 1 << 63
-_STRING_TAG, _INT_TAG = b"s", b"i"
+_STRING_TAG = b"s"
+_INT_TAG = b"i"
 
 
 def encode_key(key: Key) -> bytes:
