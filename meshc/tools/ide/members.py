@@ -84,6 +84,14 @@ def library_members(module: str) -> list[Member]:
     return members
 
 
+def library_methods(type_name: str) -> Iterator[Member]:
+    """Yield the standard library functions that are methods of a built-in type."""
+    for member in library_members(type_name):
+        function = library_function(f"{type_name}.{member.name}")
+        if function is not None and takes(function, TCon(type_name)):
+            yield member._replace(kind="method")
+
+
 def members_of_value(analysis: Analysis, type_: Type | Scheme | None) -> list[Member]:
     """Return the fields of a type, followed by its methods."""
     pruned = monotype(type_) if type_ else None
@@ -103,8 +111,5 @@ def members_of_value(analysis: Analysis, type_: Type | Scheme | None) -> list[Me
                         methods = list(_members(analysis, symbol, "method"))
                         members += methods or [Member(name, "method", impl.trait.name)]
     if head is not None and head[0] is None:
-        for member in library_members(head[1]):
-            function = library_function(f"{head[1]}.{member.name}")
-            if function is not None and takes(function, TCon(head[1])):
-                members.append(member._replace(kind="method"))
+        members += library_methods(head[1])
     return members

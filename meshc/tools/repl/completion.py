@@ -7,7 +7,7 @@ from meshc.modules.exports import exports_of, library_modules
 from meshc.source import Source
 from meshc.syntax import parse
 from meshc.syntax.token_kinds import KEYWORDS
-from meshc.tools.ide.members import library_members
+from meshc.tools.ide.members import library_members, library_methods
 from meshc.tools.repl.commands import NAMES
 from meshc.tools.repl.session import Session
 from meshrt.library.functions import LIBRARY
@@ -48,12 +48,9 @@ def _members(session: Session, owner: str) -> list[tuple[str, str]]:
             return []
         of_type = session.names.get(head[0])
         if of_type is not None:
-            return [(name, "") for name in of_type.members]
-        return [
-            (member.name, member.header)
-            for member in library_members(head[0])
-            if LIBRARY[f"{head[0]}.{member.name}"].signature.startswith(f"({head[0]}")
-        ]
+            # Variants follow the name of their type, and not a value.
+            return [(name, "") for name in of_type.members if not name[0].isupper()]
+        return [(method.name, method.header) for method in library_methods(head[0])]
     for name, file in session.modules.items():
         if (name == binding.module) if binding else (name.rpartition(".")[2] == owner):
             text = file.data.decode("utf-8", "replace")
