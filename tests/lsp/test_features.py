@@ -21,6 +21,28 @@ pub fn total(items :: List<Item>, rebate :: Int) -> Int do
 end
 """
 
+SHAPES = """pub interface Shape do
+  fn unit() -> Self
+  fn scaled(self, times :: Int, margin :: Int) -> Self
+  fn corners(self) -> Int do
+    4
+  end
+end
+
+pub struct Square do
+  side :: Int
+end
+
+impl Shape for Square do
+  fn unit() = Square { side: 1 }
+  fn scaled(self, times, margin) = Square { side: self.side * times + margin }
+end
+
+impl Display for Square do
+  fn to_string(self) = "square"
+end
+"""
+
 
 # ---------------------------------------------------------------- hover
 
@@ -229,6 +251,27 @@ def test_completion_lists_fields_before_methods(shared: Editor) -> None:
         assert labels(shared, f'{start}{rest}\nfn main() = println("")')[:2] == ["cents", "name"]
 
 
+def test_completion_lists_the_methods_of_the_impls_of_a_type(shared: Editor) -> None:
+    (shared.root / "shapes.mpl").write_text(SHAPES)
+    cursor = shared.open("from Shapes import Square\n\nfn f(square :: Square) do\n  square.¦\nend")
+    found = shared.request_at("Completion", "text_document_completion", cursor)
+    assert {item.label: item.detail for item in found} == {
+        "side": "Int",
+        "scaled": "scaled(self :: A, times :: Int, margin :: Int) -> A",
+        "corners": "corners(self :: A) -> Int",
+        "to_string": "Display",
+    }
+
+
+def test_completion_of_an_annotation_lists_only_visible_types(shared: Editor) -> None:
+    (shared.root / "shop.mpl").write_text(SHOP + "\nstruct Secret do\n  code :: Int\nend\n")
+    main = "from Shop import Item\n\ntype Size do\n  Small\nend\n\nfn f(a :: ¦) = a\n"
+    found = labels(shared, main)
+    assert found[:2] == ["Item", "Size"]
+    assert {"Int", "String", "List", "Option", "Result"} <= set(found)
+    assert not {"Secret", "Small", "f", "println", "let"} & set(found)
+
+
 def test_completion_lists_members_of_modules_and_services(shared: Editor) -> None:
     found = labels(shared, "fn main() do\n  String.tr¦\nend")
     assert "trim" in found
@@ -326,6 +369,26 @@ def test_signature_help_shows_the_active_parameter(shared: Editor, call: str, ac
         return
     assert found.signatures[0].label == "total(items: List<Item>, rebate: Int) -> Int"
     assert found.active_parameter == active
+
+
+@pytest.mark.parametrize(
+    ("call", "active"),
+    [("square.scaled(¦)", 1), ("square.scaled(2, ¦", 2), ("scaled(square, ¦)", 1)],
+)
+def test_signature_help_of_a_method_counts_the_receiver(
+    shared: Editor, call: str, active: int
+) -> None:
+    cursor = shared.open(f"{SHAPES}\nfn f(square :: Square) do\n  {call}\nend\n")
+    found = shared.request_at("SignatureHelp", "text_document_signature_help", cursor)
+    assert found.signatures[0].label == "scaled(self: A, times: Int, margin: Int) -> A"
+    assert found.active_parameter == active
+
+
+@pytest.mark.parametrize("call", ['"a".replace("b", ¦)', 'String.replace("a", "b", ¦)'])
+def test_signature_help_of_a_library_method_counts_the_receiver(shared: Editor, call: str) -> None:
+    cursor = shared.open(f"fn main() do\n  {call}\nend\n")
+    found = shared.request_at("SignatureHelp", "text_document_signature_help", cursor)
+    assert found.active_parameter == 2
 
 
 # ---------------------------------------------------------------- whole documents

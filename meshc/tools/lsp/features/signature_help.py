@@ -8,6 +8,7 @@ from meshc.tools.ide.symbols import Symbol
 from meshc.tools.ide.token_index import TokenIndex
 from meshc.tools.lsp.markup import safe_markdown
 from meshc.tools.lsp.projects import View
+from meshc.types.environment.refs import MethodRef
 from meshc.types.expressions.workflows import VARIADIC
 
 _OPENING = kind_set("( [ { %{ IOPEN")
@@ -32,7 +33,8 @@ def signature_help(view: View, offset: int) -> dict[str, Any] | None:
         return None
     if name.symbol in [Symbol("function", "", function) for function in VARIADIC]:
         overloads = [_start_signature(view, callee, overloads[0])]
-    active = commas + 1 if _is_piped(words, callee) else commas
+    has_receiver = isinstance(name.node and view.analysis.typed.refs.get(name.node), MethodRef)
+    active = commas + has_receiver + _is_piped(words, callee)
     chosen = next(
         (at for at, overload in enumerate(overloads) if len(overload.parameters) > active), 0
     )
