@@ -1,12 +1,16 @@
 """The rules for Windows and macOS that the smoke tests on Linux cannot show."""
 
+import ctypes
+import io
 import ntpath
 import os
+import runpy
 import socket
 import sys
 from collections.abc import Callable
 from pathlib import Path
 from types import ModuleType, SimpleNamespace
+from typing import Any
 from unittest.mock import Mock
 
 import pytest
@@ -135,3 +139,55 @@ def test_socket_without_epoll_may_change_its_events_at_once(
     near, far = socket.socketpair()
     with near, far:
         trio.run(change_events, near.fileno())
+
+
+class Stream(io.TextIOWrapper):
+    """A standard stream with a code page of Windows. Only a terminal has a descriptor."""
+
+    def __init__(self, descriptor: int | None) -> None:
+        super().__init__(io.BytesIO(), encoding="cp1252", errors="backslashreplace")
+        self._descriptor = descriptor
+
+    def isatty(self) -> bool:
+        return self._descriptor is not None
+
+    def fileno(self) -> int:
+        assert self._descriptor is not None
+        return self._descriptor
+
+
+def prepare_streams(stdout: Stream | None, stderr: Stream | None, modes: dict[int, int]) -> None:
+    """Prepare the streams as on Windows. `modes` has the mode of each console by its handle."""
+
+    def get_mode(handle: ctypes.c_void_p, mode: Any) -> bool:
+        mode._obj.value = modes.get(handle.value, 0)
+        return handle.value in modes
+
+    kernel32 = SimpleNamespace(
+        GetConsoleMode=get_mode,
+        SetConsoleMode=lambda handle, mode: modes.update({handle.value: mode}),
+    )
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(sys, "platform", "win32")
+        prepare = runpy.run_module("meshc.cli.windows_streams")["prepare_streams"]
+    prepare.__globals__.update(
+        sys=SimpleNamespace(stdout=stdout, stderr=stderr),
+        ctypes=SimpleNamespace(**vars(ctypes), windll=SimpleNamespace(kernel32=kernel32)),
+        msvcrt=SimpleNamespace(get_osfhandle=lambda descriptor: 100 + descriptor),
+    )
+    prepare()
+
+
+def test_console_interprets_escape_sequences_and_keeps_its_other_modes() -> None:
+    modes = {101: 0b011}
+    # The device NUL claims to be a terminal, but has no mode.
+    with Stream(1) as console, Stream(2) as null:
+        prepare_streams(console, null, modes)
+    assert modes == {101: 0b111}
+
+
+def test_redirected_standard_error_is_utf_8() -> None:
+    with Stream(None) as file:
+        prepare_streams(None, file, {})
+        print("╭─ \udcff", end="", file=file, flush=True)
+        assert file.buffer.getvalue() == "╭─ \\udcff".encode()
