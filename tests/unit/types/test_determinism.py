@@ -24,6 +24,7 @@ from meshrt.library.determinism import CLASSIFIED, Determinism, determinism_of
 DEFINITIONS = {
     "Till": "@entity service Till do\n fn init(_key :: String) = 0\n"
     " call Read() :: Int do |n| (n, n) end\n cast Add(k :: Int) do |n| n + k end\nend",
+    "Box": "struct Box<T> do\n item :: T\nend deriving()",
     "Counter": "service Counter do\n fn init() = 0\n call Get() :: Int do |n| (n, n) end\nend",
     "Crate": "struct Crate do\n dice :: List<Die>\nend deriving(Display)",
     "Die": "struct Die do\n sides :: Int\nend deriving()",
@@ -178,6 +179,18 @@ HIDDEN_EFFECTS = {
         + impl("Fresh", "make() -> Die = Die { sides: roll() }"),
         RANDOM,
     ),
+    "bound of an impl that the runtime calls": (
+        f"%{{Box {{ item: {DIE} }} => 1}}",
+        AREA + impl("Hash", "hash(self) = self.item.area()", "Box where T: Shape"),
+        RANDOM,
+    ),
+    "method of several types in an impl that the runtime calls": (
+        f"%{{Box {{ item: {DIE} }} => 1}}",
+        "interface Long do\n fn length(self) -> Int\nend\n"
+        + impl("Long", "length(self) -> Int = roll()")
+        + impl("Hash", "hash(self) = self.item.length()", "Box"),
+        RANDOM,
+    ),
     "key in the default of a field": (
         "Bag {}",
         HASH + f"struct Bag do\n dice :: Set<Die> = Set.from_list([{DIE}])\nend",
@@ -218,6 +231,12 @@ ACCEPTED = {
         AREA
         + impl("Shape", "area(self) -> Int = charge(1)", "Bool")
         + "fn size<T>(x :: T) where T: Shape = x.area()",
+    ),
+    "bound of an impl that the runtime calls for another type": (
+        "%{Box { item: true } => 1}",
+        AREA
+        + impl("Shape", "area(self) -> Int = 1", "Bool")
+        + impl("Hash", "hash(self) = self.item.area()", "Box where T: Shape"),
     ),
     "default of a built-in type": ("let n :: Int = default()\n n", ""),
     "child runs": (

@@ -286,3 +286,20 @@ def test_ambiguous_dictionary_argument_is_rejected(check: Any) -> None:
     for body in ("make()", "let x = make()", "let f = make\n  f()"):
         checked = check(GENERIC + f"fn main() do\n  {body}\n  nil\nend")
         assert checked.codes == ["E0006"], body
+
+
+def test_generic_call_needs_the_method_in_the_impl_of_an_undeclared_interface(check: Any) -> None:
+    program = """
+impl Greet for Int do
+  fn hello(self) = "hello"
+end
+impl Greet for Bool do
+  fn goodbye(self) = "goodbye"
+end
+fn greet<T>(x :: T) where T: Greet = x.hello()
+"""
+    assert "E0030" not in check(program + "fn main() = println(greet(1))").codes
+    checked = check(program + "fn main() = println(greet(true))")
+    assert [code for code in checked.codes if code != "W0014"] == ["E0030"]
+    assert "no method `hello` on type Bool" in checked.report()
+    assert "add `hello` to `impl Greet for Bool`" in checked.report()
