@@ -18,6 +18,7 @@ from multiprocessing.connection import Connection, wait
 from typing import Literal, NamedTuple
 
 import pytest
+from hypothesis.internal import entropy
 
 _PRELOADED = ("hypothesis.strategies", "trio.testing", "pdb", "unittest.mock")
 _TEARDOWN_SECONDS = 5
@@ -108,6 +109,8 @@ def _run(test: str, timeout: float) -> Result:
 if __name__ == "__main__":
     for name in _PRELOADED:
         import_module(name)
+    # As in conftest.py, because Hypothesis would warn if it did this after the freeze.
+    entropy._ensure_hypothesis_global_random()
     gc.freeze()
     # Imports allocate many objects and leave little garbage.
     gc.set_threshold(20_000)

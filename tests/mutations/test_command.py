@@ -141,6 +141,11 @@ def test_slow_test_can_detect_a_mutation(sandbox: Sandbox) -> None:
 
 
 @pytest.mark.slow
+def test_listed_mutation_is_detected_with_the_settings_of_this_checkout() -> None:
+    assert main(["node_skips_the_setup"]) == 0
+
+
+@pytest.mark.slow
 def test_hanging_test_is_stopped(sandbox: Sandbox) -> None:
     verdict = sandbox.check(replace(MUTATION, test="test_it.py::test_hang"), timeout=1)
     assert verdict == ("error", "without the edit: the test did not finish in 1 s")
