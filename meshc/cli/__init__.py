@@ -47,12 +47,21 @@ def main(argv: list[str] | None = None) -> int:
 def _write_error(failure: OSError) -> int:
     """Report a failed write, such as a full disk. Treat any other OSError as an internal error."""
     if sys.platform == "win32" and is_broken_pipe(failure):
-        # Prevent a second error when Python exits.
-        os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
+        _discard_output()
         return 1
     if failure.errno not in (errno.ENOSPC, errno.EDQUOT, errno.EIO, errno.EFBIG):
         return _internal_error(failure)
+    try:
+        if sys.stdout is not None:
+            sys.stdout.flush()
+    except OSError:
+        _discard_output()
     return Reporter(no_color=True).failure(failure.strerror or str(failure))
+
+
+def _discard_output() -> None:
+    """Redirect standard output to the null device, so that Python's flush at exit cannot fail."""
+    os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
 
 
 def _internal_error(error: Exception) -> int:

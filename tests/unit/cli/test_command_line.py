@@ -318,6 +318,39 @@ def test_internal_compiler_error_is_reported_in_one_line(project: Path) -> None:
     )
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("unbuffered", ["", "1"], ids=["buffered", "unbuffered"])
+def test_full_disk_is_reported_in_one_line(unbuffered: str) -> None:
+    with open("/dev/full", "wb") as full:
+        done = forking.run(
+            [*forking.MESHC, "explain", "E0004"],
+            env=os.environ | {"PYTHONUNBUFFERED": unbuffered},
+            stdout=full,
+            stderr=subprocess.PIPE,
+            text=True,
+            timeout=60,
+        )
+    assert (done.stderr, done.returncode) == ("error: No space left on device\n", 1)
+
+
+@pytest.mark.slow
+def test_closed_pipe_on_windows_is_not_reported() -> None:
+    script = (
+        "import errno, sys\n"
+        "from meshc import cli\n"
+        "from meshrt.system.stdio import is_broken_pipe\n"
+        "def closed(_):\n"
+        "    sys.platform = 'win32'\n"
+        "    raise OSError(errno.EINVAL, 'Invalid argument')\n"
+        "cli.execute = closed\n"
+        "status = cli.main(['explain', 'E0004'])\n"
+        "print('discarded')\n"
+        "sys.exit(status)\n"
+    )
+    done = forking.run([sys.executable, "-c", script], capture_output=True, text=True, timeout=60)
+    assert (done.stdout, done.stderr, done.returncode) == ("", "", 1)
+
+
 # meshc build
 
 
