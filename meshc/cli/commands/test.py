@@ -110,7 +110,7 @@ def _run_files(run: Runner, files: list[str], mismatches: list[FileResult], star
         run.log = os.dup(2)
         try:
             results = in_parallel(
-                run.run_captured, files, options.jobs, fail_fast=options.fail_fast
+                run.run_captured, run.report_crash, files, options.jobs, fail_fast=options.fail_fast
             )
         finally:
             os.close(run.log)

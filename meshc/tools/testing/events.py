@@ -15,21 +15,22 @@ from meshrt.system.terminal import escape_controls
 
 
 class Events:
-    """The event stream of one test file. Creating it emits the `start` event.
+    """The event stream of one test file. Creating it emits `start`, unless `has_started`.
 
     Attributes:
         output: The file descriptor that captures the program's output.
         diagnostics: Compiler diagnostics to include in the final event.
     """
 
-    def __init__(self, file: str, *, listing: bool) -> None:
+    def __init__(self, file: str, *, listing: bool, has_started: bool = False) -> None:
         self._file = file
         self._listing = listing
         self._capture = TemporaryFile()  # noqa: SIM115
         self._offset = 0
         self.output = self._capture.fileno()
         self.diagnostics: list[Diagnostic] = []
-        self._emit("start")
+        if not has_started:
+            self._emit("start")
 
     def begins(self, test: str, line: int) -> None:
         """Emit the `run` event of a test, or its `list` event with `--list`."""

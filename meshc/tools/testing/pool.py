@@ -29,13 +29,20 @@ class _Work:
     out: IO[bytes]
     err: IO[bytes]
     outcome: IO[bytes]
+    has_crashed: bool = False
 
 
 def in_parallel(
-    run: Callable[[str], FileResult], files: Sequence[str], jobs: int, *, fail_fast: bool
+    run: Callable[[str], FileResult],
+    report_crash: Callable[[FileResult], None],
+    files: Sequence[str],
+    jobs: int,
+    *,
+    fail_fast: bool,
 ) -> list[FileResult]:
     """Call `run` on each file, `jobs` at a time, and return the results in order.
 
+    If a worker exits without a result, `report_crash` is called after its output is printed.
     With `fail_fast`, no further file is started after a failure.
     """
     waiting = list(reversed(files))
@@ -52,11 +59,15 @@ def in_parallel(
         if pid not in running:
             continue
         work = running.pop(pid)
+        work.has_crashed = status != 0
         results[work.file] = result = _result(work, status)
         if fail_fast and not result.passed:
             waiting.clear()
         while printed_count < len(order) and order[printed_count].file in results:
-            _show(order[printed_count])
+            finished = order[printed_count]
+            _show(finished)
+            if finished.has_crashed:
+                report_crash(results[finished.file])
             printed_count += 1
     return [results[work.file] for work in order]
 
@@ -78,9 +89,9 @@ def _begin(run: Callable[[str], FileResult], file: str) -> tuple[int, _Work]:
             sys.stdout.flush()
             sys.stderr.flush()
             status = 0
-        except OSError:
-            # For example, the disk is full. The parent reports the exit status.
-            pass
+        except OSError as error:
+            # If the disk is full, this message is lost. The parent still reports the exit status.
+            Reporter().failure(str(error))
         except Exception as defect:
             if shows_tracebacks():
                 traceback.print_exc()

@@ -192,6 +192,11 @@ class Runner:
                 self.style_text("32", ".") if result.passed else self.style_text("31", "F")
             )
 
+    def report_crash(self, result: FileResult) -> None:
+        """Print the outcome of a file whose worker exited before it could do so."""
+        events = Events(result.file, listing=False, has_started=True) if self.options.json else None
+        self.report(result, events)
+
     def compile_file(self, result: FileResult, events: Events | None) -> Program | None:
         """Compile a test file, or report its errors and return None."""
         program = None

@@ -1,5 +1,6 @@
 """Reports of bugs in the compiler. Each test plants a bug as an additional optimizer pass."""
 
+import json
 from pathlib import Path
 
 import pytest
@@ -149,6 +150,7 @@ def test_exception_of_python_code_is_not_an_internal_error(tmp_path: Path) -> No
         ("raise KeyError('x')", "run main.mpl", "KeyError: 'x'"),
         ("raise KeyError('x')", "build main.mpl --emit python", "KeyError: 'x'"),
         ("raise KeyError('x')", "test -j 2", "KeyError: 'x'"),
+        ("raise OSError(9, 'x')", "run main.mpl", "OSError: [Errno 9] x"),
         # Python's `compile()` rejects the AST that this pass leaves.
         ("node.id = None", "run main.mpl", "ValueError"),
     ],
@@ -163,6 +165,44 @@ def test_crash_of_a_pass_suggests_no_optimize(
     assert done.returncode == 1
     assert done.stderr.startswith(f"error: internal compiler error: {exception}")
     assert f"({REPORT}; {NO_OPTIMIZE}; " in done.stderr
+
+
+def crash_in_second_file(directory: Path, exception: str, *options: str) -> tuple[str, str]:
+    """Run three test files in parallel, and return stdout and stderr. Compiling `b` raises."""
+    (directory / "main.mpl").write_text(TYPED)
+    for name in "abc":
+        (directory / f"{name}.test.mpl").write_text(f'test("t") do\n  println("in {name}")\nend\n')
+    bug = f"if getattr(node, 'value', None) == 'in b': raise {exception}"
+    done = run_with_pass(bug, directory, "test", "-j", "2", *options)
+    assert done.returncode == 1
+    return done.stdout, done.stderr
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("exception", "message", "mode"),
+    [
+        ("KeyError('x')", "error: internal compiler error: KeyError: 'x'", ""),
+        ("KeyError('x')", "Traceback (most recent call last):", "full"),
+        ("OSError(24, 'Too many open files')", "error: [Errno 24] Too many open files\n", ""),
+    ],
+)
+def test_crash_of_a_test_worker_is_reported_and_fails_only_its_file(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, exception: str, message: str, mode: str
+) -> None:
+    monkeypatch.setenv("MESH_CRASH", mode)
+    output, errors = crash_in_second_file(tmp_path, exception)
+    assert errors.startswith(message)
+    assert "ENDED EARLY: b.test.mpl\n  the runner exited with status 1\nc.test.mpl\n" in output
+    assert "Files: 1 failed, 2 passed" in output
+
+
+@pytest.mark.slow
+def test_crash_of_a_test_worker_completes_the_events_of_its_file(tmp_path: Path) -> None:
+    output, _ = crash_in_second_file(tmp_path, "KeyError('x')", "--json")
+    start, last = [json.loads(line) for line in output.splitlines() if "b.test.mpl" in line]
+    assert (start["action"], last["action"]) == ("start", "fail")
+    assert "the runner exited with status 1" in last["error"]
 
 
 def test_crash_without_the_optimizer_does_not_suggest_no_optimize(
