@@ -147,8 +147,12 @@ async def _edit(shell: Shell, _argument: str) -> None:
         except (OSError, ValueError, subprocess.CalledProcessError) as error:
             shell.error(f"{editor}: {error}")
             return
-        with open(file.name, encoding="utf-8") as changed:
-            text = changed.read().rstrip("\n")
+        try:
+            source = decode_source(read_file(file.name, file.name), file.name)
+        except SourceError as error:
+            shell.error(str(error))
+            return
+    text = source.text.replace("\r\n", "\n").rstrip("\n")
     if text.strip():
         shell.last = text
         write_out(text + "\n")

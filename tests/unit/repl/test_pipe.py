@@ -1,5 +1,7 @@
 """`meshc repl` with piped input: no prompts, values on stdout and errors on stderr."""
 
+import re
+import shlex
 import subprocess
 import sys
 from pathlib import Path
@@ -83,6 +85,43 @@ def test_commands_reject_unusable_arguments(
         'Error: vi ": No closing quotation',
         "Error: Failed to read 'absent': No such file or directory",
     ]
+
+
+def use_editor(monkeypatch: pytest.MonkeyPatch, script: str) -> None:
+    """Make `:edit` run a shell script, in which `$0` is the file."""
+    monkeypatch.setenv("VISUAL", shlex.join(["sh", "-c", script]))
+
+
+@pytest.mark.slow
+def test_edit_runs_the_edited_input_and_makes_it_the_last_one(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # Like many editors, this one replaces the file. It also adds a byte order mark and a CRLF.
+    use_editor(
+        monkeypatch, r"""printf '\357\273\277%s * 2\r\n' "$(cat "$0")" > new; mv new "$0" """
+    )
+    done = repl("3\n:edit\n:edit\n", tmp_path)
+    assert done.stdout == "3 :: Int\n3 * 2\n6 :: Int\n3 * 2 * 2\n12 :: Int\n"
+    assert (done.stderr, done.returncode) == ("", 0)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("script", "error"),
+    [
+        ('echo > "$0"', ""),
+        ('rm "$0"', r"Error: Failed to read '.*': No such file or directory\n"),
+        (r"""printf '\377' > "$0" """, r"Error: '.*' is not valid UTF-8 \(line 1, byte 0\)\n"),
+    ],
+    ids=["empty", "deleted", "invalid UTF-8"],
+)
+def test_edit_runs_nothing_if_the_file_is_empty_or_unreadable(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, script: str, error: str
+) -> None:
+    use_editor(monkeypatch, script)
+    done = repl("3\n:edit\nit + 1\n", tmp_path)
+    assert done.stdout == "3 :: Int\n4 :: Int\n"
+    assert re.fullmatch(error, done.stderr)
 
 
 @pytest.mark.slow
