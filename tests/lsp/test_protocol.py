@@ -19,8 +19,8 @@ PROGRAM = "fn main() do\n  println(1)\nend\n"
 class Wire:
     """A raw JSON-RPC connection to a server process, without a client library."""
 
-    def __init__(self) -> None:
-        command = [sys.executable, "-m", "meshc", "lsp"]
+    def __init__(self, launcher: list[str] = forking.MESHC) -> None:
+        command = [*launcher, "lsp"]
         self.process = forking.Popen(
             command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE
         )
@@ -51,8 +51,8 @@ class Wire:
 
 
 @pytest.fixture
-def wire() -> Any:
-    connection = Wire()
+def wire(request: pytest.FixtureRequest) -> Any:
+    connection = Wire(getattr(request, "param", forking.MESHC))
     yield connection
     connection.process.kill()
     connection.process.communicate()
@@ -259,6 +259,54 @@ def test_change_to_a_watched_file_updates_diagnostics(wire: Wire, tmp_path: Path
     changes = [{"uri": (tmp_path / "other.mpl").as_uri(), "type": 2}]
     wire.send({"method": "workspace/didChangeWatchedFiles", "params": {"changes": changes}})
     assert [d["code"] for d in wire.receive()["params"]["diagnostics"]] == ["E0001"]
+
+
+FAULTY_SERVER = """\
+import sys
+from meshc.cli import main
+from meshc.tools.lsp import session
+
+original = session.lsp_diagnostics
+
+def faulty(view):
+    if view.uri.endswith("/faulty.mpl"):
+        raise KeyError("planted")
+    return original(view)
+
+session.lsp_diagnostics = faulty
+sys.exit(main())
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("wire", "name", "logged"),
+    [
+        # The project's `a_b.mpl` is already the module `AB`.
+        (forking.MESHC, "a__b.mpl", "a__b.mpl is not part of any program"),
+        ([sys.executable, "-c", FAULTY_SERVER], "faulty.mpl", "KeyError: 'planted'"),
+    ],
+    ids=["duplicate module", "internal error"],
+    indirect=["wire"],
+)
+def test_document_that_cannot_be_checked_is_logged_and_others_get_diagnostics(
+    wire: Wire, tmp_path: Path, name: str, logged: str
+) -> None:
+    def open_document(file: str, text: str) -> None:
+        document = {"uri": (tmp_path / file).as_uri(), "version": 1, "text": text}
+        wire.send({"method": "textDocument/didOpen", "params": {"textDocument": document}})
+
+    (tmp_path / "main.mpl").write_text(PROGRAM)
+    (tmp_path / "a_b.mpl").write_text("")
+    wire.send({"id": 1, "method": "initialize", "params": {}})
+    wire.receive()
+    open_document(name, "")
+    assert wire.process.stderr is not None
+    assert any(logged in line.decode() for line in wire.process.stderr)
+    open_document("main.mpl", PROGRAM)
+    published = wire.receive()["params"]
+    assert published["uri"] == (tmp_path / "main.mpl").as_uri()
+    assert "E0001" in [diagnostic.get("code") for diagnostic in published["diagnostics"]]
 
 
 @pytest.mark.slow
