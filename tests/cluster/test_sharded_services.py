@@ -171,3 +171,72 @@ def test_peer_that_violates_the_protocol_is_disconnected_and_keys_keep_their_sta
     assert all(text in errors for text, _ in VIOLATIONS), errors
     assert "Traceback" not in errors
     assert "Cell: 1 key loses its state, because no other node hosts the service" in errors
+
+
+OVERSIZED = """\
+@sharded(role: "host") service Log do
+  fn init(_key :: Int) = 0
+
+  call Add(_text :: String) :: Int do |count|
+    (count + 1, count + 1)
+  end
+
+  cast Note(_text :: String) do |count|
+    count + 1
+  end
+
+  call Address() :: Pid<String> do |count|
+    (count, self())
+  end
+
+  receive do |count|
+    _text -> count + 1
+  end
+end
+
+actor obey() do
+  let large = String.repeat("x", 67108864)
+  for line in IO.lines() do
+    case line do
+      "call" -> println("${Job.await(Job.async(fn -> Log.add(1, large) end))}")
+      "cast" -> println("${Job.await(Job.async(fn -> Log.note(1, large) end))}")
+      "timer" ->
+        Timer.send_after(Log.address(1, timeout: 60000), 1, large)
+        ()
+      _ -> println("${Service.attempt(fn -> Log.add(1, line, timeout: 60000) end).unwrap_or(0)}")
+    end
+  end
+end
+
+fn main() do
+  Node.start("node${List.length(Env.args())}@127.0.0.1:0", "fortress")
+  for peer in Env.args() do
+    Node.connect(peer)
+  end
+  println(Node.self())
+  spawn(obey)
+end
+"""
+
+
+@pytest.mark.slow
+def test_oversized_message_for_a_remote_key_affects_only_its_sender(
+    program: Callable[..., Program],
+) -> None:
+    host = program("host", OVERSIZED, ticktime=60.0, MESH_NODE_ROLES="host")
+    web = program("web", OVERSIZED, host.first_line(), ticktime=60.0, MESH_NODE_ROLES="web")
+    web.first_line()
+    # Calls fail until the node knows the host.
+    deadline = time.monotonic() + TIMEOUT
+    while ask(web, "small") == 0:
+        assert time.monotonic() < deadline, describe_all()
+
+    too_large = r"cannot send \d+ bytes to another node in one message: the limit is 67108864"
+    for request in ("call", "cast"):
+        web.write(request)
+        web.match(rf"Err\(.*{too_large}.*\)")
+        web.error(f"Mesh panic at .*{too_large}")
+    # A timer has no process that could panic, so the node logs the error.
+    web.write("timer")
+    assert "panic" not in web.error(too_large).string
+    assert ask(web, "small") == 2
