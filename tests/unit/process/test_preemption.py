@@ -4,6 +4,7 @@ import signal
 import sys
 import threading
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
@@ -11,6 +12,7 @@ import pytest
 from meshrt.process.api import Process
 from meshrt.process.core.scheduler import PREEMPTED
 from meshrt.process.scheduling import preemption, stall_detector
+from meshrt.process.scheduling.thread_preemption import _Hook
 from tests.support.cpu_time import scaled
 
 Program = Callable[..., Any]
@@ -700,6 +702,34 @@ def main(me):
     thread.start()
     thread.join()
     assert (results[0].status, results[0].log) == (0, [2584])
+
+
+def test_hook_for_other_threads_preempts_at_a_safepoint_and_disarms(
+    program: Program, preemptions: list[Process]
+) -> None:
+    source = """
+import sys
+
+def main(me):
+    hook = Hook()
+    hook.tries, hook.codes = 5, [main.__code__]
+    hook.try_preempt(sys._getframe())
+    log.append(hook.codes)
+    yield from me.sleep(0)
+"""
+    # There is no timer outside of the main thread, so only the hook can preempt.
+    with ThreadPoolExecutor(1) as thread:
+        result = thread.submit(program, source, Hook=_Hook).result()
+    assert (result.status, result.log, len(preemptions)) == (0, [[]], 1)
+
+
+def test_hook_for_other_threads_disarms_after_its_last_missed_safepoint() -> None:
+    frame, hook = sys._getframe(), _Hook()
+    hook.tries, hook.codes = 2, [frame.f_code]
+    hook.try_preempt(frame)
+    assert hook.codes == [frame.f_code]
+    hook.try_preempt(frame)
+    assert hook.codes == []
 
 
 def test_signal_during_the_inspection_of_a_stack_is_ignored(
