@@ -99,6 +99,31 @@ def test_pdb_commands_use_the_current_binding_of_each_name(program: Path) -> Non
     assert (answers[8], answers[13:], done.stderr) == ("100", ["308", "308"], "")
 
 
+MATCHED = """\
+fn show(found :: Option<Int>) do
+  case found do
+    Some(n) ->
+      Debug.break()
+      println("n is ${n}")
+    None -> ()
+  end
+end
+
+fn main() = show(Some(1))
+"""
+
+
+def test_pdb_rejects_an_assignment_to_a_part_of_a_matched_value(program: Path) -> None:
+    program.write_text(MATCHED)
+    done = run(program, "!n = 2\n!copy = n + 10\np copy\nc\n")
+    assert [answer.strip() for answer in done.stdout.split("(pdb)")][1:] == [
+        "*** ValueError: `n` is a part of a matched value, and cannot be changed",
+        "",
+        "11",
+        "n is 1",
+    ]
+
+
 def test_post_mortem_shows_the_current_binding(program: Path) -> None:
     program.write_text(SHADOWED.replace("from + len", "from / (len - 1)"))
     output = run(program, "p cents\nargs\nc\n", "--pdb").stdout

@@ -4,7 +4,11 @@ import ast
 import re
 import sys
 from pathlib import Path
+from typing import Any
 
+import pytest
+
+from meshrt.program.frames import mesh_frame
 from tests.support import forking
 
 # Each comment has the variables that are in scope when the program first reaches its line.
@@ -119,3 +123,31 @@ def test_frame_has_the_bindings_that_are_in_scope(tmp_path: Path) -> None:
         if "#" in line
     }
     assert {number: seen[number] for number in expected} == expected
+
+
+# The Python code of a function in which `cents` is shadowed and `part` is bound by a pattern.
+EMITTED = """\
+__mesh_scopes__ = (
+    ((5, 0), (9, 0), "cents", "cents"),
+    ((7, 0), (9, 0), "cents", "cents_2"),
+    ((7, 0), (9, 0), "part", "pair[0]"))
+def price(cents, pair):
+    cents_2 = cents * 2
+    stop()
+    return cents, cents_2, pair
+"""
+
+
+def test_assignment_changes_the_current_binding_but_no_part_of_a_matched_value() -> None:
+    def stop() -> None:
+        variables = mesh_frame(sys._getframe(1)).f_locals
+        variables["cents"] = 300
+        with pytest.raises(ValueError, match="`part` is a part of a matched value"):
+            variables["part"] = 9
+        # pdb writes unchanged variables back.
+        variables["part"] = variables["part"]
+        assert variables == {"cents": 300, "part": 1}
+
+    module: dict[str, Any] = {"stop": stop}
+    exec(EMITTED, module)
+    assert module["price"](5, (1, 2)) == (5, 300, (1, 2))
