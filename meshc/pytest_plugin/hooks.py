@@ -2,13 +2,18 @@
 
 Every pytest session in an environment with Mesh loads this module, also with an old pytest. It must
 not affect a session that does not use Mesh, whatever options, fixtures and variables that has.
+
+pytest reads every attribute of a plugin and the signature of each hook. That would resolve lazy
+imports and evaluate annotations, so this module imports in functions and keeps its annotations as
+strings.
 """
+
+from __future__ import annotations  # noqa: TID251
 
 import sys
 from argparse import Namespace
 from collections.abc import Iterator
-from typing import Any
-lazy from pathlib import Path
+from typing import TYPE_CHECKING, Any
 
 import pytest
 
@@ -16,17 +21,11 @@ from meshc.pytest_plugin import windows
 from meshc.sim_options import SimOptions, add_sim_options, sim_options
 from meshrt.system import settings
 from meshrt.system.connect_policy import CONNECT_POLICY
-lazy import meshrt.python
-lazy from meshc.pytest_plugin.cluster import ClientCluster, Cluster
-lazy from meshc.pytest_plugin.collection import TestFile
-lazy from meshc.pytest_plugin.isolation import check_settings, isolated
-lazy from meshc.pytest_plugin.runtime import Runtime
-lazy from meshrt.cluster.clients.client.current import PROGRAM_CLIENT
-lazy from meshrt.durable.entities.testing import finish_test
-lazy from meshrt.process.api import Suspending
-lazy from meshrt.process.core.entity_runtime import is_node_or_host
-lazy from meshrt.process.core.test_mode import TEST_MODE
-lazy from meshrt.python.hosting.inbound_calls import in_process
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from meshc.pytest_plugin.cluster import ClientCluster, Cluster
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -87,6 +86,8 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Col
         return None
     if sys.platform == "win32":
         return windows.UnsupportedFile.from_parent(parent, path=file_path)
+    from meshc.pytest_plugin.collection import TestFile
+
     return TestFile.from_parent(parent, path=file_path, sim=_sim_options(parent.config))
 
 
@@ -100,7 +101,15 @@ def mesh(request: pytest.FixtureRequest) -> Iterator[Any]:
     `connect`, `disconnect` and `MESH_CONNECT` have no effect. A top-level
     `let` is evaluated, and a Python package imported, only when a call needs it.
     """
+    from meshc.pytest_plugin.isolation import check_settings, isolated
+
     check_settings()
+    import meshrt.python
+    from meshc.pytest_plugin.runtime import Runtime
+    from meshrt.cluster.clients.client.current import PROGRAM_CLIENT
+    from meshrt.process.core.entity_runtime import is_node_or_host
+    from meshrt.process.core.test_mode import TEST_MODE
+
     if is_node_or_host() or PROGRAM_CLIENT.value is not None:
         # Earlier code has left a run that uses a real store or cluster.
         meshrt.python.stop()
@@ -116,6 +125,10 @@ def _check_stored_messages() -> None:
     """Raise `MeshPanic` if a cast between the test's entities, or a timer, has failed."""
     runtime = sys.modules.get("meshrt.durable.entities.runtime")
     if runtime is not None and runtime.running_driver():
+        from meshrt.durable.entities.testing import finish_test
+        from meshrt.process.api import Suspending
+        from meshrt.python.hosting.inbound_calls import in_process
+
         in_process(lambda result: result, Suspending(finish_test))
 
 
@@ -126,6 +139,9 @@ def mesh_cluster(mesh: Any, tmp_path_factory: pytest.TempPathFactory) -> Iterato
     The nodes share an empty temporary store for their entities.
     """
     windows.fail_without_posix("the fixture `mesh_cluster`")
+    from meshc.pytest_plugin.cluster import Cluster
+    from meshrt.process.core.test_mode import TEST_MODE
+
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(TEST_MODE, "is_active", False)
         store = _temporary_store(tmp_path_factory)
@@ -144,6 +160,9 @@ def mesh_client(mesh: Any, tmp_path_factory: pytest.TempPathFactory) -> Iterator
     The nodes share an empty temporary store for their entities.
     """
     windows.fail_without_posix("the fixture `mesh_client`")
+    from meshc.pytest_plugin.cluster import ClientCluster
+    from meshrt.process.core.test_mode import TEST_MODE
+
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(TEST_MODE, "is_active", False)
         cluster = ClientCluster(_temporary_store(tmp_path_factory), patch)

@@ -15,6 +15,7 @@ ROOT = Path(__file__).parents[2]
 
 IMPORTS_IN_FUNCTIONS = {
     "meshc.cli.commands.run_debug": "it reports a missing package",
+    "meshc.pytest_plugin.hooks": "pytest reads every attribute of a plugin",
     "meshrt.durable.store.conformance.suite": "it reports a missing package",
     "meshrt.durable.store.transfer": "it reports a missing package",
     "meshrt.program.debugger": "the modules exist only once debugpy has changed `sys.path`",
