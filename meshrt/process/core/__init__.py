@@ -10,6 +10,7 @@ system_messages the notifications that the runtime sends to a process
 reason          exit reasons and `ExitSignal`
 links           the effect of an exit signal on its receiver
 monitors        the monitors of a process
+exit_callbacks  the exit callbacks of a process that has many
 exit_signals    notification of links and monitors when a process exits
 registry        the registry of local names
 spawning        process creation, and the functions that other nodes may start

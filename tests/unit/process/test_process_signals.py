@@ -537,6 +537,31 @@ def main(me):
         assert ran.error.startswith(f"{LINES}4: internal error: JSONDecodeError: ")
         assert ran.error.count("\n") == 1
 
+    def test_cancelling_one_of_many_exit_callbacks_compares_no_others(
+        self, program: Program
+    ) -> None:
+        ran = program("""
+class Callback(int):
+    __hash__ = int.__hash__
+
+    def __eq__(self, other):
+        log.append("compared")
+        return self is other
+
+    def __call__(self, process):
+        log.append(int(self))
+
+def main(me):
+    callbacks = [Callback(n) for n in range(100)]
+    for callback in [*callbacks, callbacks[1], callbacks[2]]:
+        me.at_exit(callback)
+    for callback in reversed(callbacks[2:]):
+        me.cancel_at_exit(callback)
+    me.at_exit(callbacks[50])
+    yield from ()
+""")
+        assert (ran.status, ran.log) == (0, [0, 1, 1, 2, 50])
+
     def test_failing_exit_callback_is_reported_and_later_callbacks_run(
         self, program: Program
     ) -> None:
