@@ -57,12 +57,10 @@ def test_handshake_exchanges_peer_info() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             dialled = await connect(a, b, nursery)
-            assert dialled.peer == PeerInfo(b.name.text, 7, 5, PROTOCOL_VERSION, dialled=True)
+            assert dialled.peer == PeerInfo(b.name.text, 7, 5, dialled=True)
             dialled.send(Ping(1))
             await b.owner.until(lambda: bool(b.owner.messages))
-            assert b.connections[0].peer == PeerInfo(
-                a.name.text, 7, 5, PROTOCOL_VERSION, dialled=False
-            )
+            assert b.connections[0].peer == PeerInfo(a.name.text, 7, 5, dialled=False)
             assert b.asked == [b.connections[0].peer]
             assert b.listener.unauthenticated_count == 0
 
@@ -647,12 +645,16 @@ def test_garbage_inside_tls_is_dropped(garbage: bytes) -> None:
 
 
 def test_node_reports_that_it_refuses_the_previous_protocol_version() -> None:
-    text = "the versions of Mesh differ: protocol version 4, expected 5"
+    previous = PROTOCOL_VERSION - 1
+    text = (
+        f"the versions of Mesh differ: the connecting side has protocol version {previous}, "
+        f"and the listening node has version {PROTOCOL_VERSION}"
+    )
 
     async def test() -> None:
         async with nodes(*TWO) as ((_, b), _):
             stream = trio.SSLStream(await raw_tcp(b), client_context(), server_hostname="x")
-            await stream.send_all(b"\x00\x00\x00\x0f\x01MESHDIST\x00\x04\x00\x00\x00\x00")
+            await stream.send_all(b"\x00\x00\x00\x0f\x01MESHDIST" + previous.to_bytes(2) + bytes(4))
             assert (await read_to_end(stream))[4:] == b"\x04\x01" + text.encode()
             (line,) = b.lines
             assert f"from 127.0.0.1 refused: {text}. Install the same version of Mesh" in line

@@ -303,8 +303,8 @@ class Node:
             return CANNOT_BIND
         if name.port == 0:
             name = name.with_port(listener.port)
-        flags = TRACING if _IS_TRACING else 0
-        identity = Identity(name.text, creation, cookie, flags, cluster=cluster_name)
+        features = frozenset([TRACING] if _IS_TRACING else [])
+        identity = Identity(name.text, creation, cookie, cluster=cluster_name, features=features)
         ticktime = self.cluster.settings.ticktime
         files = CookieFiles(cookie_file, cookie, Reporter(), self._warn_if_weak)
         self._wire = TransportConfig(

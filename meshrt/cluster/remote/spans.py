@@ -72,7 +72,7 @@ class TracedSender(Sender):
 
 
 def _with_context(message: Call | Request, span: Span, session: Session | None) -> Call | Request:
-    if session is not None and not session.connection.peer.flags & TRACING:
+    if session is not None and TRACING not in session.connection.peer.features:
         return message
     traced: Any = TracedCall if isinstance(message, Call) else TracedRequest
     values = (getattr(message, field.name) for field in fields(message))

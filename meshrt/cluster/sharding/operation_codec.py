@@ -1,4 +1,7 @@
-"""The form of operations between nodes: the name of their kind, and the tuple of their fields."""
+"""The form of operations between nodes: the name of their kind, and the tuple of their fields.
+
+As in a message, the decoder ignores additional fields, and uses the defaults for omitted ones.
+"""
 
 from dataclasses import fields
 from math import inf
@@ -6,6 +9,7 @@ from typing import Any, Final
 
 from meshrt.cluster.sharding.protocol import entries as ops
 from meshrt.cluster.terms.primitives import ProtocolError
+from meshrt.cluster.wire.codec import required_fields
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.reason import KINDS
 
@@ -33,6 +37,7 @@ _LAYOUTS: Final = {
     cls: (kind, [field.name for field in fields(cls)])  # type: ignore[arg-type]
     for kind, (cls, _) in _KINDS.items()
 }
+_REQUIRED: Final = {kind: required_fields(cls) for kind, (cls, _) in _KINDS.items()}
 
 
 def encode_operation(operation: ops.Operation) -> tuple[str, tuple[Any, ...]]:
@@ -45,8 +50,10 @@ def decode_operation(kind: str, values: object) -> ops.Operation:
     """Validate a peer's operation, and return it. Raises `ProtocolError`."""
     if kind in _KINDS and isinstance(values, tuple):
         cls, classes = _KINDS[kind]
-        if len(values) == len(classes) and all(map(isinstance, values, classes, strict=False)):
-            operation = cls(*values)
+        if len(values) >= _REQUIRED[kind] and all(map(isinstance, values, classes, strict=False)):
+            operation = cls(*values[: len(classes)])
+            if isinstance(operation, ops.Invoke):
+                operation.handler = operation.handler[:3]
             if _is_valid(operation):
                 return operation
     raise ProtocolError("malformed operation on a key")

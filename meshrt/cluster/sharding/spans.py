@@ -40,5 +40,5 @@ class TracedRouter(Router):
 
     def _context(self, owner: str) -> str:
         span = CURRENT.get(scheduler.running)
-        is_accepted = not owner or self.connections[owner].peer.flags & TRACING
+        is_accepted = not owner or TRACING in self.connections[owner].peer.features
         return span.context if span is not None and is_accepted else ""

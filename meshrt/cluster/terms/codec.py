@@ -715,9 +715,9 @@ def _as_extension(name: str, fields: dict[str, Any]) -> dict[Any, Any]:
 
 def triple_of(fields: Any) -> PidTriple:
     """Validate a received pid and return its triple. Raises `ProtocolError`."""
-    if fields.__class__ is not tuple or len(fields) != 3:
+    if fields.__class__ is not tuple or len(fields) < 3:
         raise ProtocolError("malformed pid")
-    node, creation, number = fields
+    node, creation, number = fields[0], fields[1], fields[2]
     if (
         node.__class__ is not str
         or len(node) > 255

@@ -6,6 +6,9 @@ handles records through the packer's hook for unknown types. Decoding validates 
 function derived from its annotation, so the state machine can rely on the declared types for any
 input from a peer.
 
+A later release may append fields to a message or a record. The decoder therefore ignores the fields
+after those that it knows, and uses the declared default for a field that an older peer omits.
+
 Sends, calls and replies are almost all of the traffic, so they have handwritten fast paths. A
 message that fails the checks of a fast path takes the general path, which reports the error.
 """
@@ -162,16 +165,24 @@ def message_of(fields: Any) -> Message:
     return _validate_message(fields)
 
 
+def known_length(message: Message) -> int:
+    """Return the number of items in this release's array for `message`, including the tag."""
+    return 1 + len(_CHECKS[message.tag][1])
+
+
 def _validate_message(fields: tuple[Any, ...]) -> Message:
     """Validate each field against its annotation, and return the message."""
     checks = _CHECKS.get(fields[0])
     if checks is None:
         raise ProtocolError("unknown kind of message")
-    cls, per_field = checks
-    if len(fields) != len(per_field) + 1:
+    cls, per_field, required = checks
+    if len(fields) > len(per_field) + 1:
+        # The known fields may qualify for a fast path.
+        return message_of(fields[: len(per_field) + 1])
+    if len(fields) <= required:
         raise ProtocolError(f"malformed {cls.__name__}")
     try:
-        values = [check(value) for check, value in zip(per_field, fields[1:], strict=True)]
+        values = [check(value) for check, value in zip(per_field, fields[1:], strict=False)]
     except ProtocolError as error:
         raise ProtocolError(f"malformed {cls.__name__}: {error}") from None
     return cls(*values)
@@ -179,8 +190,8 @@ def _validate_message(fields: tuple[Any, ...]) -> Message:
 
 def _many_of(fields: tuple[Any, ...]) -> SendMany:
     """Validate a `SendMany` in bulk, which avoids the general path's cost for each item."""
-    if len(fields) == 4:
-        _, creation, receivers, messages = fields
+    if len(fields) >= 4:
+        _, creation, receivers, messages = fields[:4]
         if (
             creation.__class__ is int
             and 0 <= creation <= 0xFFFFFFFF
@@ -243,12 +254,12 @@ def _sequence(inner: Check) -> Check:
 
 
 def _record(cls: type) -> Check:
-    per_field = _field_checks(cls)
+    per_field, required = _field_checks(cls), required_fields(cls)
 
     def check(value: Any) -> Any:
-        if value.__class__ is not tuple or len(value) != len(per_field):
+        if value.__class__ is not tuple or len(value) < required:
             raise ProtocolError(f"{cls.__name__} expected")
-        return cls(*[inner(item) for inner, item in zip(per_field, value, strict=True)])
+        return cls(*[inner(item) for inner, item in zip(per_field, value, strict=False)])
 
     return check
 
@@ -285,6 +296,11 @@ def _field_names(cls: Any) -> list[str]:
     return [field.name for field in dataclasses.fields(cls)]
 
 
+def required_fields(cls: Any) -> int:
+    """Return the number of a dataclass's fields that have no default, so that a peer sends them."""
+    return sum(field.default is dataclasses.MISSING for field in dataclasses.fields(cls))
+
+
 def _field_checks(cls: type) -> list[Check]:
     hints = typing.get_type_hints(cls, include_extras=True)
     return [_check_for(hints[name]) for name in _field_names(cls)]
@@ -304,6 +320,6 @@ def _message_getter(cls: type[Message]) -> Callable[[Any], tuple[Any, ...]]:
 _GETTERS: dict[type, Callable[[Any], tuple[Any, ...]]] = {
     cls: _message_getter(cls) for cls in MESSAGES.values()
 }
-_CHECKS: dict[int, tuple[type[Message], list[Check]]] = {
-    tag: (cls, _field_checks(cls)) for tag, cls in MESSAGES.items()
+_CHECKS: dict[int, tuple[type[Message], list[Check], int]] = {
+    tag: (cls, _field_checks(cls), required_fields(cls)) for tag, cls in MESSAGES.items()
 }

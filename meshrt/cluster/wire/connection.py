@@ -17,14 +17,11 @@ if TYPE_CHECKING:
 TOOL = 1
 """The handshake flag of an admin tool, which sends one query and does not join the cluster."""
 
-TRACING = 2
-"""The handshake flag of a node that accepts `TracedCall` and `TracedRequest`."""
-
 CLIENT = 4
 """The handshake flag of a client, which also sets `TOOL` because it does not join the cluster."""
 
-NAMED_CLUSTER = 8
-"""The handshake flag of a peer whose nonce ends with the hash of its cluster's name."""
+TRACING = "tracing"
+"""The feature of a node that accepts `TracedCall` and `TracedRequest`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,8 +29,9 @@ class PeerInfo:
     """The identity of a peer, as established by the handshake.
 
     Attributes:
-        flags: The capability bits that the peer announced.
-        version: The protocol version in use.
+        flags: The bits that tell an admin tool and a client from a node.
+        features: The names of the optional parts of the protocol that the peer accepts. They may
+            include names that this release does not know.
         dialled: Whether this side opened the connection.
         claims: The claims of the token that the peer has proved, or None if it knows the cookie.
     """
@@ -41,7 +39,7 @@ class PeerInfo:
     name: str
     creation: int
     flags: int = 0
-    version: int = 1
+    features: frozenset[str] = frozenset()
     dialled: bool = False
     claims: "Claims | None" = None
 

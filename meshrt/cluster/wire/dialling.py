@@ -62,7 +62,9 @@ _ACCEPT_BATCH: Final = 8
 _TLS_HANDSHAKE_RECORD: Final = b"\x16"  # RFC 8446, section 5.1
 # Not every platform defines the second code.
 _UNKNOWN_HOST: Final = (socket.EAI_NONAME, getattr(socket, "EAI_NODATA", socket.EAI_NONAME))
-_MATCH_VERSIONS = "Install the same version of Mesh on all nodes and clients"
+_MATCH_VERSIONS = (
+    "Install the same version of Mesh on all nodes and clients. Mesh 0.6.0 has protocol version 5"
+)
 _PORT_ATTEMPTS: Final = 20
 _PAUSE_AFTER_FAILED_PROOF: Final = 0.2
 _PAUSE_WITHOUT_DESCRIPTORS: Final = 0.1

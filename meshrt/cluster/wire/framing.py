@@ -33,7 +33,7 @@ from typing import Any
 
 from meshrt.cluster.terms.codec import MAX_ARRAY, Encoded
 from meshrt.cluster.terms.primitives import ProtocolError
-from meshrt.cluster.wire.codec import MessageCodec, message_of
+from meshrt.cluster.wire.codec import MessageCodec, known_length, message_of
 from meshrt.cluster.wire.messages import (
     Call,
     CallReply,
@@ -367,15 +367,19 @@ class FrameReader:
         message = message_of(terms.unpack(payload))
         if terms.unknown is None:
             messages.append(message)
+            return
+        unknown, parts, length = terms.unknown, terms.split(bytes(payload)), known_length(message)
+        if len(parts) > length:
+            # The unknown type may be in a field of a later release, which must have no effect.
+            self._decode_message(_ARRAY_16.pack(0xDC, length) + b"".join(parts[:length]), messages)
         elif message.__class__ is SendMany:
-            self._split_send_many(bytes(payload), message, messages)
+            self._split_send_many(parts[-1], message, messages)
         else:
-            self._on_unknown(terms.unknown, message)
+            self._on_unknown(unknown, message)
 
-    def _split_send_many(self, payload: bytes, message: SendMany, messages: list[Message]) -> None:
-        """Split a `SendMany` that contains an unknown type, and drop only the affected messages."""
+    def _split_send_many(self, array: bytes, message: SendMany, messages: list[Message]) -> None:
+        """Split the `array` of terms of a `SendMany`, and drop only those with an unknown type."""
         terms = self._terms
-        *_, array = terms.split(payload)
         for send, part in zip(message.iter_sends(), terms.split(array), strict=True):
             terms.unknown = None
             # Decode each message separately to find out whether it is affected.

@@ -3,28 +3,29 @@
 All logic that decides whether a peer is authenticated belongs here or in `reauthentication`.
 
     I                                                   A
-    HELLO      magic, version, flags, name, creation, nonce  →
-               ←  CHALLENGE  version, flags, name, creation, nonce
+    HELLO      magic, introduction                       →
+               ←  CHALLENGE  introduction
                ←  or REFUSE  reason, text
-    PROOF      HMAC-SHA256(cookie, "mesh-I" ‖ T)         →
+    PROOF      HMAC-SHA256(cookie, "mesh-I" ‖ T), claims →
                ←  PROOF      HMAC-SHA256(cookie, "mesh-A" ‖ T)
+
+An introduction has the version, flags, name, creation, nonce, cluster and features of its sender.
 
 I is the initiator and A is the acceptor. The transcript hash T is the SHA-256 of HELLO and
 CHALLENGE as sent, followed by the SHA-256 of A's TLS certificate as each side sees it. The labels
 prevent reflection attacks. T prevents a proof from being relayed over another TLS session,
-replayed, or used for different names, creations, versions or flags. The initiator proves first, so
-the acceptor reveals nothing about the cookie to an unauthenticated peer. One risk remains: a
-dialled host sees one HMAC and can mount an offline guessing attack on a weak cookie.
+replayed, or used for another introduction. The initiator proves first, so the acceptor reveals
+nothing about the cookie to an unauthenticated peer. One risk remains: a dialled host sees one HMAC
+and can mount an offline guessing attack on a weak cookie.
 
 During a cookie rotation, A accepts a proof for either of two cookies, and answers with the one that
 matched.
 
-A client with a token (`tokens`) appends the token's claims to its PROOF, and both sides use the
+A client with a token (`tokens`) puts the token's claims into its PROOF, and both sides use the
 token's key in place of the cookie. A reads the claims only after that proof, and rejects them from
 any peer but a client.
 
-Both sides must have the same cluster name, or none. Its hash replaces the end of the nonce, where T
-covers it.
+Both sides must have the same cluster name, or none. The introduction has its hash.
 
 Machine  State           Event              Next            Action
 -------  --------------  -----------------  --------------  ------------------------------------
@@ -42,7 +43,8 @@ A        CHALLENGED      `confirm` rejects  REFUSED         REFUSE; event Refuse
 both     any             anything else      FAILED          `HandshakeFailed`
 
 Each message is a u32 length of at most 4096, followed by a payload that begins with a tag. Integers
-are big-endian, and names have a u16 length prefix.
+are big-endian, and fields of variable size have a u16 length prefix. A receiver ignores the bytes
+after the fields that it knows, so that a later release can append some.
 
 The name in a HELLO is unauthenticated until the state is ESTABLISHED. It is safe to reject a peer
 because of it, but not to close an existing session. The acceptor's decision at HELLO may be out of
@@ -60,7 +62,7 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from meshrt.cluster.wire import names, tokens
-from meshrt.cluster.wire.connection import CLIENT, NAMED_CLUSTER, PeerInfo
+from meshrt.cluster.wire.connection import CLIENT, PeerInfo
 from meshrt.cluster.wire.messages import PROTOCOL_VERSION
 from meshrt.cluster.wire.reauthentication import Reauthentication
 from meshrt.system.settings import CLUSTER_NAME
@@ -76,8 +78,6 @@ _PROOF_SIZE: Final = 32
 _INITIATOR_LABEL: Final = b"mesh-I"
 _ACCEPTOR_LABEL: Final = b"mesh-A"
 _LENGTH = struct.Struct(">I")
-_HEAD = struct.Struct(">HIH")
-_CREATION = struct.Struct(">I")
 
 
 class State(enum.Enum):
@@ -127,6 +127,7 @@ class Identity:
 
     As an acceptor, the node also admits peers that know `second_cookie`, unless that is empty.
     `cluster` is the name of its cluster, or empty. The `cookie` of a client may be a token.
+    `features` are the names to announce, which contain no spaces. See `PeerInfo`.
 
     Raises ValueError if the cookie is empty, not valid Unicode or an unusable token, the creation
     is not a positive 32-bit number, or the name is invalid.
@@ -138,6 +139,7 @@ class Identity:
     flags: int = 0
     second_cookie: str = field(default="", repr=False)
     cluster: str = ""
+    features: frozenset[str] = frozenset()
 
     def __post_init__(self) -> None:
         if not self.cookie:
@@ -194,6 +196,43 @@ class RejectedPeer(HandshakeFailed):
     """The initiator's `inspect` callback rejected the peer."""
 
 
+class _Fields:
+    """A reader of the fields of a message. It raises `HandshakeFailed` if one is incomplete."""
+
+    def __init__(self, data: bytes) -> None:
+        self._rest = data
+
+    def take(self, size: int) -> bytes:
+        if len(self._rest) < size:
+            raise HandshakeFailed("malformed handshake message")
+        data, self._rest = self._rest[:size], self._rest[size:]
+        return data
+
+    def integer(self, size: int) -> int:
+        return int.from_bytes(self.take(size))
+
+    def sized(self) -> bytes:
+        return self.take(self.integer(2))
+
+    def text(self) -> str:
+        try:
+            return self.sized().decode()
+        except UnicodeDecodeError:
+            raise HandshakeFailed("malformed handshake message") from None
+
+
+def _sized(data: bytes) -> bytes:
+    return len(data).to_bytes(2) + data
+
+
+def _read_introduction(fields: _Fields, *, dialled: bool) -> tuple[PeerInfo, bytes]:
+    """Return the peer and the hash of its cluster's name, from the fields after the version."""
+    flags, name, creation = fields.integer(4), fields.text(), fields.integer(4)
+    fields.take(_NONCE_SIZE)
+    cluster_hash, features = fields.sized(), frozenset(fields.text().split())
+    return PeerInfo(name, creation, flags, features, dialled), cluster_hash
+
+
 class _Machine:
     """The framing and transcript handling that both roles share."""
 
@@ -203,8 +242,7 @@ class _Machine:
         self._certificate_hash = certificate_hash
         digest = hashlib.sha256(identity.cluster.encode()).digest()
         self._cluster_hash = digest[:_CLUSTER_HASH_SIZE] if identity.cluster else b""
-        nonce = nonce if nonce is not None else secrets.token_bytes(_NONCE_SIZE)
-        self._nonce = nonce[: _NONCE_SIZE - len(self._cluster_hash)] + self._cluster_hash
+        self._nonce = nonce if nonce is not None else secrets.token_bytes(_NONCE_SIZE)
         self._buffer = b""
         self._out = b""
         self._transcript = hashlib.sha256()
@@ -259,28 +297,16 @@ class _Machine:
         self._transcript.update(_LENGTH.pack(len(payload)) + payload)
 
     def _introduction(self) -> bytes:
-        name = self._identity.name.encode()
-        flags = self._identity.flags | (NAMED_CLUSTER if self._cluster_hash else 0)
+        identity = self._identity
         return (
-            _HEAD.pack(PROTOCOL_VERSION, flags, len(name))
-            + name
-            + _CREATION.pack(self._identity.creation)
+            PROTOCOL_VERSION.to_bytes(2)
+            + identity.flags.to_bytes(4)
+            + _sized(identity.name.encode())
+            + identity.creation.to_bytes(4)
             + self._nonce
+            + _sized(self._cluster_hash)
+            + _sized(" ".join(sorted(identity.features)).encode())
         )
-
-    def _read_introduction(self, data: bytes, *, dialled: bool) -> PeerInfo:
-        if len(data) < _HEAD.size:
-            raise HandshakeFailed("malformed handshake message")
-        version, flags, size = _HEAD.unpack_from(data)
-        at = _HEAD.size
-        if len(data) != at + size + _CREATION.size + _NONCE_SIZE:
-            raise HandshakeFailed("malformed handshake message")
-        try:
-            name = data[at : at + size].decode()
-        except UnicodeDecodeError:
-            raise HandshakeFailed("malformed handshake message") from None
-        (creation,) = _CREATION.unpack_from(data, at + size)
-        return PeerInfo(name, creation, flags, version, dialled)
 
     def _transcript_hash(self) -> bytes:
         transcript = self._transcript.copy()
@@ -296,12 +322,10 @@ class _Machine:
         reauthentication = Reauthentication(peer, self._transcript_hash(), cookie, claims)
         return Established(peer, trailing, reauthentication)
 
-    def _check_proof(self, payload: bytes, label: bytes, *cookies: str) -> str:
+    def _check_proof(self, proof: bytes, label: bytes, *cookies: str) -> str:
         """Return the one of `cookies` that the proof is for."""
-        if payload[0] != _PROOF or len(payload) != 1 + _PROOF_SIZE:
-            raise HandshakeFailed("proof expected")
         for cookie in cookies:
-            if hmac.compare_digest(payload[1:], self._proof(label, cookie)):
+            if hmac.compare_digest(proof, self._proof(label, cookie)):
                 return cookie
         raise HandshakeFailed("cookie mismatch")
 
@@ -354,14 +378,16 @@ class Initiator(_Machine):
         if self.state in (State.HELLO_SENT, State.PROOF_SENT) and tag == _REFUSE:
             return self._on_refuse(payload)
         if self.state is State.PROOF_SENT and self._peer is not None:
-            self._check_proof(payload, _ACCEPTOR_LABEL, self._secret)
+            proof, _ = _read_proof(payload)
+            self._check_proof(proof, _ACCEPTOR_LABEL, self._secret)
             return [self._establish(self._peer, self._secret)]
         return super()._on_message(payload)
 
     def _on_challenge(self, payload: bytes) -> list[Event]:
-        peer = self._read_introduction(payload[1:], dialled=True)
-        if peer.version != PROTOCOL_VERSION:
-            raise HandshakeFailed(_other_version(peer.version))
+        fields = _Fields(payload[1:])
+        if (version := fields.integer(2)) != PROTOCOL_VERSION:
+            raise HandshakeFailed(_other_version(PROTOCOL_VERSION, version))
+        peer, _ = _read_introduction(fields, dialled=True)
         _check_peer_name(peer)
         if peer.name == self._identity.name:
             raise SelfConnection("the peer has this node's own name", peer.name)
@@ -371,14 +397,16 @@ class Initiator(_Machine):
         if rejected_locally is not None:
             raise RejectedPeer(rejected_locally, peer.name)
         self._note(payload)
-        self._send(bytes([_PROOF]) + self._proof(_INITIATOR_LABEL, self._secret) + self._claims)
+        proof = self._proof(_INITIATOR_LABEL, self._secret)
+        self._send(bytes([_PROOF]) + proof + _sized(self._claims))
         self.state = State.PROOF_SENT
         return []
 
     def _on_refuse(self, payload: bytes) -> list[Event]:
         if len(payload) < 2:
             raise HandshakeFailed("malformed refusal")
-        text = payload[2:].decode(errors="backslashreplace")
+        # The text has no length prefix, because peers of all protocol versions must read it.
+        text = payload[2:].partition(b"\0")[0].decode(errors="backslashreplace")
         if self.state is State.HELLO_SENT and payload[1] in _NAMING:
             self._check_name(text)
         self.state = State.REFUSED
@@ -432,7 +460,8 @@ class Acceptor(_Machine):
         return super()._on_message(payload)
 
     def _on_proof(self, peer: PeerInfo, payload: bytes) -> list[Event]:
-        proof, claims = payload[: 1 + _PROOF_SIZE], payload[1 + _PROOF_SIZE :]
+        proof, rest = _read_proof(payload)
+        claims = rest.sized()
         cookies = [each for each in (self._identity.cookie, self._identity.second_cookie) if each]
         if claims:
             if not peer.is_client:
@@ -455,14 +484,14 @@ class Acceptor(_Machine):
         if payload[1:9] != _MAGIC:
             raise HandshakeFailed("not a Mesh node")
         # The version field has the same offset in all protocol versions. The rest may change.
-        if len(payload) >= 11 and (version := int.from_bytes(payload[9:11])) != PROTOCOL_VERSION:
-            return [self._refuse(Rejection.BAD_VERSION, _other_version(version))]
-        peer = self._read_introduction(payload[9:], dialled=False)
+        fields = _Fields(payload[9:])
+        if (version := fields.integer(2)) != PROTOCOL_VERSION:
+            return [self._refuse(Rejection.BAD_VERSION, _other_version(version, PROTOCOL_VERSION))]
+        peer, cluster_hash = _read_introduction(fields, dialled=False)
         try:
             _check_peer_name(peer)
         except HandshakeFailed as failure:
             return [self._refuse(Rejection.BAD_NAME, str(failure))]
-        cluster_hash = payload[-_CLUSTER_HASH_SIZE:] if peer.flags & NAMED_CLUSTER else b""
         if cluster_hash != self._cluster_hash:
             return [self._refuse(Rejection.OTHER_CLUSTER, _other_cluster(self._identity.cluster))]
         if peer.name == self._identity.name and peer.creation == self._identity.creation:
@@ -480,8 +509,20 @@ class Acceptor(_Machine):
         return Refused(reason, text)
 
 
-def _other_version(version: int) -> str:
-    return f"the versions of Mesh differ: protocol version {version}, expected {PROTOCOL_VERSION}"
+def _read_proof(payload: bytes) -> tuple[bytes, _Fields]:
+    """Return the HMAC in a PROOF, and the fields after it."""
+    if payload[0] != _PROOF or len(payload) <= _PROOF_SIZE:
+        raise HandshakeFailed("proof expected")
+    fields = _Fields(payload[1:])
+    return fields.take(_PROOF_SIZE), fields
+
+
+def _other_version(initiator: int, acceptor: int) -> str:
+    # Both sides show this text, so it must not say "here" or "this node".
+    return (
+        f"the versions of Mesh differ: the connecting side has protocol version {initiator}, "
+        f"and the listening node has version {acceptor}"
+    )
 
 
 def _other_cluster(name: str) -> str:

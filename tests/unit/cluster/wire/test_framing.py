@@ -158,9 +158,9 @@ def test_field_count_and_types_are_validated(cls: type[Message]) -> None:
     codec = make_codec()
     whole = msgpack.unpackb(codec.encode(sample_message(cls)), use_list=False, strict_map_key=False)
     assert whole[0] == cls.tag
-    for wrong in filter(None, (whole[:-1], (*whole, 1))):
+    if required := codec_module.required_fields(cls):
         with pytest.raises(ProtocolError, match=cls.__name__):
-            message_of(wrong)
+            message_of(whole[:required])
     for at, annotation in enumerate(field_types(cls), 1):
         if annotation == "Term":
             continue

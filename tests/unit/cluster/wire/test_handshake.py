@@ -55,15 +55,15 @@ def message(payload: bytes) -> bytes:
 def test_handshake_succeeds_with_equal_cookies() -> None:
     initiator, acceptor = pair()
     hello = initiator.data_to_send()
-    assert acceptor.receive(hello) == [Hello(PeerInfo("alice@h:1", 11, 1, VERSION, dialled=False))]
+    assert acceptor.receive(hello) == [Hello(PeerInfo("alice@h:1", 11, 1, dialled=False))]
     acceptor.accept()
     assert initiator.receive(acceptor.data_to_send()) == []
     assert acceptor.receive(initiator.data_to_send()) == [
-        Established(PeerInfo("alice@h:1", 11, 1, VERSION, dialled=False), b"", ANY)
+        Established(PeerInfo("alice@h:1", 11, 1, dialled=False), b"", ANY)
     ]
     last = acceptor.data_to_send()
     assert initiator.receive(last + b"first frame") == [
-        Established(PeerInfo("bob@h:2", 22, 2, VERSION, dialled=True), b"first frame", ANY)
+        Established(PeerInfo("bob@h:2", 22, 2, dialled=True), b"first frame", ANY)
     ]
     assert initiator.state is acceptor.state is State.ESTABLISHED
     assert initiator.data_to_send() == acceptor.data_to_send() == b""
@@ -108,7 +108,7 @@ def test_proofs_are_hmacs_of_the_transcript() -> None:
     initiator.receive(challenge)
     transcript = hashlib.sha256(hello + challenge + CERTIFICATE).digest()
     proof = initiator.data_to_send()
-    assert proof[5:] == hmac.digest(b"secret", b"mesh-I" + transcript, "sha256")
+    assert proof[5:] == hmac.digest(b"secret", b"mesh-I" + transcript, "sha256") + bytes(2)
     acceptor.receive(proof)
     assert acceptor.data_to_send()[5:] == hmac.digest(b"secret", b"mesh-A" + transcript, "sha256")
 
@@ -180,12 +180,12 @@ def test_replayed_hello_and_proof_are_rejected() -> None:
         second.receive(proof)
 
 
-@pytest.mark.parametrize("at", ["version", "flags", "name", "creation", "nonce"])
+@pytest.mark.parametrize("at", ["version", "flags", "name", "creation", "nonce", "features"])
 def test_tampered_challenge_is_detected(at: str) -> None:
-    initiator, acceptor = pair(expected=None)
+    initiator, acceptor = pair(bob=replace(BOB, features=frozenset("x")), expected=None)
     challenge = bytearray(say_hello(initiator, acceptor))
-    offset = {"version": 6, "flags": 10, "name": 13, "creation": -33, "nonce": -1}[at]
-    challenge[offset] ^= 1
+    offsets = {"version": 6, "flags": 10, "name": 13, "creation": -38, "nonce": -6, "features": -1}
+    challenge[offsets[at]] ^= 1
     try:
         initiator.receive(bytes(challenge))
         proof = initiator.data_to_send()
@@ -255,7 +255,7 @@ def test_confirm_callback_can_reject_an_authenticated_peer() -> None:
     assert asked == []
     rejection = Refused(Rejection.ALREADY_CONNECTED, "meanwhile")
     assert acceptor.receive(initiator.data_to_send()) == [rejection]
-    assert asked == [PeerInfo("alice@h:1", 11, 1, VERSION, dialled=False)]
+    assert asked == [PeerInfo("alice@h:1", 11, 1, dialled=False)]
     assert initiator.receive(acceptor.data_to_send()) == [rejection]
     assert initiator.state is acceptor.state is State.REFUSED
 
@@ -294,13 +294,59 @@ def test_different_protocol_version_is_rejected(version: int) -> None:
     hello = bytearray(initiator.data_to_send())
     hello[5 + 8 + 1] = version
     event = refused(acceptor, bytes(hello))
-    text = f"the versions of Mesh differ: protocol version {version}, expected {VERSION}"
-    assert event == Refused(Rejection.BAD_VERSION, text)
+    assert event == Refused(
+        Rejection.BAD_VERSION,
+        f"the versions of Mesh differ: the connecting side has protocol version {version}, "
+        f"and the listening node has version {VERSION}",
+    )
+
+
+def extended(data: bytes) -> bytes:
+    """Return a message with a further field."""
+    return message(data[4:] + b"\0later")
+
+
+def test_each_side_learns_the_features_of_the_other() -> None:
+    initiator, acceptor = pair(replace(ALICE, features=frozenset({"tracing", "unknown"})))
+    initiator.receive(say_hello(initiator, acceptor))
+    (accepted,) = acceptor.receive(initiator.data_to_send())
+    (dialled,) = initiator.receive(acceptor.data_to_send())
+    assert (accepted.peer.features, dialled.peer.features) == ({"tracing", "unknown"}, set())
+
+
+def test_field_that_a_relay_appends_to_hello_is_detected() -> None:
+    initiator, acceptor = pair()
+    acceptor.receive(extended(initiator.data_to_send()))
+    acceptor.accept()
+    initiator.receive(acceptor.data_to_send())
+    with pytest.raises(HandshakeFailed, match="cookie mismatch"):
+        acceptor.receive(initiator.data_to_send())
+
+
+@pytest.mark.parametrize("newer", [0, 1], ids=["initiator", "acceptor"])
+def test_additional_fields_of_a_newer_peer_are_ignored(newer: int) -> None:
+    alice, bob = replace(ALICE, cluster="shop"), replace(BOB, cluster="shop")
+    initiator, acceptor = sides = Initiator(alice, b"", BOB.name), Acceptor(bob, b"")
+    send = sides[newer]._send
+    sides[newer]._send = lambda payload: send(payload + b"\0later")
+    initiator.start()
+    initiator.receive(say_hello(initiator, acceptor))
+    (accepted,) = acceptor.receive(initiator.data_to_send())
+    (dialled,) = initiator.receive(acceptor.data_to_send())
+    assert accepted == Established(PeerInfo(ALICE.name, 11, 1), b"", ANY)
+    assert dialled == Established(PeerInfo(BOB.name, 22, 2, dialled=True), b"", ANY)
+
+
+def test_additional_fields_of_a_refusal_are_ignored() -> None:
+    initiator, acceptor = pair()
+    acceptor.receive(initiator.data_to_send())
+    refusal = acceptor.refuse(Rejection.ALREADY_CONNECTED, BOB.name)
+    assert initiator.receive(extended(acceptor.data_to_send())) == [refusal]
 
 
 def hello_with(name: bytes, creation: int = 1) -> bytes:
     body = (
-        struct.pack(">HIH", VERSION, 0, len(name)) + name + struct.pack(">I", creation) + bytes(32)
+        struct.pack(">HIH", VERSION, 0, len(name)) + name + struct.pack(">I", creation) + bytes(36)
     )
     return message(b"\x01MESHDIST" + body)
 
@@ -330,7 +376,7 @@ def test_creation_zero_is_rejected() -> None:
     message(b"\x04\x01no"),
     hello_with(b"\xff@h"),
     hello_with(b"a@h")[:-1] + b"",
-    message(hello_with(b"a@h")[4:] + b"x"),
+    message(hello_with(b"a@h")[4:-1]),
 ])  # fmt: skip
 def test_acceptor_fails_on_malformed_input(data: bytes) -> None:
     acceptor = Acceptor(BOB, CERTIFICATE)

@@ -258,7 +258,6 @@ def test_most_deeply_nested_small_term_can_be_batched() -> None:
         (1, (2, 2, 2, -1), (3,)),
         (1, (), (3,)),
         (1, (2, 1)),
-        (1, (2, 1), (3,), 4),
     ],
 )
 def test_malformed_batch_is_rejected(fields: tuple[Any, ...]) -> None:
