@@ -1,18 +1,24 @@
 """Images: the state and the resources of a key, as a value that another node can restore.
 
-The serialized form is `[state type, message type, state, resources, uptime, Unix time]`. Each
-resource is a tuple that starts with a tag. Timers and monitors keep their references, because the
-state may contain them.
+The serialized form is `[version, mailbox limit, state type, message type, state, resources, uptime,
+Unix time, init digest]`. Each resource is a tuple that starts with a tag. Timers and monitors keep
+their references, because the state may contain them.
+
+A later release can append fields to the image and to each resource, which this one ignores. Any
+other change needs a new version. The first two fields stay the same in all versions, because a node
+reads them even if it cannot read the rest.
 """
 
 from dataclasses import dataclass
 from time import monotonic, time_ns
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
+
+import msgpack
 
 from meshrt.cluster.sharding.protocol.entries import HandlerName
 from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.services import Sharded, StateFunction
-from meshrt.cluster.terms.codec import TermCodec, UnknownType, Unsendable
+from meshrt.cluster.terms.codec import MAX_ITEMS, TermCodec, UnknownType, Unsendable
 from meshrt.cluster.terms.primitives import ProtocolError, describe_unknown
 from meshrt.process.behaviours.subscriptions import NODES, Topic
 from meshrt.process.core.pid import Pid
@@ -21,8 +27,14 @@ from meshrt.system.uptime import node_uptime_ns
 from meshrt.values import Variant
 from meshrt.values.collections.list import List
 
+VERSION: Final = 1
+"""The version of the serialized form."""
+
 MAX_STATE: Final = 32_000_000
 """The maximum size in bytes of a serialized image."""
+
+# The most bytes that the array's header and the first two fields can take.
+_HEADER_BYTES: Final = 32
 
 _TRAP_EXIT, _LIMIT, _OWN_TIMER, _TIMER, _MONITOR, _KEY_MONITOR, _FEED, _NODE_MONITOR = range(8)
 _CAST, _KNOWN_ID, _OPEN_ID, _WATCH = range(8, 12)
@@ -178,12 +190,22 @@ class Image:
     Attributes:
         clock_offset: The nanoseconds by which the key's `Timer.now_ms` is ahead of the node's.
         upgrade: The function that must convert `state` first, if it has an older type.
+        init_digest: The `Sharded.init_digest` with which the key has started, if it may still stop
+            as an unchanged key. Otherwise it is "".
     """
 
     state: object
     resources: list[Resource]
     clock_offset: int
     upgrade: StateFunction | None = None
+    init_digest: str = ""
+
+
+class Header(NamedTuple):
+    """The fields that every version of an image has. `mailbox_limit` is 0 if there is none."""
+
+    version: int
+    mailbox_limit: int
 
 
 class UnreadableState(Exception):
@@ -192,22 +214,55 @@ class UnreadableState(Exception):
 
 def encode_image(terms: TermCodec, sharded: Sharded, image: Image) -> bytes:
     """Serialize an image whose state has the current type. Raises `Unsendable`."""
-    resources = List.adopt([*map(_encode, image.resources)]) if image.resources else None
+    items = [*map(_encode, image.resources)]
+    # A key can have more timers than a collection has room for.
+    lists = [List.adopt(items[at : at + MAX_ITEMS]) for at in range(0, len(items), MAX_ITEMS)]
+    limit = next((item[1] for item in items if item[0] == _LIMIT), 0) if items else 0
     uptime = node_uptime_ns() + image.clock_offset
-    types = sharded.state_type, sharded.message_type
-    data = terms.pack([*types, image.state, resources, uptime, time_ns()])
+    head = VERSION, limit, sharded.state_type, sharded.message_type
+    data = terms.pack([*head, image.state, lists, uptime, time_ns(), image.init_digest])
     if len(data) > MAX_STATE:
         raise Unsendable(f"{len(data)} bytes, of which at most {MAX_STATE} can move")
     return data
 
 
+def read_header(data: bytes) -> Header:
+    """Return the header of a serialized image, or zeros if it is malformed."""
+    unpacker = msgpack.Unpacker(max_buffer_size=_HEADER_BYTES)
+    unpacker.feed(data[:_HEADER_BYTES])
+    try:
+        unpacker.read_array_header()
+        version, limit = unpacker.unpack(), unpacker.unpack()
+    except msgpack.UnpackException, ValueError:
+        return Header(0, 0)
+    is_valid = isinstance(version, int) and isinstance(limit, int) and limit >= 0
+    return Header(version, limit) if is_valid else Header(0, 0)
+
+
 def decode_image(terms: TermCodec, sharded: Sharded, data: bytes) -> Image:
     """Deserialize an image for this build. Raises `UnreadableState`."""
     try:
-        state_type, message_type, state, resources, uptime, wall_time = terms.decode(data)
+        return _decode_image(terms, sharded, data)
+    except UnreadableState:
+        # A newer version can fail in any way, so its number explains more than the error does.
+        if (version := read_header(data).version) > VERSION:
+            raise UnreadableState(
+                f"a newer release of Mesh has written it in version {version} of the format, and "
+                f"this release reads version {VERSION}"
+            ) from None
+        raise
+
+
+def _decode_image(terms: TermCodec, sharded: Sharded, data: bytes) -> Image:
+    try:
+        fields = terms.decode(data)[:9]
+        version, _, state_type, message_type, state, lists, uptime, wall_time, digest = fields
+        if version != VERSION:
+            raise ProtocolError("an unknown version")
         # The state may contain readings of the clock, which must not go back.
         offset = int(uptime + max(0, time_ns() - wall_time)) - node_uptime_ns()
-        image = Image(state, [] if resources is None else [*map(_decode, resources)], offset)
+        resources = [_decode(item) for items in lists for item in items]
+        image = Image(state, resources, offset, None, str(digest))
     except UnknownType as error:
         raise UnreadableState(describe_unknown(error.name)) from None
     except (ProtocolError, TypeError, ValueError, OverflowError) as error:
@@ -237,14 +292,14 @@ def _encode(resource: Resource) -> tuple[Any, ...]:
         case OutgoingTimer(due, interval, number, receiver, data):
             return _TIMER, max(due - monotonic(), 0.0), float(interval), number, receiver, data
         case HeldMonitor(ref, target, replacement):
-            return _MONITOR, ref, target, *_optional(replacement)
+            return _MONITOR, ref, target, _optional(replacement)
         case StartingMonitor(ref, service, key, replacement):
             return _KEY_MONITOR, ref, service, key, replacement
         case Subscribed(topic, joined, left, known):
             # A value of each variant identifies it in another build.
             return _FEED, topic, joined(None), left(None), List.adopt(known)
         case NodeMonitor(name, is_connected, replacement):
-            return _NODE_MONITOR, name, is_connected, *_optional(replacement)
+            return _NODE_MONITOR, name, is_connected, _optional(replacement)
         case Watching(watch, data, wrap, known):
             return _WATCH, *watch, data, wrap(None), known
         case DelayedCast(due, handler, arguments, timer, outlives_deletion):
@@ -258,34 +313,34 @@ def _encode(resource: Resource) -> tuple[Any, ...]:
 def _decode(resource: Any) -> Resource:
     tag, *fields = resource
     match fields:
-        case [str(id_), bytes(digest), bytes() | None as reply] if tag == _KNOWN_ID:
+        case _ if tag == _TRAP_EXIT:
+            return TrapExit()
+        case [str(id_), bytes(digest), bytes() | None as reply, *_] if tag == _KNOWN_ID:
             return KnownId(id_, digest, reply)
-        case [str(id_), bytes(digest), int(number), tuple(callers)] if tag == _OPEN_ID:
+        case [str(id_), bytes(digest), int(number), tuple(callers), *_] if tag == _OPEN_ID:
             if all(isinstance(address, Pid) for address in callers):
                 return OpenId(id_, digest, number, callers)
-        case [float(left), tuple(handler), tuple(values), str() | None as timer, bool(outlives)]:
-            if tag == _CAST and left >= 0 and [*map(type, handler)] == [str] * 3:
-                return DelayedCast(monotonic() + left, handler, values, timer, outlives)
-        case [] if tag == _TRAP_EXIT:
-            return TrapExit()
-        case [int(messages)] if tag == _LIMIT and messages > 0:
+        case [float(left), tuple(name), tuple(values), str() | None as timer, bool(outlives), *_]:
+            if tag == _CAST and left >= 0 and [*map(type, name)] == [str] * 3:
+                return DelayedCast(monotonic() + left, name, values, timer, outlives)
+        case [int(messages), *_] if tag == _LIMIT and messages > 0:
             return MailboxLimit(messages)
         case [float(left), float(interval), int(number), *rest] if left >= 0 and interval >= 0:
             match rest:
-                case [message] if tag == _OWN_TIMER:
+                case [message, *_] if tag == _OWN_TIMER:
                     return OwnTimer(monotonic() + left, interval, number, message)
-                case [Pid() as receiver, bytes(data)] if tag == _TIMER:
+                case [Pid() as receiver, bytes(data), *_] if tag == _TIMER:
                     return OutgoingTimer(monotonic() + left, interval, number, receiver, data)
-        case [int(ref), Pid() as target, *rest] if tag == _MONITOR and ref > 0:
-            return HeldMonitor(ref, target, rest[0] if rest else NO_REPLACEMENT)
-        case [int(ref), str(service), str() | int() as key, message] if tag == _KEY_MONITOR:
+        case [int(ref), Pid() as target, tuple(given), *_] if tag == _MONITOR and ref > 0:
+            return HeldMonitor(ref, target, given[0] if given else NO_REPLACEMENT)
+        case [int(ref), str(service), str() | int() as key, message, *_] if tag == _KEY_MONITOR:
             return StartingMonitor(ref, service, key, message)
-        case [topic, Variant() as joined, Variant() as left, List() as known] if tag == _FEED:
+        case [topic, Variant() as joined, Variant() as left, List() as known, *_] if tag == _FEED:
             if topic == NODES or (topic.__class__ is tuple and [*map(type, topic)] == [str, str]):
                 return Subscribed(topic, joined.__class__, left.__class__, [*known])
-        case [str(name), bool(is_connected), *rest] if tag == _NODE_MONITOR:
-            return NodeMonitor(name, is_connected, rest[0] if rest else NO_REPLACEMENT)
-        case [str(service), str(name), str(types), bytes(data), Variant() as wrap, bytes(known)]:
+        case [str(node), bool(is_connected), tuple(given), *_] if tag == _NODE_MONITOR:
+            return NodeMonitor(node, is_connected, given[0] if given else NO_REPLACEMENT)
+        case [str(service), str(watch), str(types), bytes(data), Variant() as to, bytes(known), *_]:
             if tag == _WATCH:
-                return Watching((service, name, types), data, wrap.__class__, known)
+                return Watching((service, watch, types), data, to.__class__, known)
     raise ProtocolError("an unknown resource")

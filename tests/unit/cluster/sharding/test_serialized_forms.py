@@ -1,7 +1,7 @@
 """The serialized forms of operations, images and pids, and the rejection of malformed ones."""
 
 from dataclasses import replace
-from typing import Any
+from typing import Any, get_args
 
 import pytest
 
@@ -100,21 +100,63 @@ def test_pid_differs_by_service_key_and_id() -> None:
     assert PID not in others
 
 
-def test_resources_survive_serialization() -> None:
-    resources: list[images.Resource] = [
-        images.TrapExit(),
-        images.MailboxLimit(5),
-        images.HeldMonitor(3, PID, NO_REPLACEMENT),
-        images.HeldMonitor(4, PID, None),
-        images.StartingMonitor(5, "Main.Room", "blue", "text"),
-        images.Subscribed(("news", "Int"), Ok, Err, [PID]),
-        images.NodeMonitor("b", False, NO_REPLACEMENT),
-        images.KnownId("x", b"digest", None),
-        images.KnownId("y", b"digest", b"reply"),
-        images.OpenId("z", b"digest", 9, (PID,)),
-    ]
-    image = decode_image(TERMS, ROOM, encode_image(TERMS, ROOM, Image(9, resources, 0)))
-    assert (image.state, image.resources, image.upgrade) == (9, resources, None)
+RESOURCES: list[images.Resource] = [
+    images.TrapExit(),
+    images.MailboxLimit(5),
+    images.OwnTimer(50.0, 0.0, 1, "text"),
+    images.OutgoingTimer(50.0, 1.0, 2, PID, b"data"),
+    images.HeldMonitor(3, PID, NO_REPLACEMENT),
+    images.HeldMonitor(4, PID, None),
+    images.StartingMonitor(5, "Main.Room", "blue", "text"),
+    images.Subscribed(("news", "Int"), Ok, Err, [PID]),
+    images.NodeMonitor("b", False, NO_REPLACEMENT),
+    images.Watching(("Main.Room", "watch size", "()"), b"data", Ok, b"known"),
+    images.DelayedCast(50.0, ("Main.Room", "put", "(Int)"), (1,), None, True),
+    images.KnownId("x", b"digest", None),
+    images.KnownId("y", b"digest", b"reply"),
+    images.OpenId("z", b"digest", 9, (PID,)),
+]
+
+
+@pytest.fixture
+def data(monkeypatch: pytest.MonkeyPatch) -> bytes:
+    """Stop the clock, and return an image with each kind of resource."""
+    monkeypatch.setattr(images, "monotonic", lambda: 10.0)
+    return encode_image(TERMS, ROOM, Image(9, RESOURCES, 0, None, "digest"))
+
+
+def assert_is_whole(data: bytes) -> None:
+    image = decode_image(TERMS, ROOM, data)
+    assert (image.state, image.upgrade, image.init_digest) == (9, None, "digest")
+    assert repr(image.resources) == repr(RESOURCES)
+
+
+def test_resources_survive_serialization(data: bytes) -> None:
+    assert {*map(type, RESOURCES)} == {*get_args(images.Resource)}
+    assert_is_whole(data)
+
+
+@pytest.mark.usefixtures("data")
+def test_image_has_room_for_more_resources_than_a_list(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(images, "MAX_ITEMS", 3)
+    data = encode_image(TERMS, ROOM, Image(9, RESOURCES, 0, None, "digest"))
+    assert {len(items) for items in TERMS.decode(data)[5][:-1]} == {3}
+    assert_is_whole(data)
+
+
+def test_trailing_fields_of_an_image_and_of_its_resources_are_ignored(data: bytes) -> None:
+    fields = [*TERMS.decode(data), "newer", 1]
+    fields[5] = [List.adopt([(*item, "newer", 1) for item in items]) for items in fields[5]]
+    assert_is_whole(TERMS.pack(fields))
+
+
+@pytest.mark.parametrize("has_other_fields", [False, True])
+def test_image_of_a_newer_version_is_unreadable(data: bytes, has_other_fields: bool) -> None:
+    _, limit, *rest = TERMS.decode(data)
+    newer = TERMS.pack([images.VERSION + 1, limit, *([{-99: 1}] if has_other_fields else rest)])
+    with pytest.raises(UnreadableState, match="a newer release of Mesh has written it in version"):
+        decode_image(TERMS, ROOM, newer)
+    assert images.read_header(newer) == (images.VERSION + 1, 5)
 
 
 def test_state_of_another_type_needs_an_upgrade() -> None:
@@ -134,20 +176,27 @@ def test_build_can_add_a_first_receive_block_but_cannot_change_its_type() -> Non
         move_from("Int")
 
 
+HEAD = images.VERSION, 0, "Int", "Atom", 9
+
+
 @pytest.mark.parametrize(
     "value",
     [
         None,
-        ("Int", "Atom", 9),
-        ("Int", "Atom", 9, None, "now", 0),
-        ("Int", "Atom", 9, None, float("inf"), 0),
-        ("Int", "Atom", 9, 5, 0, 0),
+        HEAD,
+        ("x" * 100, 0),
+        (0, *HEAD[1:], (), 0, 0, ""),
+        (*HEAD, (), "now", 0, ""),
+        (*HEAD, (), float("inf"), 0, ""),
+        (*HEAD, 5, 0, 0, ""),
         *(
-            ("Int", "Atom", 9, List.adopt([resource]), 0, 0)
-            for resource in [(), (99,), (1, 0), (2, -1.0, 0.0, 0, None), (4, 0, PID), (6, 1, Ok(1))]
+            (*HEAD, (List.adopt([resource]),), 0, 0, "")
+            for resource in [
+                *[(), (99,), (1, 0), (2, -1.0, 0.0, 0, None), (4, 0, PID, ()), (6, 1, Ok(1))],
+                (8, 1.0, ("Main.Room",), (), None, True),
+                (10, "x", b"digest", 9, (5,)),
+            ]
         ),
-        ("Int", "Atom", 9, List.adopt([(8, 1.0, ("Main.Room",), (), None, True)]), 0, 0),
-        ("Int", "Atom", 9, List.adopt([(10, "x", b"digest", 9, (5,))]), 0, 0),
     ],
 )
 def test_malformed_image_is_unreadable(value: object) -> None:
