@@ -123,6 +123,7 @@ class ShardedService(ReceivingService):
         unreadable: str = "keep",
         upgrades: Mapping[str, StateFunction] | None = None,
         resume: StateFunction | None = None,
+        init_digest: str = "",
     ) -> None:
         """Register the service. `unreadable` is `keep` or `discard`. See `Sharded`.
 
@@ -142,6 +143,7 @@ class ShardedService(ReceivingService):
             discards=unreadable == "discard",
             upgrades=upgrades or {},
             resume=resume,
+            init_digest=init_digest,
         )
         KEYS_OF[self.stored_name] = self
         if SHARDING.value is not None:

@@ -30,6 +30,8 @@ class Sharded:
         discards: Whether a key starts again from `init` if this build cannot read its state.
         upgrades: The function that converts each older state, by its printed type.
         resume: The function that starts the linked processes of a key again.
+        init_digest: The digest of the code of `init` if that is deterministic and has no effects,
+            and the service has keys but no `terminate`. Otherwise it is "".
     """
 
     service: Service
@@ -42,6 +44,7 @@ class Sharded:
     discards: bool
     upgrades: Mapping[str, StateFunction]
     resume: StateFunction | None
+    init_digest: str = ""
 
     @property
     def name(self) -> str:

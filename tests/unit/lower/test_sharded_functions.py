@@ -72,7 +72,57 @@ def test_runtime_gets_the_option_and_the_functions(monkeypatch: pytest.MonkeyPat
 
 
 def test_absent_members_add_no_arguments(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert load("@sharded service Room do\nfn init(_key :: Int) = 0\nend", monkeypatch)[1] == {}
+    assert load("@sharded service Room do\nfn init() = 0\nend", monkeypatch)[1] == {}
+
+
+HELPERS = """\
+let start = Timer.now_ms()
+let size = 3
+
+struct Noisy do
+  count :: Int
+end
+
+impl Display for Noisy do
+  fn to_string(self) -> String do
+    println("shown")
+    "${self.count}"
+  end
+end
+
+fn double(n :: Int) = 2 * n
+fn roll(_n :: Int) = Random.int(1..7)
+"""
+
+
+def init_digest(body: str, monkeypatch: pytest.MonkeyPatch, members: str = "") -> str:
+    service = f"fn init(key :: Int) do\n{body}\nend\ncast Tap() do |s| s end\n{members}"
+    text = ast.unparse(
+        ast.fix_missing_locations(
+            emitted_module(f"{HELPERS}\n@sharded service Room do\n{service}\nend")
+        )
+    )
+    return text.partition("init_digest='")[2].partition("'")[0]
+
+
+@pytest.mark.parametrize(
+    "body", ["key", "[key].map(double)", "key + size", "key + Service.key()", "Some(key).unwrap()"]
+)
+def test_deterministic_init_has_a_digest(body: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    assert init_digest(body, monkeypatch) not in ("", init_digest("key + 1", monkeypatch))
+    assert not init_digest(body, monkeypatch, "terminate do |_| () end")
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        *("key + Timer.now_ms()", "key + start", "[key].map(roll)", '"${Noisy { count: key }}"'),
+        *('println("${key}")', 'Log.info("${key}")', "Room.tap(key)", "(key, Process.self())"),
+        'Env.get("A", "${key}")',
+    ],
+)
+def test_init_with_an_effect_has_no_digest(body: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    assert not init_digest(body, monkeypatch)
 
 
 def test_resume_that_waits_is_a_generator(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -10,4 +10,5 @@ code_digest       hashes all code that some functions may run
 outline           describes the operations of a workflow, for the comparison of its versions
 column_digest     hashes the code that can affect one column of a view
 views             reports non-deterministic views (E0087), and computes the digests of views
+key_inits         finds the sharded services whose `init` is deterministic and has no effects
 """

@@ -52,6 +52,11 @@ def check_watches(cx: Context, modules: Modules) -> None:
             _check_pure(cx, modules, [node], "E0098", f"the watch `{node.name}`", node.name)
 
 
+def is_repeatable(cx: Context, modules: Modules, roots: Iterable[tree.Node]) -> bool:
+    """Return whether the code `roots` is deterministic and has no effects, as a view must be."""
+    return next(_violations(cx, modules, roots, ""), None) is None
+
+
 def _check_pure(
     cx: Context, modules: Modules, roots: Iterable[tree.Node], code: str, subject: str, name: str
 ) -> None:
