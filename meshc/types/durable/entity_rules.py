@@ -3,7 +3,7 @@
 The rules apply to the code that `meshc.types.declarations.reachable_code` can see.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable
 from itertools import pairwise
 
 from meshc.diagnostics.diagnostic import Label
@@ -12,28 +12,19 @@ from meshc.syntax.tree import Span
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_cycles import shortest_cycle, synchronous_calls
-from meshc.types.declarations.handler_results import find_new_state
 from meshc.types.declarations.reachable_code import Modules, Use, is_ordinary, uses
+from meshc.types.durable.changing_calls import (
+    check_changes_in_steps,
+    check_changing_calls,
+    entity_handler,
+)
 from meshc.types.durable.determinism.effects import is_unrepeatable
-from meshc.types.durable.step_requests import StepRequests
 from meshc.types.durable.views import check_index_placement
 from meshc.types.environment.declarations import ServiceInfo
-from meshc.types.environment.refs import ClientRef, LibraryRef, Ref, SupervisorRef, library_name
+from meshc.types.environment.refs import ClientRef, LibraryRef, SupervisorRef, library_name
 from meshrt.library.key_functions import CANCEL_FUNCTION, DELETE_FUNCTION
 
 _WAITING_ITERATORS = ("Iter.batch", "Workflow.read")
-_EFFECTS = {
-    DELETE_FUNCTION: "deletes the entity",
-    CANCEL_FUNCTION: "cancels a timer",
-    "Group.publish": "publishes a message",
-    "Workflow.start": "starts a run",
-    "Workflow.signal": "sends a signal",
-    "Workflow.schedule": "stores a schedule",
-    "Workflow.unschedule": "removes a schedule",
-    "Workflow.cancel": "cancels a run",
-    "Workflow.resume": "resumes a run",
-}
-_BRANCHES = tree.Branching | tree.Loop | tree.Try | tree.Closure | tree.FunctionDef
 
 
 def check_entities(cx: Context, modules: Modules) -> None:
@@ -51,9 +42,9 @@ def check_entities(cx: Context, modules: Modules) -> None:
     _check_turn_operations(cx)
     cyclic = _check_cycles(cx, entities, modules)
     for service in entities:
-        _check_changing_calls(cx, service, modules, cyclic)
+        check_changing_calls(cx, service, modules, cyclic)
     if "step" in cx.source.text:
-        _check_changes_in_steps(cx, modules)
+        check_changes_in_steps(cx, modules)
 
 
 def _check_members(cx: Context, service: ServiceInfo) -> None:
@@ -123,7 +114,7 @@ def check_never_waits(
             label, advice = "this may wait", "move this into a handler"
             if isinstance(use.node, tree.PythonCode):
                 advice += ", or declare a quick Python function with `:here`"
-            elif (handler := _entity_handler(cx, use.ref)) and handler.kind == "cast":
+            elif (handler := entity_handler(cx, use.ref)) and handler.kind == "cast":
                 label = "this waits until the cast or its timer is stored"
                 advice = "send the cast or set the timer in a handler"
             cx.error_along(
@@ -250,140 +241,3 @@ def _check_cycles(
 def _waiting_labels(caller: str, call: Use) -> list[Label]:
     assert isinstance(call.ref, ClientRef)
     return call.labels(f"`{caller}` waits for `{call.ref.service}.{call.ref.name}` here")
-
-
-# ---------------------------------------------------------------- calls that change an entity
-
-
-def _check_changing_calls(
-    cx: Context, service: ServiceInfo, modules: Modules, cyclic: set[tuple[str, str]]
-) -> None:
-    """Report the calls without `id:` that evidently change an entity, except those in `cyclic`.
-
-    `init` and `upgrade` need no check, because they cannot call an entity at all.
-    """
-    # A handler cannot store or return a function, so it mentions one only to have it run. A job
-    # is repeated together with the handler that starts it.
-    handlers = (handler for handler in service.definition.handlers if handler.kind != "watch")
-    reached = uses(cx.typed, handlers, modules, with_values=True)
-    for use in _without_id(reached):
-        ref = use.ref
-        handler = _entity_handler(cx, ref)
-        if handler is None or handler.kind != "call":
-            continue
-        assert isinstance(ref, ClientRef)
-        if ref.module == cx.scope.name and (service.name, ref.service) in cyclic:
-            continue
-        change = _find_change(cx, modules, ref)
-        if change is None:
-            continue
-        callee = f"`{ref.service}.{ref.name}`"
-        labels = use.labels("this call has no `id:`")
-        cx.error_along(
-            "E0061",
-            f"a handler of `{service.name}` changes another entity by calling {callee}",
-            [*labels, change],
-            notes=["a handler can run more than once, and each run would repeat the change"],
-            helps=[
-                f"make {callee} a cast, which takes effect exactly once; if you need the reply, "
-                "pass an `id:` that is the same in every run of this handler"
-            ],
-        )
-
-
-def _check_changes_in_steps(cx: Context, modules: Modules) -> None:
-    """Warn of the requests without `id:` whose effect a repeated step would repeat.
-
-    `Workflow.start` and `Workflow.cancel` need no `id:`, because they are idempotent.
-    """
-    for overload in cx.world.current.overloads():
-        if overload.kind == "step":
-            clauses = [definition.clause for definition in overload.clauses]
-            # A step that this one calls has its own warnings.
-            reached = [*uses(cx.typed, clauses, modules, with_values=True, enters=is_ordinary)]
-            requests = StepRequests(cx, modules, clauses, reached)
-            for use in _without_id(reached):
-                _check_request_of_step(cx, overload.ref.name, use, modules, requests)
-
-
-def _check_request_of_step(
-    cx: Context, step: str, use: Use, modules: Modules, requests: StepRequests
-) -> None:
-    ref, change = use.ref, None
-    notes = ["a step can run more than once, and each run would repeat the change"]
-    if library_name(ref) in ("Workflow.signal", "Workflow.try_signal"):
-        kind, effect = "call", "sends a signal"
-    elif (handler := _entity_handler(cx, ref)) is not None:
-        assert isinstance(ref, ClientRef)
-        kind, effect = handler.kind, f"changes an entity by calling `{ref.service}.{ref.name}`"
-        if kind == "call" and (change := _find_change(cx, modules, ref)) is None:
-            return
-        notes.append("the body can use an entity, but a `@sharded` service needs a step (E0082)")
-    else:
-        return
-    if requests.identifies_attempt(use):
-        return
-    if requests.has_same_arguments(use):
-        label = f"this {kind} has no `id:`"
-        remedy = "`id: Workflow.idempotency_key(name)`, with a different name for each call"
-    else:
-        label = f"each attempt repeats this {kind}, possibly with other arguments"
-        remedy = (
-            "`Workflow.attempt_number()` in an argument, and let the receiver discard the changes "
-            "of earlier attempts"
-        )
-    labels = use.labels(label)
-    cx.error_along(
-        "W0011",
-        f"the step `{step}` {effect}",
-        [*labels, change] if change else labels,
-        notes=notes,
-        helps=[
-            f"move the {kind} into the body of the workflow, where it takes effect exactly once, "
-            f"or pass {remedy}"
-        ],
-        warning=True,
-    )
-
-
-def _without_id(reached: Iterable[Use]) -> Iterator[Use]:
-    """Yield the uses in `reached`, except for the callees of requests that have an `id:`."""
-    with_id: set[tree.Node] = set()
-    for use in reached:
-        node = use.node
-        if isinstance(node, tree.Call | tree.Pipe) and node.callee in use.module.timed_calls:
-            with_id.update(node.callee for keyword in node.keywords if keyword.name == "id")
-        if node not in with_id:
-            yield use
-
-
-def _entity_handler(cx: Context, ref: Ref | None) -> tree.Handler | None:
-    """Return the handler if `ref` is the client function of an entity's handler."""
-    if not isinstance(ref, ClientRef) or ref.is_watch:
-        return None
-    service = cx.world.service(ref)
-    return service.clients[ref.name].handler if service.entity else None
-
-
-def _find_change(cx: Context, modules: Modules, ref: ClientRef) -> Label | None:
-    """Return a label for the evidence that the handler of `ref` changes its entity, or None."""
-    module = modules[ref.module]
-    # In an incremental build, `cx.world` has the handlers of other modules without their bodies.
-    handler = module.interface.services[ref.service].clients[ref.name].handler
-    assert handler is not None
-    for use in uses(module, [handler.body], modules, enters=_is_unconditional):
-        callee = _entity_handler(cx, use.ref)
-        effect = "sends a cast" if callee is not None and callee.kind == "cast" else None
-        if isinstance(use.ref, LibraryRef):
-            effect = _EFFECTS.get(use.ref.function.name)
-        if effect is not None:
-            return Label(use.node.span, f"`{handler.name}` {effect} here", use.module.source)
-    return find_new_state(modules, module, handler)
-
-
-def _is_unconditional(clauses: Sequence[tree.FunctionDef]) -> bool:
-    """Return whether a function has no branches, which a handler that only reads might avoid."""
-    return len(clauses) == 1 and not any(
-        isinstance(node, _BRANCHES) or (isinstance(node, tree.Binary) and node.op in ("and", "or"))
-        for node in descendants(clauses[0].clause)
-    )
