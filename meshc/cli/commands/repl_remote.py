@@ -37,7 +37,7 @@ class RemoteEvaluator:
             user = f"{getpass.getuser()}@{socket.gethostname()}"
         except KeyError, OSError:
             user = socket.gethostname()
-        build = NodeBuild(*await self._request("open", user))
+        build = NodeBuild(*(await self._request("open", user))[: len(NodeBuild._fields)])
         scheduler.nursery.start_soon(self._send_heartbeats)
         scheduler.at_shutdown(self.close)
         return build
@@ -53,7 +53,7 @@ class RemoteEvaluator:
         try:
             await self._request("run", text, pack_job(job))
             while True:
-                printed, kind, outcome_text = await self._request("result")
+                printed, kind, outcome_text, *_ = await self._request("result")
                 if printed:
                     write_out(printed)
                 if kind:

@@ -151,9 +151,9 @@ class AdminServer:
         """Handle the connection's single query. Abort the connection on any other message."""
         message, node = messages[0], self._host.cluster.name
         match message:
-            case Call(request, name="relay", args=(str(node), "status", ())):
+            case Call(request, name="relay", args=(str(node), "status", tuple(), *_)):
                 message = StatusRequest(request)
-            case Call(request, name="relay", args=(str(node), str(subject), tuple(arguments))):
+            case Call(request, name="relay", args=(str(node), str(subject), tuple(arguments), *_)):
                 message = Call(request, 0, subject, len(arguments), "", "", arguments)
         is_first_query = len(messages) == 1 and connection not in self._queried
         is_local = node == self._host.cluster.name
@@ -215,7 +215,7 @@ async def _handle_call(host: Host, connection: Connection, call: Call) -> Any:
         return await handle_query(host.cluster, host.clients, call.name, call.args, shows_values)
     if call.name in SUBJECTS:
         match call.args:
-            case (str(key), int(limit)) if call.name in QUERY_HANDLERS:
+            case (str(key), int(limit), *_) if call.name in QUERY_HANDLERS:
                 return await QUERY_HANDLERS[call.name](key, limit)
         raise ValueError("this program has no clustered work")
     if call.name not in SESSION_HANDLERS:

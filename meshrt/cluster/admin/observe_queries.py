@@ -61,7 +61,7 @@ async def handle_query(
         title = key_title(process) or PROVIDERS.title_of(process)
         return [*registered, title] if title else registered
 
-    match subject, *arguments:
+    match subject, *arguments[:2]:
         case "processes", "definitions", int():
             return json.dumps(await definitions())
         case "processes", str(order), int(limit) if order in ORDERS and limit > 0:

@@ -143,7 +143,7 @@ def serve_delivery(process: Process, connection: Connection, request: Request) -
 
 def accept_ask(process: Process, fields: tuple[Any, ...], context: str) -> str | None:
     """Deliver the message of an `ASK`, which its type may follow. Return None or a refusal."""
-    if len(fields) not in (1, 2):
+    if not fields:
         return Refusal("refused: malformed delivery")
     return _enqueue(process, None, fields, context, limits_backlog=False)
 
@@ -151,9 +151,9 @@ def accept_ask(process: Process, fields: tuple[Any, ...], context: str) -> str |
 def accept_delivery(process: Process, fields: tuple[Any, ...], context: str) -> str | None:
     """Perform a `DELIVERY`, or check for room if it has no message. Return None or a refusal."""
     match fields:
-        case ((str(), str(), str()) as handler, tuple(arguments)):
-            return _enqueue(process, handler, arguments, context)
-        case (None, (_,) | (_, _) as arguments):
+        case ((str(service), str(name), str(types), *_), tuple(arguments), *_):
+            return _enqueue(process, (service, name, types), arguments, context)
+        case (None, (_, *_) as arguments, *_):
             return _enqueue(process, None, tuple(arguments), context)
         case () if not process.alive:
             return NOPROC.text

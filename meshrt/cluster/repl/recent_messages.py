@@ -36,7 +36,7 @@ async def messages(_tool: str, arguments: tuple[Any, ...]) -> str:
     exist.
     """
     match arguments:
-        case (str(name_or_pid), int()):
+        case (str(name_or_pid), int(), *_):
             process = process_of(name_or_pid)
         case _:
             raise ValueError("invalid meshc observe request")

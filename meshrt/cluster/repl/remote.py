@@ -119,7 +119,7 @@ def _returning(write: Writer) -> Writer:
 async def _handle_session_request(peer: str, arguments: tuple[Any, ...]) -> tuple[Any, ...]:
     """Handle a `(session, action, text, data)` request. Raises ValueError if it is invalid."""
     match arguments:
-        case (str(name), str(action), str(text), bytes(data)):
+        case (str(name), str(action), str(text), bytes(data), *_):
             pass
         case _:
             raise ValueError("invalid meshc repl request")

@@ -77,7 +77,7 @@ class KeyMonitor(Pid):
             case int(id_) if reply.ok and self.pid is None:
                 self.pid = KeyPid(self.service, self.key, id_)
                 self._request()
-            case (str(kind), str(text)) if reply.ok and kind in KINDS:
+            case (str(kind), str(text), *_) if reply.ok and kind in KINDS:
                 self._fire(Reason(kind, text))  # type: ignore[arg-type]
             case _ if reply.status.is_loss and self.pid is not None:
                 # The host may reconnect, or may have sent the key to another node.

@@ -21,7 +21,7 @@ def with_functions(codec: TermCodec) -> TermCodec:
 
     def decode(pairs: list[tuple[Any, Any]]) -> Any:
         match pairs:
-            case [(_, (str(name), int(arity), str(signature), str(result), tuple(bound)))]:
+            case [(_, (str(name), int(arity), str(signature), str(result), tuple(bound), *_))]:
                 function = find_value((name, arity, signature, result), bound)
                 if isinstance(function, str):
                     return codec.on_unknown_type(f"function `{name[:200]}` ({function[:500]})")

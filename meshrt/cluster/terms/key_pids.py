@@ -25,7 +25,7 @@ def encode_key_pid(pid: KeyPid) -> dict[int, Any]:
 def decode_key_pid(pairs: list[tuple[Any, Any]]) -> KeyPid:
     """Return the pid that the entries of a received map represent. Raises `ProtocolError`."""
     match pairs:
-        case [(_, (str(service), str() | int() as key, int(id_)))] if id_ > 0:
+        case [(_, (str(service), str() | int() as key, int(id_), *_))] if id_ > 0:
             if max(len(service), len(str(key))) <= _MAX_LENGTH:
                 return KeyPid(service, key, id_)
     raise ProtocolError("malformed pid of a key")

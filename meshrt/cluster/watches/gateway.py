@@ -42,7 +42,7 @@ _allowances: Final[dict[str, Allowance]] = per_run({})
 @operation("watch.get", for_tokens=True)
 def _get(me: Process, connection: Connection, request: ClientRequest) -> Steps:
     """Take the full name of a watch, a key and the arguments, and return the serialized value."""
-    watch = yield from _requested_watch(me, connection, request, (*request.args, None))
+    watch = yield from _requested_watch(me, connection, request, (*request.args[:3], None))
     return (yield from reporting(_fetch(me, watch, request.timeout_ms)))
 
 
@@ -97,7 +97,7 @@ def _next(_me: Process, connection: Connection, request: ClientRequest) -> Steps
     """Take the number of a subscription on this connection, and the argument of `Sender.ask`."""
     yield from ()
     match request.args:
-        case (int(number), bool(wants_whole)):
+        case (int(number), bool(wants_whole), *_):
             # A subscription that is still starting sends its first event anyway.
             if (sender := _senders.get((connection, number))) is not None:
                 sender.ask(wants_whole)
@@ -118,10 +118,11 @@ def _requested_watch(
     """Check the `fields` of a request, and return its watch. Raises `RequestFailed`."""
     match fields:
         case (
-            (str(service), str(handler), str(signature)),
+            (str(service), str(handler), str(signature), *_),
             str() | int() | None as key,
             bytes(data),
             bytes() | None as presence,
+            *_,
         ) if len(data) <= MAX_ARGUMENTS and len(presence or b"") <= MAX_PRESENCE:
             definition = DEFINITIONS.get((service, handler, signature))
         case _:

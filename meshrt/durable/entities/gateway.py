@@ -77,9 +77,10 @@ def authorize_stored(
 @operation("entity.call", for_tokens=True)
 def _call(me: Process, connection: Connection, request: ClientRequest) -> Steps:
     """Take the `CallFields`, and return the serialized reply."""
-    match request.args:
+    known = request.args[: len(CallFields._fields)]
+    match known:
         case (str(type_), bytes(), str(name), str(types), bytes(), bytes() | None, int() | None):
-            fields = CallFields._make(request.args)
+            fields = CallFields._make(known)
         case _:
             raise malformed(request)
     if fields.delay.__class__ is bool or protocol.is_too_large(fields):
@@ -112,7 +113,7 @@ def _is_text(key: bytes) -> bool:
 def _keys(me: Process, connection: Connection, request: ClientRequest) -> Steps:
     """Take the arguments of `stored_keys`, and return the serialized list of keys."""
     match request.args:
-        case (str(type_), bytes(after), int(limit)) if limit >= 0 and limit.__class__ is int:
+        case (str(type_), bytes(after), int(limit), *_) if limit >= 0 and limit.__class__ is int:
             deadline = time.monotonic() + timeout_of(request)
         case _:
             raise malformed(request)

@@ -46,7 +46,7 @@ class Label(NamedTuple):
 def label_of(arguments: tuple[Any, ...]) -> Label | None:
     """Return the label that follows the arguments of a request, if there is one."""
     match arguments:
-        case (*_, tuple((("token", str(token), int(size)),))):
+        case (*_, tuple((("token", str(token), int(size), *_),))):
             return Label(token, size)
     return None
 

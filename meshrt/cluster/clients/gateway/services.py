@@ -88,7 +88,7 @@ def _cast(me: Process, connection: Connection, request: ClientRequest) -> Steps:
 def _keys(me: Process, connection: Connection, request: ClientRequest) -> Steps:
     """Take the stored name of a sharded service, and return its running keys."""
     match request.args:
-        case (str(service),):
+        case (str(service), *_):
             yield from authorize(me, connection, Action("service keys", service, ""))
             steps = _sharded(service).keys(me, request.timeout_ms or CALL_TIMEOUT)
             return _encode((yield from reporting(steps)))
@@ -109,14 +109,15 @@ def _service_request(
     me: Process, connection: Connection, request: ClientRequest
 ) -> Generator[Any, Any, tuple[Pid | str, service_requests.HandlerName | None, tuple[Any, ...]]]:
     match request.args:
-        case (bytes(target), (str(), str(), str()) | None as handler, bytes(data)):
+        case (bytes(target), (str(), str(), str(), *_) | None as named, bytes(data), *_):
             is_pid = not _is_name(target)
-        case (str() | int() as target, (str(), str(), str()) as handler, bytes(data), *options):
-            if len(options) not in (0, 2):
+        case (str() | int() as target, (str(), str(), str(), *_) as named, bytes(data), *options):
+            if len(options) == 1:
                 raise malformed(request)
             is_pid = False
         case _:
             raise malformed(request)
+    handler = None if named is None else (named[0], named[1], named[2])
     if (claims := connection.peer.claims) is not None:
         if handler is None or is_pid:
             raise needs_cookie(claims, "send to a pid, or send a message without a handler")
@@ -129,13 +130,13 @@ def _service_request(
     else:
         assert handler is not None
         try:
-            receiver = _sharded(handler[0]).target(target, handler, *options or (None, None))
+            receiver = _sharded(handler[0]).target(target, handler, *options[:2] or (None, None))
         except ValueError as error:
             raise _incompatible(str(error)) from None
     arguments = _decode(request, data)
     if not isinstance(receiver, Pid | str) or arguments.__class__ is not tuple:
         raise malformed(request)
-    if handler is None and len(arguments) not in (1, 2):
+    if handler is None and not arguments:
         raise malformed(request)
     if claims is not None:
         arguments += (_label(claims, data).as_argument(),)
@@ -168,7 +169,7 @@ def _whereis(_me: Process, _connection: Connection, request: ClientRequest) -> S
     """Take a global name, and return its pid."""
     yield from ()
     match request.args:
-        case (str(name),):
+        case (str(name), *_):
             return _encode(service_requests.whereis(name))
     raise malformed(request)
 
@@ -177,7 +178,7 @@ def _whereis(_me: Process, _connection: Connection, request: ClientRequest) -> S
 def _publish(me: Process, connection: Connection, request: ClientRequest) -> Steps:
     """Take the text and the type of a group, and a message."""
     match request.args:
-        case (str(text), str(type_), bytes(data)):
+        case (str(text), str(type_), bytes(data), *_):
             message = Value(data, type_, is_signature=False)
             yield from authorize(me, connection, _PUBLISH, message, text=text)
         case _:
@@ -223,7 +224,7 @@ def _subscribe(me: Process, connection: Connection, request: ClientRequest) -> S
 def _checked_group(request: ClientRequest) -> tuple[str, str]:
     """Return the group of a subscription. Raises `RequestFailed` if its type differs here."""
     match request.args:
-        case (str(text), str(type_), tuple(versions)):
+        case (str(text), str(type_), tuple(versions), *_):
             pass
         case _:
             raise malformed(request)
@@ -238,7 +239,7 @@ def _checked_group(request: ClientRequest) -> tuple[str, str]:
 
 def _group_key(request: ClientRequest) -> tuple[str, str]:
     match request.args:
-        case (str(text), str(type_)):
+        case (str(text), str(type_), *_):
             return text, type_
     raise malformed(request)
 

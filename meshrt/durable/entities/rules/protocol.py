@@ -1,8 +1,9 @@
 """The messages between members, and the limits on their contents.
 
 A member sends a *batch* to a node: its store's identifier, its node name and a tuple of items. An
-item is a hint or one of the tuples in `Item`. Arguments and replies are serialized separately, so a
-value that the receiver cannot decode fails only its own call.
+item is a string, or the number of a kind followed by the fields of one of the tuples in `Item`.
+Arguments and replies are serialized separately, so a value that the receiver cannot decode fails
+only its own call.
 """
 
 from collections.abc import Iterator, Sequence
@@ -194,18 +195,25 @@ Item = Request | Reply | Notice | Acknowledgement | Abandonment | Inquiry | Answ
 # The types of the fields that a `Request` has after its `CallFields`.
 _ATTEMPT_SHAPE: Final = (int, int, int, int, int, float, bool, bool, int, int, bool, str)
 
-_SHAPES: Final[dict[tuple[object, ...], Any]] = {
-    (int, int, int, int, bytes): Reply,
-    (str, bytes, bool): Notice,
-    (int, int): Acknowledgement,
-    (str, bytes, int, int): Abandonment,
-    (int, float): Inquiry,
-    (int, float, bool): Answer,
-    (bytes,): Hint,
-    **{
-        (str, bytes, str, str, bytes, id_, delay, *_ATTEMPT_SHAPE): Request
-        for id_, delay in product((bytes, NoneType), (int, NoneType))
-    },
+_REQUEST_SHAPES: Final[set[tuple[type, ...]]] = {
+    (str, bytes, str, str, bytes, id_, delay, *_ATTEMPT_SHAPE)
+    for id_, delay in product((bytes, NoneType), (int, NoneType))
+}
+
+# The class of each kind of item, with the valid types of its fields. Never reuse a number.
+_KINDS: Final[dict[int, tuple[Any, set[tuple[type, ...]]]]] = {
+    0: (Request, _REQUEST_SHAPES),
+    1: (Reply, {(int, int, int, int, bytes)}),
+    2: (Notice, {(str, bytes, bool)}),
+    3: (Acknowledgement, {(int, int)}),
+    4: (Abandonment, {(str, bytes, int, int)}),
+    5: (Inquiry, {(int, float)}),
+    6: (Answer, {(int, float, bool)}),
+    7: (Hint, {(bytes,)}),
+}
+_HEADS: Final = {cls: (kind,) for kind, (cls, _) in _KINDS.items()}
+_LAYOUTS: Final = {
+    kind: (cls, slice(1, 1 + len(cls._fields)), shapes) for kind, (cls, shapes) in _KINDS.items()
 }
 
 
@@ -231,7 +239,7 @@ def batches(
         if isinstance(item, str):
             batch.append(item)
         else:
-            batch.append(tuple(item))
+            batch.append(_HEADS[item.__class__] + item)
             if isinstance(item, (Request, Reply, Notice, Hint)):
                 size += len(item.key if isinstance(item, Notice) else item.data)
     yield store, node, tuple(batch)
@@ -240,22 +248,18 @@ def batches(
 def parse_batch(batch: object) -> tuple[str, str, list[Item]] | None:
     """Return the store, the node and the items of a received batch, or None if it is malformed.
 
-    Items of an unknown shape are skipped, so that a later version can add some. It can also append
-    fields to a `Request`, a `Reply` or a `Notice`, which this one ignores.
+    Items of an unknown kind are skipped, so that a later release can add some. It can also append
+    fields to a batch or an item, which this one ignores.
     """
-    if not isinstance(batch, tuple) or tuple(map(type, batch)) != (str, str, tuple):
+    if not isinstance(batch, tuple) or tuple(map(type, batch[:3])) != (str, str, tuple):
         return None
-    store, node, terms = batch
     items: list[Item] = []
-    for item in terms:
+    for item in batch[2]:
         if item.__class__ is str:
             items.append(item)
-        elif item.__class__ is tuple and (shape := _SHAPES.get(tuple(map(type, item)))):
-            items.append(tuple.__new__(shape, item))
-        elif item.__class__ is tuple:
-            # The shape of an `Acknowledgement` is also the start of that of a `Reply`.
-            for cls in (Request, Reply, Notice):
-                known = item[: len(cls._fields)]
-                if _SHAPES.get(tuple(map(type, known))) is cls:
-                    items.append(cls._make(known))
-    return store, node, items
+        elif item.__class__ is tuple and item and item[0].__class__ is int and item[0] in _LAYOUTS:
+            cls, known, shapes = _LAYOUTS[item[0]]
+            fields = item[known]
+            if tuple(map(type, fields)) in shapes:
+                items.append(tuple.__new__(cls, fields))
+    return batch[0], batch[1], items

@@ -136,7 +136,7 @@ def read_stream(
         schema=call_schema_text("stream", name, stream.text, stream.type),
     )
     reply = yield from ask(me, cluster, request, address.type, "read")
-    return reader.Page(*decode_term(reply))
+    return reader.Page(*decode_term(reply)[: len(reader.Page._fields)])
 
 
 def read_store_identity(
@@ -195,7 +195,7 @@ def operation(name: str) -> Callable[[Operation], Operation]:
 @operation("workflow.store")
 def _store(me: Process, connection: Connection, request: ClientRequest) -> Steps:
     match request.args:
-        case (str(type_),):
+        case (str(type_), *_):
             yield from authorize(me, connection, action(type_, "start"))
         case _:
             raise malformed(request)
@@ -214,7 +214,7 @@ def _store(me: Process, connection: Connection, request: ClientRequest) -> Steps
 @operation("workflow.change")
 def _change(me: Process, connection: Connection, request: ClientRequest) -> Steps:
     match request.args:
-        case (str(type_), str(run_id), str(handler), bytes(data), bytes() | None as id_):
+        case (str(type_), str(run_id), str(handler), bytes(data), bytes() | None as id_, *_):
             address = Address(type_, run_id)
             deadline = time.monotonic() + timeout_of(request)
         case _:
@@ -225,11 +225,11 @@ def _change(me: Process, connection: Connection, request: ClientRequest) -> Step
     match handler, arguments:
         case StartRun.TAG, _:
             change: Change = checked_start(request, arguments)
-        case SignalRun.TAG, tuple((str(), bytes())):
-            change = SignalRun.from_term(arguments)
-        case CancelRun.TAG, tuple((False, "")):
+        case SignalRun.TAG, tuple((str(name), bytes(value), *_)):
+            change = SignalRun(name, value)
+        case CancelRun.TAG, tuple((False, "", *_)):
             change = CancelRun()
-        case ResumeRun.TAG, tuple(()):
+        case ResumeRun.TAG, tuple():
             change = ResumeRun()
         case _:
             raise malformed(request)
@@ -275,7 +275,7 @@ def checked_start(request: ClientRequest, term: object) -> StartRun:
     match term:
         case tuple((str(parameters), str(result_type), bytes(data), tuple(()), *options)):
             start = StartRun(parameters, result_type, data)
-            _set_options(request, start, options)
+            _set_options(request, start, options[:4])
             return start
     raise malformed(request)
 
@@ -304,7 +304,7 @@ def are_tags(term: object) -> TypeGuard[tuple[tuple[str, str], ...]]:
 @operation("workflow.read")
 def _read(me: Process, connection: Connection, request: ClientRequest) -> Steps:
     match request.args:
-        case (str(type_), str(run_id), int() | None as ms):
+        case (str(type_), str(run_id), int() | None as ms, *_):
             address = Address(type_, run_id)
             deadline = time.monotonic() + timeout_of(request)
         case _:
@@ -336,7 +336,7 @@ def _read(me: Process, connection: Connection, request: ClientRequest) -> Steps:
 @operation("workflow.stream")
 def _stream(me: Process, connection: Connection, request: ClientRequest) -> Steps:
     match request.args:
-        case (str(type_), str(run_id), str(text), int(after), int(ms)) if (
+        case (str(type_), str(run_id), str(text), int(after), int(ms), *_) if (
             len(text) <= MAX_NAMES_SIZE
         ):
             address = Address(type_, run_id)

@@ -81,8 +81,8 @@ def find(
         after = encode_key(after_id)
     found: list[Listed] = []
     while after is not None and (size := min(limit - len(found), PAGE_SIZE)):
-        page, after = yield from _send(me, read._replace(after=after, limit=size))
-        found += page
+        page, after, *_ = yield from _send(me, read._replace(after=after, limit=size))
+        found += [run[:3] for run in page]
     return found
 
 
@@ -98,7 +98,7 @@ def count(me: Process, workflow: Workflow, **filters: Any) -> Generator[Any, Any
     after: bytes | None = b""
     total = 0
     while after is not None:
-        number, after = yield from _send(me, read._replace(after=after))
+        number, after, *_ = yield from _send(me, read._replace(after=after))
         total += number
     return total
 
@@ -150,7 +150,7 @@ def _listed(run: StoredRun) -> Listed:
 
 @gateway.operation("workflow.list")
 def _list(me: Process, connection: Connection, request: ClientRequest) -> Generator[Any, Any, Any]:
-    match request.args:
+    match request.args[: len(_Read._fields)]:
         case (str(type_), tags, str(status), bool() | None as failed, bytes(after), int(limit)) if (
             type_.startswith(TYPE_PREFIX)
             and gateway.are_tags(tags)

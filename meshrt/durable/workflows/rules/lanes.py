@@ -57,12 +57,12 @@ def parse_hint(data: bytes) -> Supply | Demand | None:
     """Return the message in the serialized pair of its tag and its term, or None."""
     with suppress(UnreadableState, TypeError):
         match decode_term(data):
-            case Supply.TAG, ((str(), state, str(), *_), *_) as term if state in LANES:
+            case Supply.TAG, ((str(), state, str(), *_), *_) as term, *_ if state in LANES:
                 supply = Supply.from_term(term)
                 runs = (*supply.runs, supply.head) if supply.head else supply.runs
                 if all(_is_valid(run, supply.lane) for run in runs):
                     return supply
-            case Demand.TAG, ((str(), state, str(), *_), int(), *_) as term if state in LANES:
+            case Demand.TAG, ((str(), state, str(), *_), int(), *_) as term, *_ if state in LANES:
                 return Demand.from_term(term)
     return None
 

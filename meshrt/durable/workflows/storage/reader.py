@@ -57,7 +57,7 @@ class Page(NamedTuple):
         """Return the new events with their offsets. Raises `UnreadableState`."""
         events: list[tuple[int, Variant]] = []
         offset = self.offset
-        for last, data in self.rows:
+        for last, data, *_ in self.rows:
             term = decode_term(data)
             if not isinstance(term, int | tuple):
                 raise UnreadableState("a row is corrupt")

@@ -209,7 +209,6 @@ def test_client_learns_whether_the_run_had_finished(program: Program, node: Gate
         ((), None, 0, (("a", "b", "c"),)),
         ((), None, 0, (("a", "b"), ("a", "c"))),
         ((), None, 0, (("a", "\0"),)),
-        ((), None, 0, (), "later"),
     ],
     ids=repr,
 )
