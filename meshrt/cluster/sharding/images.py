@@ -182,6 +182,8 @@ Resource = (
     | OpenId
 )
 
+KeyTimer = OwnTimer | OutgoingTimer | DelayedCast
+
 
 @dataclass(slots=True)
 class Image:

@@ -1,6 +1,6 @@
 """Migration of a key's resources: their removal from one process, and their creation in another."""
 
-from collections.abc import Generator, Iterable, Mapping, Sequence
+from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence, Sized
 from functools import partial
 from math import inf
 from time import monotonic
@@ -48,13 +48,11 @@ def capture(
     resources: list[images.Resource] = [images.TrapExit()] if me.trap_exit else []
     if (limit := getattr(me.mailbox, "limit", inf)) < inf:
         resources.append(images.MailboxLimit(int(limit)))
-    for timer in scheduler.timers.by_receiver.get(me, ()) if scheduler.timers.by_receiver else ():
-        if isinstance(action := timer.action, Delivery):
-            resources.append(
-                images.OwnTimer(timer.due, action.interval, timer.number, action.message)
-            )
+    if me in scheduler.timers.by_receiver:
+        resources += own_timers(me)
     for timer in timers:
-        if (moved := _take_timer(node, timer)) is not None:
+        if (moved := copy_timer(node, timer)) is not None:
+            cancel_delivery(timer)
             resources.append(moved)
     for ref, target, replacement in me.held_monitors():
         resources.append(_monitor_of(ref, target, replacement))
@@ -77,7 +75,26 @@ def capture(
     return resources
 
 
-def _take_timer(node: Node, timer: Timer) -> images.OutgoingTimer | None:
+def count_resources(node: Node, me: Process) -> int:
+    """Return the number of the links, jobs and resources of a key, of which its role is unaware."""
+    tables: list[Sized] = [
+        *(me.links, me.watchers, me.held_monitors()),
+        scheduler.timers.by_receiver.get(me, ()),
+        watches.SUBSCRIPTIONS.get(me, ()),
+        node.monitor_messages.get(me.number, ()),
+    ]
+    return me.trap_exit + (getattr(me.mailbox, "limit", inf) < inf) + sum(map(len, tables))
+
+
+def own_timers(me: Process) -> Iterator[images.OwnTimer]:
+    """Yield copies of the timers that send a message to the key `me`."""
+    for timer in scheduler.timers.by_receiver.get(me, ()):
+        if isinstance(action := timer.action, Delivery):
+            yield images.OwnTimer(timer.due, action.interval, timer.number, action.message)
+
+
+def copy_timer(node: Node, timer: Timer) -> images.OutgoingTimer | None:
+    """Return a copy of a key's timer for another process, or None if it has fired or must stay."""
     if not isinstance(action := timer.action, Delivery) or timer.pid is None:
         return None
     try:
@@ -85,7 +102,6 @@ def _take_timer(node: Node, timer: Timer) -> images.OutgoingTimer | None:
     except Unsendable:
         # Such a message is for a process of this node, so its timer stays here.
         return None
-    cancel_delivery(timer)
     return images.OutgoingTimer(timer.due, action.interval, timer.number, timer.pid, data)
 
 
