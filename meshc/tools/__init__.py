@@ -13,5 +13,6 @@ docsite             the HTML documentation generator
 python_signatures   checks and generates `@python` declarations
 compat              the contract of a build, for `meshc compat`
 compat_bodies       the comparison of the bodies of workflows
+compat_creations    the code that creates structs without the fields of another build
 packages            git dependencies and the package registry
 """

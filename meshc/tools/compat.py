@@ -14,6 +14,7 @@ from meshc.lower.schema.types import TypeTable
 from meshc.modules.naming import stored_name_of
 from meshc.syntax import tree
 from meshc.syntax.walk import descendants
+from meshc.tools.compat_creations import add_creations
 from meshc.types.declarations.local_bindings import captures, visible_parts
 from meshc.types.environment.refs import ActorRef, FunctionRef, Ref, SupervisorRef, library_name
 from meshc.types.terms.term import TFun
@@ -24,8 +25,8 @@ from meshrt.durable.schema.model import Endpoint, Schema, merge
 def contract_of(modules: Sequence[TypedModule], *, only_stored: bool = False) -> Schema:
     """Return the contract of the program that consists of `modules`.
 
-    With `only_stored`, it differs from the program's `current_schema()` only in its places,
-    so a comparison with a store has the same result as the check at start-up.
+    With `only_stored`, it differs from the program's `current_schema()` only in its places and
+    creations, so a comparison with a store finds the same conflicts as the check at start-up.
     """
     by_name = {module.name: module for module in modules}
     table = TypeTable(by_name, has_places=True)
@@ -51,7 +52,9 @@ def contract_of(modules: Sequence[TypedModule], *, only_stored: bool = False) ->
         closures.sort(key=lambda pair: pair[1].is_used)
         functions = dict(_functions(modules, table, started))
         parts.append(Schema(functions=functions, closures=dict(closures)))
-    return merge([*parts, table.schema()])
+    contract = merge([*parts, table.schema()])
+    add_creations(contract, modules)
+    return contract
 
 
 def _sent_code(module: TypedModule) -> Iterator[tree.Node]:

@@ -37,6 +37,29 @@ class ExtendedConstructor:
         return ExtendedConstructor, (self.cls, self.data)
 
 
+def keep_unknown_fields(state: Struct, value: Any, *path: int | str | tuple[str, int]) -> Any:
+    """Return `value`, in which the struct at `path` has the unknown fields of `state`.
+
+    Each step is the index in a tuple, the name of a field, or the name of a variant with the index
+    in its payload. If `value` has another variant there, it is returned unchanged.
+    """
+    if not path:
+        if value.mesh_constructor is state.mesh_constructor:
+            return value
+        return state.mesh_constructor(*value.mesh_parts(value))
+    match path[0]:
+        case int(index):
+            item = keep_unknown_fields(state, value[index], *path[1:])
+            return *value[:index], item, *value[index + 1 :]
+        case str(name):
+            create, index = value.mesh_constructor, value.mesh_fields.index(name)
+        case name, index:
+            if value.mesh_name != name:
+                return value
+            create = value.__class__
+    return create(*keep_unknown_fields(state, tuple(value.mesh_parts(value)), index, *path[1:]))
+
+
 def _extend(cls: type[Struct]) -> Any:
     members = {
         "__slots__": ("mesh_constructor",),

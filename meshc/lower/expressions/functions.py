@@ -391,7 +391,7 @@ def _define(
 ) -> ast.FunctionDef:
     """Lower clauses to a Python function, using the scope of `f`."""
     py = f.py
-    params = name_params(f, clauses)
+    params = f.params = name_params(f, clauses)
     if ref is not None:
         f.tail = _tail(f, clauses, ref, params, observed=terminate is not None)
         f.rebinds |= f.tail is not None

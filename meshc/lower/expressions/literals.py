@@ -143,7 +143,11 @@ def struct_literal(f: Lowerer, node: tree.StructLiteral, out: Statements) -> ast
     values = f.values([init.value for init in node.fields], out)
     field_names = [init.name for init in node.fields]
     defaults = {name: _default(f, ref, name) for name in ref.fields if name not in field_names}
-    return f.py.call(struct_class(f, ref), _arguments(f, ref, field_names, values, defaults, out))
+    cls, arguments = struct_class(f, ref), _arguments(f, ref, field_names, values, defaults, out)
+    if node in f.module.typed.continued_states:
+        # The optimizer sees an update of the old state.
+        return f.py.call(f.py.field(f.py.name(f.params[0]), CONSTRUCTOR, ref), arguments)
+    return f.py.call(cls, arguments)
 
 
 def _default(f: Lowerer, ref: StructRef, name: str) -> ast.expr:

@@ -2,7 +2,7 @@
 
 from meshrt.durable.schema.defaults import default_to_write, is_same_default, show_default
 from meshrt.durable.schema.evidence import VARIANT, WITH_KEY, WITHOUT_KEY, Evidence
-from meshrt.durable.schema.model import Field, Struct, Sum
+from meshrt.durable.schema.model import Creation, Field, Struct, Sum
 from meshrt.durable.schema.moves import apparent_move
 from meshrt.durable.schema.renames import Rename, as_annotation, is_declared_new, short_name
 from meshrt.durable.schema.report import Report, Use
@@ -12,6 +12,18 @@ _REQUIRED_FIELDS = (
     "A stored struct can only be read with the same fields without defaults, even if it has a "
     "value for every field"
 )
+_MAX_LISTED = 10
+_RESET_ADVICE = {
+    "old": (
+        "if such a value replaces a stored one, first deploy the old build with an update, "
+        "`%{value | …}`, in its place. Or set the field only after all nodes run the new build, "
+        "and do not roll back"
+    ),
+    "new": (
+        "if such a value replaces a stored one, write an update, `%{value | …}`, in its place. Or "
+        "first deploy a build that does not depend on the field"
+    ),
+}
 
 
 def compare_declarations(report: Report) -> None:
@@ -222,12 +234,13 @@ class _StructComparison:
             text += ", so `upgrade` discards its values"
             report.add(field, "breaking", text, advice, evidence, is_silent=True, is_suspicion=True)
         elif not self._moved(field):
-            report.add(field, "safe", f"{text}, and had a default")
+            self._add_optional(field, f"{text}, and had a default", "new", self._new)
 
     def _moved(self, field: Field) -> bool:
         """Report an apparent move of a removed optional field, and return whether there is one."""
         evidence = self._with_key(field)
-        if not evidence or not self._is_plausible(field, field):
+        is_kept = evidence or self._name in self._report.old.state_structs()
+        if not is_kept or not self._is_plausible(field, field):
             return False
         if (move := apparent_move(self._report, self._names, field)) is None:
             return False
@@ -263,4 +276,24 @@ class _StructComparison:
             advice = "leave it at its default until all nodes run the new build"
             report.add(field, "staged", f"{text} with a default {_IN_KEY}", advice)
         else:
-            report.add(field, "safe", f"{text} with a default")
+            self._add_optional(field, f"{text} with a default", "old", self._old)
+
+    def _add_optional(self, field: Field, text: str, build: str, struct: Struct) -> None:
+        """Report an optional field that `struct` lacks. `build` is `old` or `new`."""
+        if struct.creations == ():
+            self._report.add(field, "safe", text)
+            return
+        if struct.creations is None:
+            text += ", but a running node lacks it, and may reset it"
+            advice = "the store does not record struct literals. Run `meshc compat OLD NEW`"
+        else:
+            text += f", but the {build} build resets it in {_list_creations(struct.creations)}"
+            advice = _RESET_ADVICE[build]
+        self._report.add(field, "staged", text, advice)
+
+
+def _list_creations(creations: tuple[Creation, ...]) -> str:
+    listed = ["the {} at {}:{}:{}".format(kind, *place) for place, kind in creations[:_MAX_LISTED]]
+    if len(creations) > _MAX_LISTED:
+        listed.append(f"{len(creations) - _MAX_LISTED} more")
+    return " and ".join(filter(None, [", ".join(listed[:-1]), listed[-1]]))

@@ -34,6 +34,13 @@ class Place(NamedTuple):
     column: int
 
 
+class Creation(NamedTuple):
+    """Code that creates a struct without unknown fields. `kind` is a noun, such as `literal`."""
+
+    place: Place
+    kind: str
+
+
 @dataclass(repr=False)
 class Type:
     """A type expression. Its size is bounded even if the type is exponentially large as a tree.
@@ -98,10 +105,15 @@ class Field(Definition):
 
 @dataclass(repr=False, kw_only=True)
 class Struct(Definition):
-    """A struct. `wire_name` includes the digest of the required fields: `Main.Item#x0Zq-a`."""
+    """A struct. `wire_name` includes the digest of the required fields: `Main.Item#x0Zq-a`.
+
+    `creations` has the code whose values can replace those in a state. Only `meshc compat` sets it,
+    and uses None for a running build whose source it does not have.
+    """
 
     wire_name: str
     fields: dict[str, Field] = field(default_factory=dict)
+    creations: tuple[Creation, ...] | None = field(default=(), compare=False, metadata=LOCAL)
 
 
 @dataclass(repr=False, kw_only=True)
@@ -235,6 +247,12 @@ class Schema:
                 reached.add(name)
                 pending += [m for part in member_types(declaration).values() for m in part.mentions]
         return reached
+
+    def state_structs(self) -> set[str]:
+        """Return the structs that the state of an entity or of a sharded key can contain."""
+        owners = [*self.entities.values(), *(service.sharded for service in self.services.values())]
+        names = (name for owner in owners if owner for name in owner.state.accepts.mentions)
+        return self.reach(names) & self.structs.keys()
 
     def wire_names(self, type_: Type) -> set[str]:
         """Return the wire names of the structs and variants that values of a type can contain."""

@@ -190,7 +190,7 @@ end"""
         path, type_ = self._rng.choice([pair for pair in paths if len(pair[0]) == depth])
         struct = self.program.get(type_[0])
         if struct is not None and struct.kind == "struct" and self._rng.random() < 0.3:
-            return self._update(path, lambda variable: self._rebuild(struct, type_, variable))
+            return self._update(path, lambda name: self._rebuild(struct, type_, name, not path))
         return self._update(path, lambda _: self._any_value(paths if path else [], type_))
 
     def _any_value(self, paths: list[tuple[Path, Type]], type_: Type) -> Expression:
@@ -204,8 +204,10 @@ end"""
     def _literal(self, type_: Type) -> tuple[str, Any]:
         return literal(self.program, type_, self._numbers, self._rng)
 
-    def _rebuild(self, old: Definition, type_: Type, variable: str) -> Expression:
-        """Return a literal that copies the fields of a struct. It has no unknown fields."""
+    def _rebuild(
+        self, old: Definition, type_: Type, variable: str, is_state: bool = False
+    ) -> Expression:
+        """Return a literal that copies the fields of a struct. Only a state keeps unknown ones."""
         program, new = self.program, self.program[type_[0]]
         texts, values, copied = [], {}, {}
         for field in new.members:
@@ -218,6 +220,9 @@ end"""
 
         def evaluate(variables: Variables) -> Struct:
             fields = {key: variables[variable].fields[source] for key, source in copied.items()}
+            if is_state and copied:
+                state, declared = variables[variable], values | fields
+                return Struct(state.name, state.fields | declared, state.implied - {*declared})
             return Struct(new.stored_name, values | fields)
 
         return f"{new.name} {{ {', '.join(texts)} }}", evaluate

@@ -121,7 +121,8 @@ class Sequence:
         """
         old = self._versions[-1]
         differences = new.build.differences_from(old.build)
-        is_safe = all(difference.severity == "safe" for difference in differences)
+        # Most builds have literals that reset a new field, which the model predicts.
+        is_safe = all(d.severity == "safe" or "build resets it" in d.text for d in differences)
         self.log += [f"  {difference.severity}: {difference.text}" for difference in differences]
         self.counts["safe steps" if is_safe else "unsafe steps"] += 1
         if not is_safe and self._rng.random() < 0.25:
