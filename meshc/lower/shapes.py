@@ -1,5 +1,6 @@
 """Shapes: the digests of field types in the serialized names of structs, fields and variants."""
 
+from meshc.syntax.builder.decorators import FORMER_BUILT_IN_SUMS
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.digests import digest
 
@@ -22,6 +23,9 @@ def optional_shapes(info: StructInfo) -> dict[str, str]:
 
 def variant_shape(info: SumInfo, variant: str) -> str:
     """Return the digest of the payload of a variant, or "" if it has none."""
+    if info.stored_name in FORMER_BUILT_IN_SUMS:
+        # The variants of a built-in type were stored without a digest.
+        return ""
     # Pad the positions with zeros so that they sort numerically.
     parts = {f"{at:03}": type_ for at, type_ in enumerate(info.variants[variant].payload)}
     return digest(info.variables, parts)

@@ -112,7 +112,7 @@ _TABLES: Final = {
         "Sim": "note sometimes",
     },
     Determinism.RECORDED: {
-        "Entity": "attempt",
+        "Service": "attempt",
         "Workflow": "await cancel schedule signal start status try_cancel try_signal unschedule",
     },
     Determinism.BODY_ONLY: {

@@ -32,7 +32,7 @@ from meshrt.system.crash.report import (
 from meshrt.system.loading.loader import python_setup
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Err, Panic
-from meshrt.values.panic import CallPanic, NoStorePanic, RetryRequested
+from meshrt.values.panic import CallPanic, NoStorePanic, RequestPanic, RetryRequested
 from meshrt.values.preemption_marks import CALLS_IN_PLACE
 lazy from meshrt.cluster.wire.statuses import (
     FORBIDDEN,
@@ -186,16 +186,17 @@ def to_python_exception(failure: Exception) -> Exception:
 def _call_error(failure: CallPanic, message: str) -> Exception:
     if failure.status is not None and (cls := client_error_class(failure.status)) is not None:
         return cls(message)
-    kind: Any = "Refused" if is_refused(failure) else failure.error.mesh_name
+    kind: Any = failure.error.mesh_name
     # The reason is only a text if it comes from another node.
     ms = message.partition("timed out after ")[2].partition(" ms")[0]
-    if kind not in ("Panicked", "Refused", "Crashed") and ms.isdecimal() and len(ms) < 20:
+    if kind not in ("Refused", "Crashed") and ms.isdecimal() and len(ms) < 20:
         message += unit_advice(int(ms))
     if kind in ("Overloaded", "NoProcess") or failure.status == UNAVAILABLE:
         return CallUnavailable(message, kind)
     if is_reused_id(failure):
         return IdReused(message, kind)
-    return (CallRejected if kind in ("Panicked", "Refused") else CallInDoubt)(message, kind)
+    is_rejected = is_refused(failure) or (isinstance(failure, RequestPanic) and failure.is_undone)
+    return (CallRejected if is_rejected else CallInDoubt)(message, kind)
 
 
 def client_error_class(status: int) -> type[ClientError] | None:

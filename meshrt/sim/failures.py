@@ -21,8 +21,8 @@ ENTITY_CALL_STARTS: Final[dict[object, float]] = {}
 IN_CYCLE: Final[set[object]] = set()
 """The processes that have been part of a cycle of calls. A fault may delay their timeouts."""
 
-# The variants of `CallError` and `EntityError` that a fault causes in a correct program.
-_FAULT_ERRORS: Final = ("NoConnection", "NoProcess", "Timeout", "Unavailable", "Unknown")
+# The variants of `CallError` that a fault causes in a correct program.
+_FAULT_ERRORS: Final = ("NoConnection", "NoProcess", "Timeout")
 
 # The exit reasons with which the runtime terminates a process or a handler because of a fault.
 _FAULT_REASONS: Final = (

@@ -18,17 +18,18 @@ lazy from meshrt.process.behaviours.stopping import stop_service
 def attempt(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
     """Call a function, and return `Err` instead of panicking if a call in it fails.
 
-    The function runs in the calling process and stops at the first failed call. The error is
-    `Timeout`, `NoProcess`, `NoConnection`, `Overloaded` or `Crashed(reason)`. Any other panic still
-    crashes the caller.
+    The function runs in the calling process and stops at the first failed call of a service, a key,
+    an entity or a run. Any other panic still crashes the caller.
 
-    It also catches the failed calls of entities. `Unknown` becomes `Timeout`, `Unavailable` becomes
-    `NoProcess`, and `Panicked` and `Refused` become `Crashed`.
+    After `Refused(reason)`, `Overloaded` or `NoProcess`, the handler has not run. After
+    `Crashed(reason)`, it has begun and failed. A key or an entity whose handler has panicked keeps
+    its earlier state. After `Timeout`, `NoConnection` or `NoReply(reason)`, the call may have taken
+    effect.
 
     Example: Service.stop(counter)
              Service.attempt(fn -> Counter.next(counter) end)  # => Err(NoProcess)
     """
-    return (yield from catch_failed_call(me, function, RequestPanic, attrgetter("call_error")))
+    return (yield from catch_failed_call(me, function, RequestPanic, attrgetter("error")))
 
 
 @mesh("Service.key", "() -> K", process=True)

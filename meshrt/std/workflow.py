@@ -194,7 +194,7 @@ def schedule(
 
     A repeated call replaces the schedule, and neither repeats nor skips a run. In the handler of an
     entity, the change is committed with the turn. Panics if the expression or the zone is invalid,
-    or if the name belongs to another workflow. `Entity.attempt` catches that.
+    or if the name belongs to another workflow. `Service.attempt` catches that.
 
     Example: Workflow.schedule("fees", checkout, 450, cron: "0 9 29 2 *", zone: "Asia/Tokyo")
     """

@@ -1,4 +1,7 @@
-"""The built-in sum type `CallError`: the reason why a service call failed."""
+"""The built-in sum type `CallError`: the reason why a call failed.
+
+The names of the variants are in stored data.
+"""
 
 from meshrt.values.adt import Variant
 
@@ -20,6 +23,20 @@ class OverloadedVariant(Variant, of="CallError", tag=3):
 
 
 class Crashed(Variant, of="CallError", tag=4):
+    __slots__ = ("_0",)
+
+    def __init__(self, _0: str) -> None:
+        self._0 = _0
+
+
+class Refused(Variant, of="CallError", tag=5):
+    __slots__ = ("_0",)
+
+    def __init__(self, _0: str) -> None:
+        self._0 = _0
+
+
+class NoReply(Variant, of="CallError", tag=6):
     __slots__ = ("_0",)
 
     def __init__(self, _0: str) -> None:

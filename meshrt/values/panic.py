@@ -18,7 +18,7 @@ class Panic(Exception):
 
 
 class CallPanic(Panic):
-    """The panic of a process whose call failed. `error` is a `CallError` or an `EntityError`.
+    """The panic of a process whose call failed.
 
     `crash_site` is the position and node of the crash that failed the call, or is empty.
     `status` is the status of the reply (`meshrt.cluster.wire.statuses`), if the call has one.
@@ -30,14 +30,13 @@ class CallPanic(Panic):
 
 
 class RequestPanic(CallPanic):
-    """The panic of a failed call of a service or an entity, which both kinds of `attempt` catch.
+    """The panic of a failed call of a service or an entity, which `Service.attempt` catches.
 
-    `error` is one of the two attributes. The other never rules out an effect that `error` allows.
+    `error` is a `CallError`. `is_undone` is true if the handler of an entity has panicked.
     `is_transient` is true after a timeout, a lost connection, an overload or an unknown outcome.
     """
 
-    call_error: Any
-    entity_error: Any
+    is_undone = False
     is_transient: bool
 
 

@@ -13,9 +13,9 @@ fn put(request) do
   let card = Card.from_json(Request.body(request)).ok()?
   # The client chooses the key, so each user gets separate ids.
   let id = "${user(request)?}/${short(Request.header(request, "Idempotency-Key"))?}"
-  case Entity.attempt(fn -> Board.put(name, card, id: id) end) do
+  case Service.attempt(fn -> Board.put(name, card, id: id) end) do
     Ok(_) -> Some(HTTP.response(204, ""))
-    Err(Refused(reason) | Panicked(reason)) -> Some(HTTP.response(400, reason))
+    Err(Refused(reason) | Crashed(reason)) -> Some(HTTP.response(400, reason))
     Err(_) -> Some(HTTP.response(503, "try again"))
   end
 end

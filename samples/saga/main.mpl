@@ -17,7 +17,7 @@ end
 
 fn approve(request) do
   let run = Workflow.handle(id(request), checkout)
-  case Entity.attempt(fn -> Workflow.signal(run, approval(), true) end) do
+  case Service.attempt(fn -> Workflow.signal(run, approval(), true) end) do
     Ok(_) -> HTTP.response(202, "approved")
     Err(Refused(reason)) -> HTTP.response(404, reason)
     Err(error) -> HTTP.response(503, "${error}")

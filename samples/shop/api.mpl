@@ -36,7 +36,7 @@ end
 # Wrap a handler that returns JSON, or `Err` with a status and a message.
 fn endpoint(action :: String, handler :: Fun(Request) -> String ! (Int, String)) do
   fn (request) do
-    let (status, body) = case Entity.attempt(fn -> handler(request) end) do
+    let (status, body) = case Service.attempt(fn -> handler(request) end) do
       Ok(Ok(body)) -> (200, body)
       Ok(Err((status, message))) -> (status, json { error: message })
       Err(error) -> (503, json { error: "please retry: ${error}" })

@@ -11,7 +11,7 @@ fn machines() = ["a", "b", "c"]
 
 # Run `action` on random machines until one of them answers, as a load balancer would.
 fn retry(action) do
-  case Sim.on(machines().get(Random.int(0..3)), fn -> Entity.attempt(action) end) do
+  case Sim.on(machines().get(Random.int(0..3)), fn -> Service.attempt(action) end) do
     Ok(Ok(value)) -> value
     _ -> do
       Timer.sleep(100)

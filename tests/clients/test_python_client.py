@@ -62,7 +62,7 @@ def test_client_calls_entities_without_a_scheduler_or_a_store(bank: Any, node: B
         bank.Account.withdraw("ann", 1000)
     with pytest.raises(MeshCallError, match="division by zero") as raised:
         bank.Account.divide("ann", 0)
-    assert raised.value.kind == "Panicked"
+    assert raised.value.kind == "Crashed"
     assert "ann" in bank.Account.keys(None, 5000)
     assert (bank.Account.host("ann"), bank.Account.peers("ann")) == (node.name, [])
     assert scheduler.token is None and not Path(".mesh").exists()
@@ -206,7 +206,7 @@ def test_timeout_says_whether_the_call_can_have_taken_effect(bank: Any, proxy: P
     connect(f"127.0.0.1:{proxy.port},127.0.0.1:{proxy.port}", cookie=COOKIE, wait=False)
     with pytest.raises(MeshCallError) as unsent:
         bank.Account.deposit("hal", 1, timeout=1)
-    assert (sent.value.kind, unsent.value.kind) == ("Unknown", "Unavailable")
+    assert (sent.value.kind, unsent.value.kind) == ("Timeout", "NoProcess")
     for failure in (sent, unsent):
         failure.match(r"timed out after 1 ms.*\. Timeouts are in milliseconds, so 1 s is 1000$")
     with pytest.raises(ClusterUnreachable, match=r"^timed out after 5 ms: .* so 5 s is 5000$"):

@@ -137,7 +137,7 @@ class Cluster(RecordingCluster):
 
     def accounts(self) -> dict[str, Account]:
         """Return a consistent snapshot of the accounts. No client may be running."""
-        # A call that failed with `Unknown` can still run, so read until nothing changes.
+        # A call that failed with `Timeout` can still run, so read until nothing changes.
         previous = None
         while True:
             self.wait_for_messages()

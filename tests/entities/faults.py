@@ -22,7 +22,7 @@ class Harm(NamedTuple):
     Attributes:
         nodes: The nodes whose calls may fail.
         keys: The accounts whose calls may fail.
-        is_uncertain: Whether any other call may fail with `Unknown`.
+        is_uncertain: Whether any other call may fail with `Timeout`.
         withdraws_view: Whether a query may fail because the view is incomplete.
     """
 
@@ -36,7 +36,7 @@ class Harm(NamedTuple):
         return (
             any(node.client == call.client for node in self.nodes)
             or call.key in self.keys
-            or (self.is_uncertain and call.error == "Unknown")
+            or (self.is_uncertain and call.error == "Timeout")
             or (self.withdraws_view and call.error == "Incomplete")
         )
 
@@ -67,7 +67,7 @@ def check(
     """Inject `fault` under load, and assert that the history is correct and no other call failed.
 
     On a busy machine, a node can stall for long enough to be evicted. Its own calls may then fail
-    with `Unknown`, but the history must still be correct.
+    with `Timeout`, but the history must still be correct.
 
     Args:
         size: The number of nodes at the start of the fault.
@@ -99,7 +99,7 @@ def check(
             or len(history.members[client]) > joins.get(client, 1)
         }
         for call in others:
-            assert not call.error or (call.error == "Unknown" and call.client in evicted), call
+            assert not call.error or (call.error == "Timeout" and call.client in evicted), call
         if not (evicted and strict):
             longest = max((call.ended - call.started for call in others if call.ended), default=0.0)
             times = [step.time for step in history.steps[steps:]]

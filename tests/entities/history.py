@@ -52,7 +52,7 @@ class Call:
     @property
     def may_have_written(self) -> bool:
         """Whether this is a write, and no error guarantees that it had no effect."""
-        return self.kind == "write" and self.error in (None, "Unknown")
+        return self.kind == "write" and self.error in (None, "Timeout")
 
 
 class Account(NamedTuple):

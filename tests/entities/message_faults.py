@@ -139,7 +139,7 @@ def poison_call(cluster: Cluster) -> Harm:
     key, size = _new_prefix("call"), len(cluster.nodes)
     cluster.settle()
     *receivers, caller = cluster.successors("Main.Counter", key)
-    assert caller.ask("crash", key) == "Unknown"
+    assert caller.ask("crash", key) == "Timeout"
     dead = [node for node in receivers if not node.is_running]
     assert 0 < len(dead) <= MAX_LOST_OWNERS
     cluster.grow(size)

@@ -115,7 +115,7 @@ def overload(cluster: Cluster, handler_ms: int, seconds: float) -> Flood:
     caller, key = cluster.nodes[0], f"hot{time.monotonic_ns()}"
 
     def counts() -> dict[str, int]:
-        return {"Overloaded": 0, "Unknown": 0} | json.loads(caller.ask("report", "counts"))
+        return {"Overloaded": 0, "Timeout": 0} | json.loads(caller.ask("report", "counts"))
 
     def all_returned() -> bool:
         outcomes = counts()
@@ -133,8 +133,8 @@ def overload(cluster: Cluster, handler_ms: int, seconds: float) -> Flood:
     finished()
     wait_until(all_returned, "all calls have returned", timeout=120)
     outcomes = counts()
-    assert outcomes.keys() == {"started", "answered", "Overloaded", "Unknown"}, outcomes
+    assert outcomes.keys() == {"started", "answered", "Overloaded", "Timeout"}, outcomes
     total = int(caller.ask("total", key))
-    assert 0 <= total - outcomes["answered"] <= outcomes["Unknown"], (total, outcomes)
+    assert 0 <= total - outcomes["answered"] <= outcomes["Timeout"], (total, outcomes)
     growth = _assert_level_memory(cluster, before, outcomes["Overloaded"])
     return Flood(outcomes["answered"], outcomes["Overloaded"], growth)

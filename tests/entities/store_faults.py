@@ -114,7 +114,7 @@ def _assert_only_refused(cluster: Cluster, key: str) -> None:
     for result in others:
         result()
     outcome = doomed()
-    if outcome == "Unknown":
+    if outcome == "Timeout":
         outcome = writer.ask("write", key)
     assert outcome.startswith("Refused the store keeps rejecting"), outcome
     line = f'Account("{key}"): the store keeps rejecting'

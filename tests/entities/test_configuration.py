@@ -22,7 +22,7 @@ COUNTER = """
   end
 end
 
-fn main() = println("${Entity.attempt(fn -> Counter.next() end)}")
+fn main() = println("${Service.attempt(fn -> Counter.next() end)}")
 """
 
 

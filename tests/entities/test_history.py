@@ -29,8 +29,8 @@ WRITE = "a start w write k, a end w 1"
         ("a start w write k, b start r read k, a end w 1, b end r 0", {"a": 1}),
         ("a start w write k, b start r read k, b end r 1, a end w 1", {"a": 1}),
         ("a start w write k, b start x write k, a end w 2, b end x 1", {"a": 1, "b": 1}),
-        ("a start w write k, a end w Unknown", {}),
-        ("a start w write k, a end w Unknown, b start r read k, b end r 1", {"a": 1}),
+        ("a start w write k, a end w Timeout", {}),
+        ("a start w write k, a end w Timeout, b start r read k, b end r 1", {"a": 1}),
         ("a start w write k", {}),
         ("a start w write k, b published w 1", {"a": 1}),
         ("a start w write k, a end w Refused no such handler", {}),
@@ -76,7 +76,7 @@ def test_linearizable_history_passes(events: str, writes: dict[str, int]) -> Non
         (WRITE, {"a": 2}, {"extra write"}),
         (WRITE, {"a": 1, "b": 1}, {"extra write"}),
         ("a start w write k, a end w Overloaded", {"a": 1}, {"extra write"}),
-        ("a start w write k, a end w Unavailable", {"a": 1}, {"extra write"}),
+        ("a start w write k, a end w NoProcess", {"a": 1}, {"extra write"}),
     ],
 )
 def test_planted_violation_is_found(

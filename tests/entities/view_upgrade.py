@@ -193,7 +193,7 @@ def _assert_no_failure(cluster: Warehouse) -> None:
     for call in cluster.calls("write"):
         # On a busy machine, a node can stall for long enough to be evicted.
         is_evicted = call.client in history.evictions or len(history.members[call.client]) > 1
-        assert not call.error or (call.error == "Unknown" and is_evicted), call
+        assert not call.error or (call.error == "Timeout" and is_evicted), call
     queries = cluster.calls("query")
     for call in queries:
         assert call.error in (None, "Incomplete"), call

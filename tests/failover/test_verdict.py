@@ -41,7 +41,7 @@ def test_each_step_must_run_once(actions: tuple[str, ...], expected: list[str]) 
 
 
 def test_failed_calls_and_runs_are_violations() -> None:
-    calls = [call(error="Unknown"), call(ended=None)]
+    calls = [call(error="Timeout"), call(ended=None)]
     found = violations(calls, {"a": "Ok(Err(NotFound))"}, log("first", "second"))
     assert kinds(found) == ["failed write", "failed write", "failed run"]
 

@@ -91,7 +91,7 @@ def test_state_of_a_changed_struct_is_refused_with_the_remedy(
         return {
             "main.mpl": f"struct S do\n{fields}\nend\n@entity service A do\n"
             f"fn init() = S {{ {values} }}\ncast Put() do |s| %{{s | a: s.a + 1}} end\nend\n"
-            'fn main() = println("${Entity.attempt(A.put)}")'
+            'fn main() = println("${Service.attempt(A.put)}")'
         }
 
     assert run(tmp_path, "run", build("a :: Int", "a: 1")) == "Ok(())\n"

@@ -94,11 +94,11 @@ fn main() do
   Counter.push("a", 5, id: "y")
   Counter.push("a", 5, id: "y")
   println("casts: ${Counter.add("a", 0)} ${Counter.add("b", 1, id: "x")}")
-  println("reused: ${Entity.attempt(fn -> Counter.add("a", 2, id: "x") end)}")
-  println("long: ${Entity.attempt(fn -> Counter.add("a", 2, id: "x".repeat(513)) end)}")
+  println("reused: ${Service.attempt(fn -> Counter.add("a", 2, id: "x") end)}")
+  println("long: ${Service.attempt(fn -> Counter.add("a", 2, id: "x".repeat(513)) end)}")
   println("panic: ${Service.attempt(fn -> Counter.divide("a", 0, id: "z") end)}")
   println("after it: ${Counter.divide("a", 2, id: "z")}")
-  println("not deleted: ${Entity.attempt(fn -> Counter.fail_to_delete("a") end)}")
+  println("not deleted: ${Service.attempt(fn -> Counter.fail_to_delete("a") end)}")
   println("deleted: ${Counter.take("a", id: "take")} ${Counter.add("a", 1)}")
   println("once: ${Counter.take("a", id: "take")} ${Counter.add("a", 1)}")
   Counter.replace("a")
@@ -126,7 +126,7 @@ reused: Err(Refused(the id was used with another handler or other arguments))
 long: Err(Refused(the id has 513 bytes, but the limit is 512))
 panic: Err(Crashed(division by zero))
 after it: 3
-not deleted: Err(Panicked(kept))
+not deleted: Err(Crashed(kept))
 deleted: 3 1
 once: 3 2
 a second 2
@@ -194,9 +194,9 @@ fn status(path :: String) -> Int do
 end
 
 fn main() do
-  println("${Service.attempt(fn -> hang("a") end)} ${Entity.attempt(fn -> hang("b") end)}")
+  println("${Service.attempt(fn -> hang("a") end)}")
   let till = Till.start()
-  println("${[1, 2].map(fn _ -> Entity.attempt(fn -> Till.fail(till) end) end)}")
+  println("${[1, 2].map(fn _ -> Service.attempt(fn -> Till.fail(till) end) end)}")
   spawn(serve)
   println("${status("hang")} ${status("fail")}")
   println("${["add/x", "add/x", "add/xx"].map(status)}")
@@ -205,8 +205,8 @@ end
 """
 
 FAILURE_OUTPUT = """\
-Err(Timeout) Err(Unknown)
-[Err(Unknown), Err(Unavailable)]
+Err(Timeout)
+[Err(Crashed(broken)), Err(NoProcess)]
 503 500
 [200, 200, 422]
 """
@@ -226,7 +226,7 @@ ATTRIBUTE service Label do
 end
 
 fn outcome(request) do
-  case Entity.attempt(request) do
+  case Service.attempt(request) do
     Err(Refused(reason)) -> "refused ${reason.contains("5000 bytes")}"
     other -> "${other}"
   end
@@ -245,7 +245,7 @@ KEY_OUTPUT = """\
 for ann
 refused true
 refused true
-Err(Panicked(division by zero))
+Err(Crashed(division by zero))
 """
 
 

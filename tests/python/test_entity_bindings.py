@@ -93,7 +93,7 @@ for call in (
 
 def test_failed_call_raises_an_error_with_its_kind(tmp_path: Path) -> None:
     kinds = run_caller(tmp_path, FAILING_CALLER).stdout.split()
-    assert kinds == ["Panicked", "Refused"]
+    assert kinds == ["Crashed", "Refused"]
 
 
 def test_stubs_declare_keys_and_options(tmp_path: Path) -> None:

@@ -25,11 +25,11 @@ def copies(error: Exception) -> list[Exception]:
 @pytest.mark.parametrize(
     ("failure", "cls", "kind"),
     [
-        (entity_failure(statuses.UNAVAILABLE), python.CallUnavailable, "Unavailable"),
+        (entity_failure(statuses.UNAVAILABLE), python.CallUnavailable, "NoProcess"),
         (entity_failure(statuses.OVERLOADED), python.CallUnavailable, "Overloaded"),
-        (entity_failure(statuses.PANICKED), python.CallRejected, "Panicked"),
+        (entity_failure(statuses.PANICKED), python.CallRejected, "Crashed"),
         (entity_failure(statuses.REFUSED), python.CallRejected, "Refused"),
-        (entity_failure(statuses.UNKNOWN), python.CallInDoubt, "Unknown"),
+        (entity_failure(statuses.UNKNOWN), python.CallInDoubt, "Timeout"),
         (entity_failure(statuses.INCOMPATIBLE), python.IncompatibleBuild, None),
         (entity_failure(statuses.UNAUTHENTICATED), python.AuthenticationFailed, None),
         (CallFailed("noproc"), python.CallUnavailable, "NoProcess"),

@@ -25,7 +25,6 @@ from meshrt.values import (
 from meshrt.values.call_error import Crashed
 from meshrt.values.collections.iter import Iter
 from meshrt.values.decimal import decimal_of
-from meshrt.values.entity_error import Panicked
 from meshrt.values.frame import Text
 from meshrt.values.name_error import Taken
 from meshrt.values.stream_event import Emitted
@@ -62,7 +61,6 @@ VALUES: dict[str, Any] = {
     "Atom": Atom("a"),
     "Ordering": LESS,
     "CallError": Crashed("a"),
-    "EntityError": Panicked("a"),
     "NameError": Taken,
     "Name": Name("a", "Int"),
     "Group": Group("a", "Int"),

@@ -34,6 +34,8 @@ OPTION_EXAMPLES = {
     "sharded": "@sharded(idle: 60000)",
 }
 """An example for each decorator that has named options, for error messages."""
+FORMER_BUILT_IN_SUMS = frozenset({"EntityError"})
+"""The stored names that earlier releases have written, and that a program's sum type can take."""
 # The behaviour of an entity in place of each option of `@sharded`.
 _ENTITY_BEHAVIOUR = {
     "idle": "an idle entity leaves memory by itself, and its state stays in the store",
@@ -207,8 +209,9 @@ def _stored_name(cx: TreeBuilder, decorator: Node, target: str) -> StoredName | 
     is_dotted = "." in example
     at = decorator.start + (3 if _argument_form(decorator) else 1)
     form = _ENTITY_NAME if target == "an entity" else _FULL_NAME if is_dotted else _MEMBER_NAME
-    if cx.kinds[at] == CODE["STR"] and form.fullmatch(cx.string_at(at)):
-        return StoredName(cx.span(decorator), cx.string_at(at))
+    name = cx.string_at(at) if cx.kinds[at] == CODE["STR"] else ""
+    if form.fullmatch(name) or (target == "a sum type" and name in FORMER_BUILT_IN_SUMS):
+        return StoredName(cx.span(decorator), name)
     content = "of dotted words" if is_dotted else "with one word"
     if form is _FULL_NAME:
         content += " that begins with the module"

@@ -255,9 +255,6 @@ def _expect_type(
     return False
 
 
-_ATTEMPT_HELP = "`Service.attempt` returns a `CallError`, and `Entity.attempt` an `EntityError`"
-
-
 def _help_lines(expected: Type, actual: Type) -> list[str]:
     """Return help on changing a pattern of type `actual` to match a value of type `expected`."""
     value, pattern = prune(expected), prune(actual)
@@ -265,9 +262,7 @@ def _help_lines(expected: Type, actual: Type) -> list[str]:
     if len(sums) == 2 and LIBRARY_SUMS.issuperset(sums):
         for name in BUILT_IN_SUMS[sums[0]].variants:
             if name in BUILT_IN_SUMS[sums[1]].variants:
-                qualify = f"if an earlier pattern is `{name}`, write it as `{sums[1]}.{name}`"
-                is_attempt = {*sums} == {"CallError", "EntityError"}
-                return [_ATTEMPT_HELP, qualify] if is_attempt else [qualify]
+                return [f"if an earlier pattern is `{name}`, write it as `{sums[1]}.{name}`"]
     if isinstance(value, TCon) and value.built_in in ("Option", "Result") and value.args:
         inner = prune(value.args[0])
         if isinstance(inner, TCon) and isinstance(pattern, TCon) and inner.name == pattern.name:

@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from meshrt.values.call_error import Refused
 from meshrt.values.panic import CallPanic
 
 OK: Final = 0
@@ -44,8 +45,7 @@ REUSED_RUN_ID: Final = "was started with other arguments"
 
 def is_refused(failure: CallPanic) -> bool:
     """Return whether a call of an entity or a service was refused, so that it has not run."""
-    variant: str = getattr(failure, "entity_error", failure.error).mesh_name
-    return variant == "Refused"
+    return isinstance(failure.error, Refused)
 
 
 def is_reused_id(failure: CallPanic) -> bool:

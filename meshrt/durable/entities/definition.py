@@ -139,7 +139,7 @@ class EntityType(Behaviour):
         With a `guard`, each call is a long poll, and the handler must not change anything.
         `guard(state, *arguments)` must be cheap and pure, and `state` is None if the entity does
         not exist. While it is false, the request is parked and delays no other request. It is
-        checked again after each change of the state. At its timeout, it fails with `Unavailable`.
+        checked again after each change of the state. At its timeout, it fails with `NoProcess`.
         """
         is_inline = inline and not suspends
         SOURCE_NAMES[self.name, name] = source_name or name

@@ -1,24 +1,19 @@
-"""Failed entity calls, and their conversion to `EntityError`."""
+"""Failed entity calls, and their conversion to `CallError`."""
 
 from typing import Final
 
 from meshrt.cluster.wire.statuses import FORBIDDEN, INCOMPATIBLE, UNAUTHENTICATED
 from meshrt.durable.entities.rules import protocol
-from meshrt.values import call_error, entity_error
+from meshrt.values import call_error
 from meshrt.values.panic import RequestPanic
 
 _REFUSALS: Final = (protocol.REFUSED, INCOMPATIBLE, UNAUTHENTICATED, FORBIDDEN)
 
-_WITH_TEXT: Final[dict[int, type[entity_error.Panicked | entity_error.Refused]]] = {
-    protocol.PANICKED: entity_error.Panicked,
-    **dict.fromkeys(_REFUSALS, entity_error.Refused),
+_WITH_TEXT: Final[dict[int, type[call_error.Crashed | call_error.Refused]]] = {
+    protocol.PANICKED: call_error.Crashed,
+    **dict.fromkeys(_REFUSALS, call_error.Refused),
 }
 _WITHOUT_TEXT: Final = {
-    protocol.OVERLOADED: entity_error.Overloaded,
-    protocol.UNAVAILABLE: entity_error.Unavailable,
-    protocol.UNKNOWN: entity_error.Unknown,
-}
-_CALL_ERRORS: Final = {
     protocol.OVERLOADED: call_error.Overloaded,
     protocol.UNAVAILABLE: call_error.NoProcess,
     protocol.UNKNOWN: call_error.Timeout,
@@ -37,7 +32,7 @@ class EntityCallFailed(RequestPanic):
 
     Attributes:
         status, text: The `protocol` status and the reason.
-        error: The `EntityError` for them.
+        error: The `CallError` for them.
     """
 
     status: int
@@ -49,10 +44,8 @@ class EntityCallFailed(RequestPanic):
         self.text = str(text)
         variant = _WITH_TEXT.get(status)
         self.error = _WITHOUT_TEXT[status] if variant is None else variant(str(text))
-        self.entity_error = self.error
+        self.is_undone = status == protocol.PANICKED
         self.is_transient = not self.is_permanent
-        summary = f"refused: {text}" if status in _REFUSALS else self.text
-        self.call_error = _CALL_ERRORS.get(status) or call_error.Crashed(summary)
         self.crash_site = getattr(text, "crash_site", "")
         target = target.removeprefix("Main.")
         super().__init__(f"entity call failed: {target} {_SUMMARIES[status]}: {text}")

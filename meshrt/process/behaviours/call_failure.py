@@ -23,8 +23,16 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.reason import Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
-from meshrt.values import Err, Ok, Variant, entity_error
-from meshrt.values.call_error import NO_HOST, Crashed, NoConnection, NoProcess, Overloaded, Timeout
+from meshrt.values import Err, Ok, Variant
+from meshrt.values.call_error import (
+    NO_HOST,
+    Crashed,
+    NoConnection,
+    NoProcess,
+    Overloaded,
+    Refused,
+    Timeout,
+)
 from meshrt.values.panic import CallPanic, RequestPanic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -104,22 +112,13 @@ class CallFailed(RequestPanic):
         self.text = text if colon and prefix in _PREFIXES else str(reason)
         self.crash_site = getattr(reason, "crash_site", "")
         self.error = Crashed(self.text) if self.kind == "exit" else _ERRORS[self.kind]
-        self.call_error, self.entity_error = self.error, self._as_entity_error()
+        if self.prefix == REJECTED or isinstance(reason, Refusal):
+            self.error = Refused(self.text.removeprefix("refused: "))
         is_unhosted = reason.startswith(NO_HOST)
         self.is_transient = is_unhosted or self.kind in ("timeout", "noconnection", OVERLOADED)
         self.by_shutdown = scheduler.stopping and self.text in ("noproc", "shutdown")
         detail = " (the process exited without replying)" if reason == "exit: normal" else ""
         super().__init__(f"service call failed: {self.text}{detail}")
-
-    def _as_entity_error(self) -> Variant:
-        if self.prefix == REJECTED or isinstance(self.reason, Refusal):
-            return entity_error.Refused(self.text.removeprefix("refused: "))
-        if self.prefix == PANICKED:
-            return entity_error.Panicked(self.text)
-        if self.kind == OVERLOADED:
-            return entity_error.Overloaded
-        # After any other exit, the handler may have finished.
-        return entity_error.Unavailable if self.kind == "noproc" else entity_error.Unknown
 
 
 @preemptible_in_callback

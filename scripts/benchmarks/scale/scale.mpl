@@ -8,7 +8,7 @@
   end
 end
 
-fn add(key :: String) = Entity.attempt(fn -> Counter.add(key, 1) end).is_ok()
+fn add(key :: String) = Service.attempt(fn -> Counter.add(key, 1) end).is_ok()
 
 # Calls random keys until the deadline. Returns the numbers of answered and of failed calls.
 fn load(keys :: Int, until :: Int, answered :: Int, failed :: Int) -> (Int, Int) do

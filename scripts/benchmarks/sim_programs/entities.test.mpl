@@ -12,7 +12,7 @@ fn entities() do
     Sim.start(name, fn ->
       let _ = Node.start_from_env()
       while true do
-        let _ = Entity.attempt(fn -> Tally.add(Random.int(0..20)) end)
+        let _ = Service.attempt(fn -> Tally.add(Random.int(0..20)) end)
         Timer.sleep(500)
       end
     end)

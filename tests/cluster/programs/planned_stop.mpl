@@ -54,9 +54,9 @@ end
 fn echo(round :: Int) -> Int = round
 
 fn work(round :: Int) do
-  let _ = Entity.attempt(fn -> Account.deposit(round % 20) end)
+  let _ = Service.attempt(fn -> Account.deposit(round % 20) end)
   let _ = Service.attempt(fn -> Room.enter(round % 20) end)
-  let _ = Entity.attempt(fn -> Workflow.start(Crypto.uuid4(), order, 1200) end)
+  let _ = Service.attempt(fn -> Workflow.start(Crypto.uuid4(), order, 1200) end)
   Group.publish(news(), round)
   for node in Node.list() do
     let _ = Node.call(node, echo, round)

@@ -190,9 +190,9 @@ end
 fn patience() = Env.get_int("CALL_TIMEOUT_MS", 30000)
 
 fn outcome(body :: Fun() -> Int) -> String do
-  case Entity.attempt(body) do
+  case Service.attempt(body) do
     Ok(value) -> "${value}"
-    Err(Panicked(text)) -> "Panicked ${text}"
+    Err(Crashed(text)) -> "Crashed ${text}"
     Err(Refused(text)) -> "Refused ${text}"
     Err(error) -> "${error}"
   end
@@ -200,9 +200,9 @@ end
 
 # An eviction of this node fails its open calls. The body must be idempotent.
 fn retried<T>(body :: Fun() -> T) -> T do
-  case Entity.attempt(body) do
+  case Service.attempt(body) do
     Ok(value) -> value
-    Err(Unknown) -> retried(body)
+    Err(Timeout) -> retried(body)
     Err(error) -> panic("${error}")
   end
 end

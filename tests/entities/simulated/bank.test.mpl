@@ -125,9 +125,9 @@ end
 fn recorded(kind :: String, key :: String, body :: Fun(String) -> Int) do
   let name = "c${Random.int(0..1000000000000)}"
   record(name, "start ${name} ${kind} ${key}")
-  let result = case Entity.attempt(fn -> body(name) end) do
+  let result = case Service.attempt(fn -> body(name) end) do
     Ok(count) -> "${count}"
-    Err(Panicked(_)) -> "Panicked"
+    Err(Crashed(_)) -> "Crashed"
     Err(Refused(text)) -> refusal(text)
     Err(error) -> "${error}"
   end
@@ -135,9 +135,9 @@ fn recorded(kind :: String, key :: String, body :: Fun(String) -> Int) do
 end
 
 fn retried<T>(body :: Fun() -> T) -> T do
-  case Entity.attempt(body) do
+  case Service.attempt(body) do
     Ok(value) -> value
-    Err(Unknown) | Err(Unavailable) -> retried(body)
+    Err(Timeout) | Err(NoProcess) -> retried(body)
     Err(Refused(text)) -> do
       let _ = refusal(text)
       retried(body)
@@ -185,7 +185,7 @@ fn query(key :: String) do
   let result = case stored_balance(key) do
     Ok(Some(balance)) -> "${balance.count}"
     Ok(None) -> "absent"
-    Err(text) when text.contains("the connection to the database was lost") -> "Unavailable"
+    Err(text) when text.contains("the connection to the database was lost") -> "NoProcess"
     Err(text) -> panic("a query failed: ${text}")
   end
   record(name, "end ${name} ${result}")
@@ -304,7 +304,7 @@ fn check_history(removed :: String) -> (List<String>, List<Book>) do
   for name in nodes do
     Sim.skew(name, 3600000)
   end
-  # A call that failed with `Unknown` can still take effect, so the audit must come last.
+  # A call that failed with `Timeout` can still take effect, so the audit must come last.
   let events = Sim.history("event").map(fn ((_, event)) -> event end)
   let books = settled_books(50)
   assert_eq(violations(events, Json.encode(books), lease_ms / 3), [])
@@ -318,8 +318,8 @@ end
 
 fn check_coverage(events :: List<String>, books :: List<Book>) do
   let has_result = fn result -> events.any(fn event -> event.ends_with(result) end) end
-  Sim.sometimes("a call has an unknown outcome", has_result("Unknown"))
-  Sim.sometimes("a turn fails", has_result("Panicked"))
+  Sim.sometimes("a call has an unknown outcome", has_result("Timeout"))
+  Sim.sometimes("a turn fails", has_result("Crashed"))
   Sim.sometimes("a query finds no row", has_result("absent"))
   Sim.sometimes("the lease moves", has_result("held 3"))
   Sim.sometimes("a group delivers", events.any(fn event -> event.contains("published") end))

@@ -62,14 +62,14 @@ fn transfer() do
   let key = pick(keys)
   let timeout = pick([50, lease_ms, 30000, 30000])
   Sim.note("event", "${Timer.now_ms()} ${name} start ${name} write ${key}")
-  let result = case Entity.attempt(fn ->
+  let result = case Service.attempt(fn ->
     Account.transfer(key, name, pick(keys), timeout: timeout)
   end) do
     Ok(Some(count)) -> "${count}"
     Ok(None) -> "Declined"
     Err(Refused(text)) when text.contains("the store keeps rejecting") -> "Refused"
-    Err(Unknown) -> "Unknown"
-    Err(Unavailable) -> "Unavailable"
+    Err(Timeout) -> "Timeout"
+    Err(NoProcess) -> "NoProcess"
     Err(error) -> panic("a call failed: ${error}")
   end
   Sim.note("event", "${Timer.now_ms()} ${name} end ${name} ${result}")
@@ -153,7 +153,7 @@ test("no call of a client is doubled or lost") do
   let removed = Env.get("REMOVED_SAFEGUARD", "")
   Sim.run(fn ->
     let events = check_history(removed)
-    for result in ["Declined", "Unknown"] do
+    for result in ["Declined", "Timeout"] do
       Sim.sometimes("a call is ${result}", events.any(fn event -> event.ends_with(result) end))
     end
     for event in ["failover", "repetition of a client"] do

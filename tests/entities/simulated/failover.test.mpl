@@ -136,7 +136,7 @@ test("a replaced owner answers nothing stale and publishes nothing") do
       Job.async(fn ->
         on("c", fn ->
           Timer.sleep(1000)
-          Entity.attempt(body)
+          Service.attempt(body)
         end)
       end)
     end
@@ -146,7 +146,7 @@ test("a replaced owner answers nothing stale and publishes nothing") do
     Sim.pause("c")
     assert_eq(on("a", fn -> Log.add(key, 1) end), 1)
     Sim.resume("c")
-    assert_eq([Job.await(read), Job.await(write)], [Ok(Err(Unknown)), Ok(Err(Unknown))])
+    assert_eq([Job.await(read), Job.await(write)], [Ok(Err(Timeout)), Ok(Err(Timeout))])
     assert_eq(on("c", fn -> Log.items(key) end), [1])
     assert_eq(Sim.history("change").map(fn ((_, change)) -> change end).dedup(), ["${key}:1"])
   end)

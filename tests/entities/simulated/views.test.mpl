@@ -46,9 +46,9 @@ end deriving(Row)
 end
 
 fn retried<T>(body :: Fun() -> T) -> T do
-  case Entity.attempt(body) do
+  case Service.attempt(body) do
     Ok(value) -> value
-    Err(Unknown) | Err(Unavailable) -> retried(body)
+    Err(Timeout) | Err(NoProcess) -> retried(body)
     Err(error) -> panic("a call failed: ${error}")
   end
 end
@@ -86,9 +86,9 @@ end
 
 fn change(key :: Int) do
   let write = Random.pick([Counter.add, Counter.add, Counter.add, Counter.remove]).unwrap()
-  case Entity.attempt(fn -> write(key) end) do
+  case Service.attempt(fn -> write(key) end) do
     Ok(count) -> Some(count)
-    Err(Unknown) | Err(Unavailable) -> None
+    Err(Timeout) | Err(NoProcess) -> None
     Err(error) -> panic("a call failed: ${error}")
   end
 end

@@ -80,7 +80,7 @@ fn client(first_key :: Int, items :: Int) do
     let key = first_key + stride * Random.int(0..Math.min(items / stride, 20))
     let write = Random.pick([Item.add, Item.add, Item.add, Item.remove]).unwrap()
     let name = start_call("write", "${key}")
-    case Entity.attempt(fn -> write(key) end) do
+    case Service.attempt(fn -> write(key) end) do
       Ok(stock) -> do
         record("end ${name} 0")
         # A query waits for an incomplete view, so the other clients keep up the load.
@@ -111,10 +111,10 @@ fn run(words :: List<String>) -> String do
     ["flag", name, value] -> "${set_flag(name, value == "on")}"
     ["report", name] -> report(name)
     ["create", first, limit] -> concurrently(int(first)..int(limit), fn key ->
-      Entity.attempt(fn -> Item.add(key) end)
+      Service.attempt(fn -> Item.add(key) end)
     end)
     ["remove", first, limit] -> concurrently(int(first)..int(limit), fn key ->
-      Entity.attempt(fn -> Item.remove(key) end)
+      Service.attempt(fn -> Item.remove(key) end)
     end)
     ["load", run, items] -> concurrently(0..clients, fn n ->
       client(int(run) * clients + n, int(items))

@@ -115,11 +115,11 @@ pub fn run(name :: String, payload :: String) -> Bool do
   case name do
     "call" -> Document.echo(id, payload, timeout: long()) == payload
     "call with an id" -> Document.echo(id, payload, id: "a") == payload
-    "call crashes" -> Entity.attempt(fn -> Document.crash(id, payload) end).is_err()
+    "call crashes" -> Service.attempt(fn -> Document.crash(id, payload) end).is_err()
     "call times out" ->
       spawn(fn -> Document.block(id) end)
       confirmed()
-      Entity.attempt(fn -> Document.echo(id, payload, timeout: 20) end).is_err() and release()
+      Service.attempt(fn -> Document.echo(id, payload, timeout: 20) end).is_err() and release()
     "cast" -> Document.note(id, payload) == () and confirmed()
     "state is replaced" -> Document.put(id, payload) and Document.put(id, "")
     "state is deleted" -> Document.put(id, payload) and Document.delete(id)
@@ -162,7 +162,7 @@ pub fn run(name :: String, payload :: String) -> Bool do
       # Evict the record from the cache of its node.
       key(true) != key(false)
     "remote call" -> Document.echo(key(false), payload) == payload
-    "remote call crashes" -> Entity.attempt(fn -> Document.crash(key(false), payload) end).is_err()
+    "remote call crashes" -> Service.attempt(fn -> Document.crash(key(false), payload) end).is_err()
     _ -> false
   end
 end

@@ -7,13 +7,13 @@ struct Lease do
   days :: Int
 end
 
-fn describe(error :: EntityError) -> String do
+fn describe(error :: CallError) -> String do
   case error do
-    Panicked(text) -> text
+    Crashed(text) | NoReply(text) -> text
     Refused(text) -> "refused: ${text}"
-    Overloaded -> "entity overloaded"
-    Unavailable -> "unavailable"
-    Unknown -> "unknown"
+    Overloaded -> "overloaded"
+    NoProcess -> "unavailable"
+    Timeout | NoConnection -> "unknown"
   end
 end
 
@@ -32,8 +32,8 @@ fn main() do
   println("${total(Taken, 2)}")
   let lease = Lease { days: 3 }
   println("${inspect([Unknown, Refused(lease.days)])}")
-  println("${describe(Overloaded)}, ${describe(Unknown)}, ${describe(EntityError.Refused("no"))}")
+  println("${describe(Overloaded)}, ${describe(Timeout)}, ${describe(CallError.Refused("no"))}")
   println("${is_overloaded(Err(Overloaded))} ${is_overloaded(Err(CallError.Overloaded))}")
-  let failed :: Result<Int, EntityError> = Err(EntityError.Overloaded)
+  let failed :: Result<Int, CallError> = Err(CallError.Overloaded)
   println("${failed == Err(Overloaded)} ${Err(Overloaded) == failed} ${Overloaded}")
 end

@@ -72,8 +72,8 @@ end
 fn main() do
   println("${Shelf.grow("a", 2, false)}")
   let before = inspect(Shelf.read("a"))
-  case Entity.attempt(fn -> Shelf.grow("a", 3, true) end) do
-    Err(Panicked(text)) -> println("${String.contains(text, "no room")}")
+  case Service.attempt(fn -> Shelf.grow("a", 3, true) end) do
+    Err(Crashed(text)) -> println("${String.contains(text, "no room")}")
     other -> println("${other}")
   end
   # The reply is the state itself, so the caller must not update it in place either.

@@ -46,7 +46,7 @@ end
 
 fn main() do
   println("${Basket.add("ann", 1)} ${Basket.add("ann", 2)}")
-  println("${Result.is_err(Entity.attempt(fn -> Basket.add("ann", 0) end))}")
+  println("${Result.is_err(Service.attempt(fn -> Basket.add("ann", 0) end))}")
   println("${Basket.add("ann", 3)}")
-  println("${Cake.cut(4)} ${Result.is_err(Entity.attempt(fn -> Cake.cut(0) end))} ${Cake.cut(2)}")
+  println("${Cake.cut(4)} ${Result.is_err(Service.attempt(fn -> Cake.cut(0) end))} ${Cake.cut(2)}")
 end

@@ -17,7 +17,7 @@ end
 
 # Run `action` on random machines until one of them answers, as a load balancer would.
 pub fn retry(action) do
-  case Sim.on(any_machine(), fn -> Entity.attempt(action) end) do
+  case Sim.on(any_machine(), fn -> Service.attempt(action) end) do
     Ok(Ok(value)) -> value
     _ -> do
       Timer.sleep(100)

@@ -52,7 +52,7 @@ end
 
 fn webhook(request) do
   let event = Event.from_json(Request.body(request)).unwrap()
-  let result = Entity.attempt(fn ->
+  let result = Service.attempt(fn ->
     Subscription.apply(event.customer, event.version, event.status, id: event.id)
   end)
   case result do

@@ -28,7 +28,7 @@ end
 
 actor expire(seat :: Int) do
   Timer.sleep(500)
-  if Entity.attempt(fn -> Seats.release(seat) end).is_err() do
+  if Service.attempt(fn -> Seats.release(seat) end).is_err() do
     expire(seat)
   end
 end

@@ -66,7 +66,7 @@ fn main() do
   Till.sell(brief, "first", 1)
   let _ = Service.attempt(fn -> Till.sell(brief, "private", 0) end)
   let _ = Service.attempt(fn -> Till.wait(Till.start(), "private", 0) end)
-  println("${Entity.attempt(fn -> Account.pay("ann", "private", 0) end)}")
+  println("${Service.attempt(fn -> Account.pay("ann", "private", 0) end)}")
   Account.pay("ann", "private", 0)
 end
 """
@@ -107,7 +107,7 @@ def run(command: list[str], directory: Path, **settings: str) -> str:
     environment = {name: value for name, value in os.environ.items() if name not in unset}
     environment |= settings
     done = forking.run(command, cwd=directory, env=environment, capture_output=True, text=True)
-    assert done.stdout == "Err(Panicked(division by zero))\n", done.stderr
+    assert done.stdout == "Err(Crashed(division by zero))\n", done.stderr
     return re.sub(r"<0\.\d+>", "PID", done.stderr).replace("./main.mpl", "main.mpl")
 
 

@@ -35,7 +35,7 @@ def errors(check: Check, text: str) -> list[str]:
         'add("k")',
         'List.map(["k"], add)',
         'List.reduce([1], 0, fn _, k -> A.add("k", k) end)',
-        'Entity.attempt(fn -> A.add("k", 1) end)',
+        'Service.attempt(fn -> A.add("k", 1) end)',
         'Job.async(fn -> A.add("k", 1) end)',
         'Job.map(["k"], add)',
         'spawn(fn -> add("k") end)',

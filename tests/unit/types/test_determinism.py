@@ -205,7 +205,7 @@ ACCEPTED = {
         'Crypto.sha256(Json.encode([Math.pi])) <> DateTime.format(Workflow.now(), "%Y")',
         "",
     ),
-    "entities": ('Till.add("a", 1)\n Entity.attempt(fn -> Till.read("a") end)', ""),
+    "entities": ('Till.add("a", 1)\n Service.attempt(fn -> Till.read("a") end)', ""),
     "helper that has effects elsewhere": (
         "apply(fn n -> n + 1 end, 1)",
         "fn other() = apply(fn n -> n + roll() end, 1)",

@@ -59,9 +59,10 @@ REJECTED = [
     ("fn key() = Service.key()", "E0059", "must be written inside"),
     (
         main("case Service.attempt(fn -> 1 end) do\nErr(Panicked(_)) -> 1\n_ -> 2\nend"),
-        "E0001",
-        "`Entity.attempt` an `EntityError`",
+        "E0010",
+        "unknown variant: Panicked",
     ),
+    (main("Entity.attempt(fn -> 1 end)"), "E0004", "module `Entity` has no function `attempt`"),
     (entity(running("Service.key()"), init=""), "E0059", "has no key"),
     (entity(running("Service.key() + 1")), "E0001", "String"),
     (entity(init="fn init() = Service.delete()"), "E0059", "`Service.delete` is allowed only"),
@@ -88,7 +89,7 @@ REJECTED = [
     (main("A.get(1)"), "E0001", "expected String, found Int"),
     (main('A.start("k")'), "E0004", "needs no start"),
     (entity(GET, running('A.get("other")')), "E0060", "`A` calls itself"),
-    (entity(GET, running('Entity.attempt(fn -> A.get("k") end)')), "E0060", "calls itself"),
+    (entity(GET, running('Service.attempt(fn -> A.get("k") end)')), "E0060", "calls itself"),
     (entity(GET, running('["k"] |> List.map(A.get)')), "E0060", "calls itself"),
     (
         entity(GET, running('fn -> A.get("k") end\nlet f = A.get\nlet _ = f("k")')),

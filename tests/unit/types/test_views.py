@@ -82,7 +82,7 @@ REJECTED = [
     (viewing("Workflow.now()"), "E0087", "uses workflows"),
     (viewing('A.get("a")'), "E0087", "`A.get` uses an entity"),
     (viewing('A.put("a", 1)'), "E0087", "`A.put` uses an entity"),
-    (viewing("Entity.attempt(fn -> 1 end)"), "E0087", "uses entities"),
+    (viewing("Service.attempt(fn -> 1 end)"), "E0087", "handles a failed call"),
     (viewing("f()", "fn f() = Service.delete()"), "E0087", "deletes the key"),
     (viewing("home", 'let home = Env.get("HOME", "")'), "E0087", "reads the environment"),
     (viewing("items", "let items = Iter.from([1])"), "E0087", "iterator that all turns share"),

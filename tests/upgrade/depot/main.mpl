@@ -128,7 +128,7 @@ end
 
 fn run(words :: List<String>) -> String do
   case words do
-    ["add", owner, entry] -> "${Entity.attempt(fn -> Ledger.add(owner, entry, id: entry) end)}"
+    ["add", owner, entry] -> "${Service.attempt(fn -> Ledger.add(owner, entry, id: entry) end)}"
     ["send"] -> "${Ledger.send("timers")}"
     ["close", owner] -> "${Ledger.close(owner)}"
     ["entries", owner, count] -> entries(owner, count.to_int().unwrap())

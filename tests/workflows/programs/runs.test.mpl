@@ -114,7 +114,7 @@ describe("runs") do
 
   test("other arguments for the same id are refused") do
     Workflow.start("a", checkout, "a", 100)
-    let again = Entity.attempt(fn -> Workflow.start("a", checkout, "a", 101) end)
+    let again = Service.attempt(fn -> Workflow.start("a", checkout, "a", 101) end)
     assert_eq(again, Err(Refused("the run `a` exists, and was started with other arguments")))
   end
 
@@ -123,8 +123,8 @@ describe("runs") do
     assert_eq(result_of(run), Err(NotFound))
     assert_eq(Workflow.status(run), Err(NotFound))
     let missing = Err(Refused("the run does not exist"))
-    assert_eq(Entity.attempt(fn -> Workflow.signal(run, approval(), true) end), missing)
-    assert_eq(Entity.attempt(fn -> Workflow.cancel(run) end), missing)
+    assert_eq(Service.attempt(fn -> Workflow.signal(run, approval(), true) end), missing)
+    assert_eq(Service.attempt(fn -> Workflow.cancel(run) end), missing)
   end
 
   test("an error runs the compensations, newest first") do
@@ -255,7 +255,7 @@ end
 @workflow fn attempting() -> List<String> do
   let first = Workflow.attempt(fn -> flaky(9) end)
   let second = Workflow.attempt(fn -> hanging() end)
-  let third = Entity.attempt(fn -> Trail.reject("x") end)
+  let third = Service.attempt(fn -> Trail.reject("x") end)
   Workflow.sleep(1)
   ["${first}", "${second}", "${third}"]
 end
@@ -329,7 +329,7 @@ describe("failures") do
     Entity.advance(3000)
     Trail.note("repaired")
     Entity.advance(1)
-    let failures = ["Err(busy)", "Err(it did not finish within 1 ms)", "Err(Panicked(broken))"]
+    let failures = ["Err(busy)", "Err(it did not finish within 1 ms)", "Err(Crashed(broken))"]
     assert_eq(result_of(run).unwrap().map(fn text -> text.replace("\"", "") end), failures)
   end
 

@@ -46,7 +46,7 @@ end
 
 test("a computed expression is checked at the call") do
   let text = "0 ${25} * * *"
-  let result = Entity.attempt(fn -> Workflow.schedule("a", sync, "a", cron: text) end)
+  let result = Service.attempt(fn -> Workflow.schedule("a", sync, "a", cron: text) end)
   assert_eq(result, Err(Refused("invalid cron expression `0 25 * * *`: bad hour")))
 end
 

@@ -136,10 +136,10 @@ end
 
 # An eviction of this node fails its open requests. The body must be idempotent.
 fn retried<T>(body :: Fun() -> T) -> T do
-  case Entity.attempt(body) do
+  case Service.attempt(body) do
     Ok(value) -> value
-    Err(Unknown) -> retried(body)
-    Err(Unavailable) -> retried(body)
+    Err(Timeout) -> retried(body)
+    Err(NoProcess) -> retried(body)
     Err(error) -> panic("${error}")
   end
 end

@@ -38,13 +38,13 @@ end
 
 fn node() do
   Node.start_from_env().unwrap()
-  while Entity.attempt(fn -> Workflow.start("run", answer) end).is_err() do
+  while Service.attempt(fn -> Workflow.start("run", answer) end).is_err() do
     Timer.sleep(100)
   end
   while Workflow.await(Workflow.handle("run", answer), 5000).is_err() do
     Timer.sleep(100)
   end
-  while Entity.attempt(fn -> Sim.note("draft", "${Draft.items("draft")}") end).is_err() do
+  while Service.attempt(fn -> Sim.note("draft", "${Draft.items("draft")}") end).is_err() do
     Timer.sleep(100)
   end
   Timer.sleep(3600000)

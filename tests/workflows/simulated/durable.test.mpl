@@ -240,7 +240,9 @@ test("an outage fails calls, and stops holders but not steps until the store is 
     Timer.sleep(lease_ms)
     let before = tokens()
     for name in nodes do
-      assert(on(name, fn -> Entity.attempt(fn -> Log.items("job", timeout: 2000) end) end).is_err())
+      assert(
+        on(name, fn -> Service.attempt(fn -> Log.items("job", timeout: 2000) end) end).is_err()
+      )
     end
     assert_eq((tokens(), notes("outcome")), (before, ["Err(lost)"]))
     Sim.heal()

@@ -116,9 +116,9 @@ fn pick<T>(items :: List<T>) = Random.pick(items).unwrap()
 
 # Calls `body` on any machine until it succeeds.
 fn request<T>(nodes :: List<String>, body :: Fun() -> T) -> T do
-  case Sim.on(pick(nodes), fn -> Entity.attempt(body) end) do
+  case Sim.on(pick(nodes), fn -> Service.attempt(body) end) do
     Ok(Ok(value)) -> value
-    Ok(Err(Panicked(text))) -> panic("a request failed: ${text}")
+    Ok(Err(Crashed(text))) -> panic("a request failed: ${text}")
     _ -> do
       Timer.sleep(lease_ms / 3)
       request(nodes, body)

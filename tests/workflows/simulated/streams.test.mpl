@@ -39,7 +39,7 @@ end
 
 fn node() do
   Node.start_from_env().unwrap()
-  while Entity.attempt(fn -> Workflow.start("run", counting, 0) end).is_err() do
+  while Service.attempt(fn -> Workflow.start("run", counting, 0) end).is_err() do
     Timer.sleep(100)
   end
   Sim.note("read", "${follow([], 0)}")

@@ -15,7 +15,7 @@ fn show(request) do
   if not products().contains(product) do
     return error(404, "no such product")
   end
-  case Entity.attempt(fn -> Stock.available(product) end) do
+  case Service.attempt(fn -> Stock.available(product) end) do
     Ok(available) -> HTTP.response(200, json { product: product, available: available })
     Err(cause) -> unavailable(cause)
   end
@@ -36,7 +36,7 @@ fn sell(product :: String, id :: String) do
     return error(400, "an order id has at most 64 characters")
   end
   # For 24 hours, a call that repeats the `id:` gets the first reply and sells nothing.
-  case Entity.attempt(fn -> Stock.sell(product, id, id: id) end) do
+  case Service.attempt(fn -> Stock.sell(product, id, id: id) end) do
     Ok(true) -> HTTP.response(200, json { product: product, order: id })
     Ok(false) -> error(409, "sold out")
     Err(cause) -> unavailable(cause)

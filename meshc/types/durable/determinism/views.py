@@ -27,6 +27,7 @@ from meshrt.library.key_functions import CANCEL_FUNCTION, DELETE_FUNCTION, KEY_F
 # The actions whose descriptions for workflows do not fit. The keys are functions or modules.
 _ACTIONS: Final = {
     "Entity": "uses entities",
+    "Service.attempt": "handles a failed call",
     CANCEL_FUNCTION: "cancels a timer",
     DELETE_FUNCTION: "deletes the key",
     "Metric": "uses metrics",

@@ -80,7 +80,7 @@ def unschedule(me: Process, name: str, workflow: Workflow | None = None) -> Late
 
 
 def _refuse(function: str, problem: str) -> None:
-    # The values often come from a user, so `Entity.attempt` must be able to catch the error.
+    # The values often come from a user, so `Service.attempt` must be able to catch the error.
     if problem:
         raise client.call_failure(TYPE, function, statuses.REFUSED, problem)
 

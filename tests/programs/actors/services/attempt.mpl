@@ -26,6 +26,8 @@ fn describe(result :: Result<Int, CallError>) -> String do
     Err(NoConnection) -> "no connection"
     Err(CallError.Overloaded) -> "overloaded"
     Err(Crashed(reason)) -> "crashed: ${reason}"
+    Err(Refused(reason)) -> "refused: ${reason}"
+    Err(NoReply(reason)) -> "no reply: ${reason}"
   end
 end
 

@@ -75,7 +75,7 @@ fn main() do
   spawn(Shop)
   run(Env.args())
   let _ = Service.attempt(fn -> Till.sell(Till.start()) end)
-  let _ = Entity.attempt(fn -> Account.pay("ann") end)
+  let _ = Service.attempt(fn -> Account.pay("ann") end)
   let _ = Service.attempt(fn -> Room.join("red") end)
   let port = Env.get("PORT", "").to_int().unwrap()
   spawn(fn ->

@@ -38,7 +38,7 @@ fn bank() do
   let owners = ["ann", "bob", "cy", "dee"]
   while true do
     let (payer, payee) = (Random.pick(owners).unwrap(), Random.pick(owners).unwrap())
-    println("${payer}: ${Entity.attempt(fn -> Account.transfer(payer, payee) end)}")
+    println("${payer}: ${Service.attempt(fn -> Account.transfer(payer, payee) end)}")
     let key = "photo-${Random.int(0..20)}"
     let decision = Continuity.submit_declared_work("resize", key, key)
     println("${key}: ${decision.map(fn each -> each.outcome end)}")

@@ -341,8 +341,8 @@ test("a call that the new build refuses fails at once, also if it has moved with
     force("a", "b", Sim.build(".reduced"))
     let direct = [begin(fn -> Room.wait(2) end), begin(fn -> Room.rate(2, Stars(5)) end)]
     let refusals = [
-      Err(Crashed("refused: unknown call handler wait() -> Int")),
-      Err(Crashed("refused: unknown type Rooms.Rating.Stars in an argument"))
+      Err(Refused("unknown call handler wait() -> Int")),
+      Err(Refused("unknown type Rooms.Rating.Stars in an argument"))
     ]
     assert_eq((queued.map(outcome), direct.map(outcome)), (refusals.append(Ok(2)), refusals))
   end)

@@ -302,7 +302,7 @@ end
 test("a call with a key that is too long can be caught") do
   let result = Service.attempt(fn -> Blob.grow(String.repeat("x", 5000), 1) end)
   let reason = "invalid key of a sharded service: it has 5000 bytes, and the limit is 4096"
-  assert_eq(result, Err(Crashed(reason)))
+  assert_eq(result, Err(Refused(reason)))
 end
 
 test("a stopping host waits for a successor whose connection was reset") do

@@ -125,7 +125,7 @@ end
 
 fn count(id :: Int) = on_web(fn -> Room.next(id) - 1 end)
 
-fn attempt(function) = on_web(fn -> Entity.attempt(function) end)
+fn attempt(function) = on_web(fn -> Service.attempt(function) end)
 
 fn lacks_reply(function) -> Bool do
   "${on_web(fn -> Service.attempt(function) end)}".contains("has already taken effect")
@@ -247,7 +247,6 @@ test("a key remembers 1,000 ids, and the ids of replies that it has dropped") do
       end
     end).unwrap()
     assert(lacks_reply(fn -> Room.text(2, 600000, id: "old") end))
-    assert_eq(attempt(fn -> Room.text(2, 600000, id: "old") end), Err(Unknown))
     assert_eq((count(1), count(2)), (1002, 2))
   end)
 end
@@ -255,7 +254,7 @@ end
 test("the repetitions of an open call get its later reply, also after a move") do
   Sim.run(fn ->
     start(["a"])
-    assert_eq(attempt(fn -> Room.wait(1, id: "x", timeout: 100) end), Err(Unknown))
+    assert_eq(attempt(fn -> Room.wait(1, id: "x", timeout: 100) end), Err(Timeout))
     let before = begin(fn -> Room.wait(1, id: "x", timeout: 60000) end)
     let reply = on_web(fn -> Room.waiting(1) end).head()
     observe(reply)
@@ -272,7 +271,7 @@ end
 test("a later reply is recorded although no caller waits for it") do
   Sim.run(fn ->
     start(["a"])
-    assert_eq(attempt(fn -> Room.poll(1, 3000, id: "x", timeout: 100) end), Err(Unknown))
+    assert_eq(attempt(fn -> Room.poll(1, 3000, id: "x", timeout: 100) end), Err(Timeout))
     replace("a", "b")
     Timer.sleep(4000)
     assert_eq((on_web(fn -> Room.poll(1, 3000, id: "x", timeout: 100) end), count(1)), ("late", 1))
@@ -285,7 +284,7 @@ test("an open call with an id fails like any other") do
     start(["a"])
     assert_eq(outcome(begin(fn -> Room.delegate(1, id: "x") end)), Err(Crashed("sabotage")))
     assert(lacks_reply(fn -> Room.delegate(1, id: "x") end))
-    assert_eq(attempt(fn -> Room.fail(1, true, id: "y") end), Err(Panicked("broken")))
+    assert_eq(attempt(fn -> Room.fail(1, true, id: "y") end), Err(Crashed("broken")))
     let open = begin(fn -> Room.wait(1, id: "z") end)
     assert_eq(attempt(fn -> Room.fail(1, false, id: "y") end), Ok("stopped"))
     assert_eq(outcome(open), Err(Crashed("normal")))

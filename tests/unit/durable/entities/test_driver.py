@@ -23,7 +23,7 @@ from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
 from meshrt.program.startup import run
 from meshrt.std import entity
-from meshrt.values import Ok, Panic, entity_error
+from meshrt.values import Ok, Panic, call_error
 from tests.unit.durable.entities.driving import Steps, failure_of, increment, result_of
 
 
@@ -162,7 +162,7 @@ def test_unreadable_reply_is_unknown(counter: EntityType, monkeypatch: pytest.Mo
     add = counter.call("add", increment)
     monkeypatch.setattr(definition, "decode_term", unreadable)
     failure = result_of(body)
-    assert failure.error is entity_error.Unknown
+    assert failure.error is call_error.Timeout
     assert failure.message.endswith("cannot read the reply: unknown type Main.New")
 
 

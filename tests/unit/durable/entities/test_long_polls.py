@@ -15,7 +15,7 @@ from meshrt.durable.store.interface import encode_key
 from meshrt.process.api import Process, spawn
 from meshrt.process.behaviours.event_counts import CALL_TIMEOUTS
 from meshrt.std import entity
-from meshrt.values import entity_error
+from meshrt.values import call_error
 from tests.unit.durable.entities.driving import Steps, failure_of, increment, result_of
 from tests.unit.durable.entities.entity_box import BOX, OTHER, ask, writes_box
 from tests.unit.durable.entities.entity_cluster import Cluster, Node, behaviour, result
@@ -223,9 +223,9 @@ def test_driver_serves_polls_and_refusals(
         yield from add(me, 1)
         spawn(waiter, me, 2)
         spawn(stopped_waiter, me)
-        assert (yield from failure_of(wait(me, 1, 9, timeout=1))).error is entity_error.Unavailable
+        assert (yield from failure_of(wait(me, 1, 9, timeout=1))).error is call_error.NoProcess
         assert not CALL_TIMEOUTS["Main.Counter"]
-        assert (yield from failure_of(refused(me, 1))).error == entity_error.Refused("not now")
+        assert (yield from failure_of(refused(me, 1))).error == call_error.Refused("not now")
         yield from add(me, 1)
         assert (yield from me.receive()) == 2
         assert runtime.current_driver().host.caller.has_only_long_polls
@@ -240,5 +240,5 @@ def test_driver_serves_polls_and_refusals(
         inline=inline,
         guard=lambda count, minimum: count >= minimum,
     )
-    assert result_of(body) is entity_error.Unavailable
+    assert result_of(body) is call_error.NoProcess
     assert not capfd.readouterr().err

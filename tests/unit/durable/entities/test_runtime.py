@@ -94,7 +94,7 @@ end
 TESTS = """
 test("a panic stores nothing") do
   Counter.add("a", 1)
-  assert_eq(Entity.attempt(fn -> Counter.crash("a") end), Err(Panicked("division by zero")))
+  assert_eq(Service.attempt(fn -> Counter.crash("a") end), Err(Crashed("division by zero")))
   Entity.advance(0)
   assert_eq((Counter.get("a"), Counter.get("other")), (1, 0))
 end
@@ -147,7 +147,7 @@ test("keys are paged in order, without deleted ones") do
 end
 
 test("a call times out") do
-  assert(Entity.attempt(fn -> Counter.slow("a", 60000, timeout: 20) end).is_err())
+  assert(Service.attempt(fn -> Counter.slow("a", 60000, timeout: 20) end).is_err())
 end
 
 test("handlers call other entities") do
@@ -161,23 +161,23 @@ end
 test("a reply that is too large stores nothing") do
   let remedy = "Keep large data in a file or an object store, and pass on only its name"
   assert_eq(
-    Entity.attempt(fn -> Counter.text("a", 5000000) end),
-    Err(Panicked("the reply would take 5000005 bytes, but the limit is 4194304. ${remedy}"))
+    Service.attempt(fn -> Counter.text("a", 5000000) end),
+    Err(Crashed("the reply would take 5000005 bytes, but the limit is 4194304. ${remedy}"))
   )
   assert_eq(Counter.get("a"), 0)
 end
 
 test("a long key is refused") do
   assert_eq(
-    Entity.attempt(fn -> Counter.get(String.repeat("k", 513)) end),
+    Service.attempt(fn -> Counter.get(String.repeat("k", 513)) end),
     Err(Refused("the key has 513 bytes, but the limit is 512"))
   )
 end
 
 test("a named timer of another entity panics") do
   assert_eq(
-    Entity.attempt(fn -> Counter.steal("a") end),
-    Err(Panicked("an entity can use `timer:` only in a cast to itself"))
+    Service.attempt(fn -> Counter.steal("a") end),
+    Err(Crashed("an entity can use `timer:` only in a cast to itself"))
   )
 end
 """

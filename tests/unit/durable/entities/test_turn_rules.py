@@ -22,7 +22,7 @@ from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.process.observe import health
 from meshrt.process.scheduling import preemption
 from meshrt.std import entity
-from meshrt.values import Ok, Panic, Some, entity_error
+from meshrt.values import Ok, Panic, Some, call_error
 from tests.support.blocked_call import BlockedCall
 from tests.unit.durable.entities.driving import Steps, failure_of, increment, result_of
 
@@ -130,7 +130,7 @@ def test_turn_fails_at_its_time_limit(
     # A handler that does not suspend finishes before any timer fires.
     add = counter.call("add", increment)
     text = "the turn did not finish within 1 ms (MESH_TURN_TIMEOUT_MS)"
-    assert result_of(body) == (entity_error.Panicked(text), 1)
+    assert result_of(body) == (call_error.Crashed(text), 1)
     assert f"Counter(1): hang: {text}" in capfd.readouterr().err
 
 

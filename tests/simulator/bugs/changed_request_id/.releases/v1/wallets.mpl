@@ -19,7 +19,7 @@ fn key(request) = Request.header(request, "Idempotency-Key").unwrap()
 fn cents(request) = Request.body(request).to_int().unwrap()
 
 fn respond(action :: Fun() -> Int) do
-  case Entity.attempt(action) do
+  case Service.attempt(action) do
     Ok(balance) -> HTTP.response(200, "${balance}")
     Err(error) -> HTTP.response(503, "${error}")
   end
