@@ -115,7 +115,7 @@ def schedules(me: Process, after: str, limit: int, workflow: Workflow | None = N
     else:
         request = Request("schedule.list", arguments, client.TIMEOUT, Delivery.REPEATABLE)
         rows = decode_term((yield from gateway.ask(me, cluster, request, TYPE, _LIST)))
-    return List.adopt([ScheduleInfo(*row) for row in rows])
+    return List.adopt([ScheduleInfo(*row[:5]) for row in rows])
 
 
 def _page_problem(after: str, limit: int) -> str:
@@ -148,7 +148,7 @@ def _read(
 def _change_for_client(me: Process, connection: Connection, request: ClientRequest) -> Later:
     deadline = monotonic() + timeout_of(request)
     match request.args:
-        case (str(name), str(handler), bytes(data)):
+        case (str(name), str(handler), bytes(data), *_):
             address = Address(TYPE, name)
             change = _decode_change(request, handler, data)
         case _:
@@ -182,9 +182,9 @@ def _decode_change(
 ) -> SetSchedule | RemoveSchedule:
     """Return a request with the right types. Its handler checks the cron expression."""
     match handler, gateway.decode_plain(request, data):
-        case RemoveSchedule.TAG, tuple((str(workflow),)):
+        case RemoveSchedule.TAG, tuple((str(workflow), *_)):
             return RemoveSchedule(workflow)
-        case SetSchedule.TAG, tuple((str(workflow), str(cron), str(zone), fields)):
+        case SetSchedule.TAG, tuple((str(workflow), str(cron), str(zone), fields, *_)):
             start = gateway.checked_start(request, fields)
             # The runtime defines a workflow for each clustered function.
             if not (start.delay or is_clustered_work(TYPE_PREFIX + workflow)):
@@ -196,7 +196,7 @@ def _decode_change(
 def _list_for_client(me: Process, connection: Connection, request: ClientRequest) -> Later:
     deadline = monotonic() + timeout_of(request)
     match request.args:
-        case (str(workflow), str(after), int(limit)) if not _page_problem(after, limit):
+        case (str(workflow), str(after), int(limit), *_) if not _page_problem(after, limit):
             if workflow and name_problem(workflow):
                 raise malformed(request)
         case _:
