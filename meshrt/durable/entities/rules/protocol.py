@@ -195,13 +195,13 @@ Item = Request | Reply | Notice | Acknowledgement | Abandonment | Inquiry | Answ
 # The types of the fields that a `Request` has after its `CallFields`.
 _ATTEMPT_SHAPE: Final = (int, int, int, int, int, float, bool, bool, int, int, bool, str)
 
-_REQUEST_SHAPES: Final[set[tuple[type, ...]]] = {
+_REQUEST_SHAPES: Final[set[tuple[object, ...]]] = {
     (str, bytes, str, str, bytes, id_, delay, *_ATTEMPT_SHAPE)
     for id_, delay in product((bytes, NoneType), (int, NoneType))
 }
 
 # The class of each kind of item, with the valid types of its fields. Never reuse a number.
-_KINDS: Final[dict[int, tuple[Any, set[tuple[type, ...]]]]] = {
+_KINDS: Final[dict[int, tuple[Any, set[tuple[object, ...]]]]] = {
     0: (Request, _REQUEST_SHAPES),
     1: (Reply, {(int, int, int, int, bytes)}),
     2: (Notice, {(str, bytes, bool)}),
