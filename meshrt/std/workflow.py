@@ -352,6 +352,9 @@ def on_failure(function: Callable[..., Any]) -> None:
     Compensations run in reverse order of registration. They follow the rules of the body, so their
     effects belong in steps. Only the body of a workflow can call this function.
 
+    A compensation that panics or returns `Err` blocks the run before the remaining ones.
+    `Workflow.resume` then performs the operation that has failed again.
+
     Example: Workflow.on_failure(fn -> charge(-450) end)
     """
     api.on_failure(function)

@@ -5,6 +5,8 @@ have the program `orders`. It needs PostgreSQL's programs.
 
 The files `depot-*` are stores and exports of `tests/upgrade/depot`, which ran with `HOLD=1`. The
 release that names their directory wrote them. The tests that read them list their contents.
+
+Mesh 0.6.0 wrote `refunds-sqlite.sql.gz` with the program `refunds`.
 """
 
 import gzip

@@ -120,7 +120,9 @@ function runView(run) {
         isCompensating && html("span.badge.compensation", "compensating"),
         html("div.actions", run.status === "blocked" && change("resume"), !isFinished(run) && change("cancel"))),
       run.status === "blocked" && html("div.failure", html("b", "Blocked: "), printable(run.error, 2000),
-        html("p.muted", "Fix the cause and resume the run, or cancel it.", !state.allowsControl &&
+        html("p.muted", isCompensating
+          ? ["Fix the cause and resume the run. To skip the remaining compensations, run ", html("code", "meshc workflows cancel --force"), "."]
+          : "Fix the cause and resume the run, or cancel it.", !state.allowsControl &&
           [" Use ", html("code", "meshc workflows"), ", or start the dashboard with ", html("code", "--control"), "."])),
       html("dl.fields",
         field("Started", instant(run.created), !isFinished(run) && html("span.muted", `, ${span(now - run.created)} ago`)),

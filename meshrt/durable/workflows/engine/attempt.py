@@ -172,7 +172,7 @@ class Attempt:
         self._size = 0
         self._signal: commands.ReceivedSignal | None = None
         self._request: commands.AnsweredRequest | None = None
-        self._has_failure = False
+        self._has_failure = self._has_step_result = False
         # The record's description of the pending operation.
         self._reached = 0
         self._failures = _NO_FAILURES
@@ -278,7 +278,7 @@ class Attempt:
         self._entries = []
         self._size = 0
         self._signal = self._request = None
-        self._has_failure = False
+        self._has_failure = self._has_step_result = False
 
     def _decide(self, me: Process, command: Command) -> Generator[Any, Any, Verdict]:
         """Advance until the run is not suspended any more."""
@@ -327,6 +327,7 @@ class Attempt:
         self._entries.append(data)
         self._size += len(data)
         self._has_failure |= entry.outcome == journal.FAILED
+        self._has_step_result |= entry.operation.kind == journal.STEP
         return entry
 
     def _conclude(
@@ -807,6 +808,20 @@ class Attempt:
         yield from self._advance(me, commands.Fail(_storable(error), traceback, is_logged))
         self._conclude(Operation(journal.PANIC), journal.CANCELLED)
 
+    def fail_compensation(
+        self, me: Process, error: str, failure: Operation | None, *, repeats_step: bool
+    ) -> Generator[Any, Any]:
+        """Block the run, because a compensation has returned `Err`. Raises `Stopped`.
+
+        The journal records `failure`. With `repeats_step`, it drops the outcome of the last step
+        instead, so a resumption runs that step with the same idempotency key.
+        """
+        if failure is not None:
+            data, now = encode_term(_storable(error)), self.now
+            self._append(Entry(failure, journal.FAILED, data, now, now))
+        self._has_failure = failure is None and repeats_step and self._has_step_result
+        yield from self.fail(me, error)
+
     def note(self, me: Process, error: str) -> Generator[Any, Any]:
         """Record an error that does not block the run."""
         yield from self._advance(me, commands.Note(_storable(error)))
@@ -828,12 +843,13 @@ class Attempt:
         yield from self.cancel_children(me)
         yield from self.finish(me, None)
 
-    def finish(
-        self, me: Process, result: bytes | None, is_failed: bool = False
-    ) -> Generator[Any, Any]:
-        """Complete the run with a serialized result, or without one as cancelled."""
+    def finish(self, me: Process, result: bytes | None, error: str = "") -> Generator[Any, Any]:
+        """Complete the run with a serialized result, or without one as cancelled.
+
+        `error` describes the result if that is an `Err`.
+        """
         yield from self._make_room(me, len(result or b""))
-        yield from self._advance(me, commands.Finish(result, is_failed))
+        yield from self._advance(me, commands.Finish(result, bool(error), _storable(error)))
 
     # Children.
 

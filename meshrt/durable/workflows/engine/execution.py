@@ -23,6 +23,7 @@ from meshrt.durable.workflows.engine.emitter import serialize_event
 from meshrt.durable.workflows.engine.instrument import INSTRUMENTS
 from meshrt.durable.workflows.registry import Step, TailCall, Workflow
 from meshrt.durable.workflows.rules import journal
+from meshrt.durable.workflows.rules.compensation import Tries
 from meshrt.durable.workflows.rules.journal import (
     Entry,
     Mismatch,
@@ -40,13 +41,13 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
+from meshrt.process.observe.value_preview import preview
 from meshrt.system.crash.report import message_of, position_of, report
 from meshrt.system.muting import MUTED
 from meshrt.values import Err
 from meshrt.values.panic import CallPanic, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
 from meshrt.values.structs.workflows import Run, Signal, Stream
-from meshrt.values.to_string import error_text
 
 Later = Generator[Any, Any, Any]
 
@@ -73,8 +74,17 @@ class _Cancelled(BaseException):
     """A cancellation has taken the place of an operation. Mesh code never catches it."""
 
 
+class _TryIsOver(BaseException):
+    """The journal continues with the next try of a compensation. Mesh code never catches it."""
+
+    def __init__(self, failure: Operation) -> None:
+        self.failure = failure
+
+
 class _Result(NamedTuple):
-    is_error: bool
+    """The serialized result of a body, and its description if it is an `Err`."""
+
+    error: str
     data: bytes
 
 
@@ -120,6 +130,8 @@ class Execution:
         self._compensations: list[tuple[Callable[[], Any], list[bytes]]] = []
         self.patches: dict[str, bool] = {}
         self._is_compensating = self._has_compensated = False
+        # The outcomes of the running compensation.
+        self._tries: Tries | None = None
         # The runs that this journal has cancelled since the last effect of a compensation.
         self._cancelled: list[Address] = []
         self._children: set[Address] = set()
@@ -159,7 +171,7 @@ class Execution:
             self._check_types()
             try:
                 result = yield from self._run_body(me)
-                if result is None or result.is_error:
+                if result is None or result.error:
                     yield from self._compensate(me)
             except Blocked as failure:
                 yield from self._live.fail(me, str(failure))
@@ -167,7 +179,7 @@ class Execution:
             if result is None:
                 yield from self._live.finish(me, None)
             else:
-                yield from self._live.finish(me, result.data, result.is_error)
+                yield from self._live.finish(me, result.data, result.error)
         except Stopped:
             pass
         finally:
@@ -188,7 +200,7 @@ class Execution:
 
     @preemptible_in_callback
     def _run_body(self, me: Process) -> Generator[Any, Any, _Result | None]:
-        """Return whether the result is an `Err`, and its serialized form. None means cancelled."""
+        """Return the result of the body, or None if it is cancelled."""
         limit = MAX_VALUE_BYTES if self._attempt is None else self._attempt.max_value
         try:
             while True:
@@ -197,7 +209,7 @@ class Execution:
                     result = yield from result
                 if result.__class__ is not TailCall:
                     data = serialize_value(result, "the result", limit)
-                    return _Result(result.__class__ is Err, data)
+                    return _Result(_describe(result) if result.__class__ is Err else "", data)
                 self._arguments = serialize_value(result.arguments, "the arguments", limit)
                 if self._replay.take(Operation(journal.TAIL_CALL)) is not None:
                     return None
@@ -245,15 +257,36 @@ class Execution:
         try:
             while self._compensations:
                 compensation, self._replay.accepted = self._compensations.pop()
-                result = yield from call(me, compensation)
-                if result.__class__ is Err and not self.is_replaying:
-                    text = f"a compensation returned {error_text(result)}"
-                    address = Address(self._workflow.type, self.id)
-                    line = f"in {logs.title(address)}, {text}"
-                    logs.write_failure("error", "failed compensations", address, line)
-                    yield from self._live.note(me, text)
+                yield from self._run_compensation(me, compensation)
         except Exception as failure:
             yield from self._on_panic(me, failure)
+
+    @preemptible_in_callback
+    def _run_compensation(
+        self, me: Process, compensation: Callable[[], Any]
+    ) -> Generator[Any, Any]:
+        """Replay the failed tries of a compensation, and block the run if the next one fails."""
+        tries = self._tries = Tries()
+        remaining = len(self._compensations)
+        while True:
+            try:
+                result = yield from call(me, compensation)
+                if (failure := self._replay.take_failure()) is None:
+                    break
+            except _TryIsOver as over:
+                # This build has a correction, and would continue where the try has failed.
+                failure = over.failure
+            tries.begin_next(failure)
+            del self._compensations[remaining:]
+            self._children -= {Address(TYPE_PREFIX + name, id_) for name, id_ in tries.children}
+        # Mesh 0.6.0 continued after an `Err`, so a journal may do so.
+        if result.__class__ is Err and not (self._replay.is_active or self._is_before_untried):
+            yield from self._live.fail_compensation(
+                me,
+                f"a compensation returned {_describe(result)}",
+                tries.failure(result),
+                repeats_step=tries.ends_with_informative_step,
+            )
 
     def _await_cancelled_children(self, me: Process) -> Generator[Any, Any]:
         """Keep the next effect of a compensation from overtaking a child that is being stopped."""
@@ -294,8 +327,25 @@ class Execution:
         self, me: Process, operation: Operation, action: _Action[*Ts], *arguments: *Ts
     ) -> Generator[Any, Any, tuple[Entry, Any]]:
         """Return the operation's entry and its value. `action` is a method of `Attempt`."""
-        if self._is_compensating and operation.kind in (journal.STEP, journal.CALL, journal.START):
-            yield from self._await_cancelled_children(me)
+        if (tries := self._tries) is None:
+            return (yield from self._take(me, operation, action, *arguments))
+        if (number := tries.reuse(operation)) is not None:
+            entry = tries.entry(number)
+            value = _decode(entry.data, f"the outcome of `{operation}`")
+        elif (failure := self._replay.take_failure()) is not None:
+            raise _TryIsOver(failure)
+        else:
+            if operation.kind in (journal.STEP, journal.CALL, journal.START):
+                yield from self._await_cancelled_children(me)
+            entry, value = yield from self._take(me, operation, action, *arguments)
+            number = tries.add(operation, entry)
+        tries.use(number, value)
+        return entry, value
+
+    def _take(
+        self, me: Process, operation: Operation, action: _Action[*Ts], *arguments: *Ts
+    ) -> Generator[Any, Any, tuple[Entry, Any]]:
+        """Like `_perform`, for an operation that has a position of its own in the journal."""
         entry = self._replay.take(operation)
         if self._attempt is not None:
             self._attempt.path = self._path.extend(operation)
@@ -346,6 +396,7 @@ class Execution:
             request.priority = self._record.start.priority
         types = f"{request.parameters} -> {request.result_type}"
         operation = _operation(journal.START, address, types, request.arguments)
+        request.is_retry = self._tries is not None and operation.target in self._tries.children
         fields = client.fields_of(address, request)
         return self._request(me, operation, fields, self._reuse(address))
 
@@ -471,6 +522,16 @@ def _digest(arguments: bytes, head: object = None) -> bytes:
     data = without_unknown_fields(arguments)
     digest = content_digest(data, head)
     return digest + field_hashes(data) if len(digest) > MIN_DIGEST_SIZE else digest
+
+
+@preemptible_passthrough
+def _describe(error: object) -> str:
+    """Format an `Err` like a value in a crash report, which hides secrets and has a limit."""
+    try:
+        return preview([error])
+    except Exception:
+        # A broken `Debug` must not change the outcome of the run.
+        return "Err(…)"
 
 
 def _operation(

@@ -28,7 +28,14 @@ from meshrt.durable.workflows.entity_types.expiry import current_expiry
 from meshrt.durable.workflows.monitoring import census
 from meshrt.durable.workflows.registry import WORKFLOWS, Workflow
 from meshrt.durable.workflows.rules import lifecycle, limits, requests
-from meshrt.durable.workflows.rules.commands import STOPPED, Advance, AdvanceReply, Emit, Fail
+from meshrt.durable.workflows.rules.commands import (
+    STOPPED,
+    Advance,
+    AdvanceReply,
+    Emit,
+    Fail,
+    Finish,
+)
 from meshrt.durable.workflows.rules.journal import STEP
 from meshrt.durable.workflows.rules.lifecycle import NOT_FOUND, Lifecycle
 from meshrt.durable.workflows.rules.options import without_options
@@ -101,10 +108,12 @@ class _Turn:
     Attributes:
         record: The run, or None if it does not exist.
         is_cause_logged: Whether the log has an error for the failure that blocks the run.
+        error: The description of the `Err` with which the turn finishes the run, or "".
     """
 
     def __init__(self, state: Term) -> None:
         self.is_cause_logged = False
+        self.error = ""
         self._state = state
         self._turn = turn = current_turn("Workflow")
         self._dispatcher = current_dispatcher()
@@ -262,13 +271,19 @@ class _Turn:
                 WORKFLOW_RUNS.add((name, "failed"))
             for instrument in INSTRUMENTS:
                 instrument.run_settled(address, record)
-        if record.state == BLOCKED and WORKFLOWS[self.address.type].on_settled is None:
+        if WORKFLOWS[address.type].on_settled is not None:
+            return
+        if record.is_failed:
+            text = f"{logs.title(address)} has returned {self.error}"
+            logs.write_failure("warning", "failed runs", address, text)
+        elif record.state == BLOCKED:
             remedy = f"Fix the cause and run `meshc workflows resume {name} ID`"
             if record.is_stranded:
                 remedy = "Run `meshc workflows check PROJECT` to see the remedy"
+            force = " --force" if record.is_committed or record.is_compensating else ""
             text = (
                 f"{logs.title(address)} is blocked: {record.error}. {remedy}, or run "
-                f"`meshc workflows cancel {name} ID{' --force' if record.is_committed else ''}`"
+                f"`meshc workflows cancel {name} ID{force}`"
             )
             # An error tracker should get one event for one failure.
             level = "warning" if self.is_cause_logged else "error"
@@ -419,6 +434,7 @@ def _advance(turn: _Turn, request: Advance) -> Term:
         return AdvanceReply(STOPPED).to_term()
     base = record.base
     turn.is_cause_logged = isinstance(request.command, Fail) and request.command.is_logged
+    turn.error = request.command.error if isinstance(request.command, Finish) else ""
     verdict = Lifecycle(record, turn).advance(request.progress, request.command)
     if record.base != base:
         for instrument in INSTRUMENTS:

@@ -2,6 +2,7 @@
 
 positional  the encoding of named fields as tuples, which keeps the fields of later releases
 journal     operations, their recorded outcomes, and replay
+compensation  the tries of a compensation that has returned `Err`
 record      the stored record of a run
 requests    the requests to a record
 options     the priority, the delay and the tags of a start

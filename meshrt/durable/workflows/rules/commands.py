@@ -120,10 +120,14 @@ class Restart(Positional, tag="restart"):
 
 
 class Finish(Positional, tag="finish", required=1):
-    """Complete the run with a serialized result, or without one as cancelled."""
+    """Complete the run with a serialized result, or without one as cancelled.
+
+    `error` describes a result that is an `Err`, for the log.
+    """
 
     result: bytes | None
     is_failed: bool = False
+    error: str = ""
 
 
 Command = (

@@ -23,7 +23,7 @@ MAX_SMALL_VALUE: Final = 1_024_000
 
 _RequestKind = Literal["call", "start", "signal", "cancel", "status", "schedule", "unschedule"]
 _WaitKind = Literal["await", "sleep", "receive"]
-_OwnKind = Literal["input", "now", "patch", "commit", "tail call", "panic"]
+_OwnKind = Literal["input", "now", "patch", "commit", "tail call", "panic", "compensation"]
 Kind = Literal["step", _RequestKind, _WaitKind, _OwnKind]
 
 # The kinds of operation. `INPUT` is the first entry of each journal, and has the arguments.
@@ -46,6 +46,8 @@ WAITS: Final = (AWAIT, SLEEP, RECEIVE)
 # These have an entry only if a cancellation has taken their place.
 TAIL_CALL: Final = "tail call"
 PANIC: Final = "panic"
+# This has an entry only if a compensation has returned `Err`. See `rules.compensation`.
+COMPENSATION: Final = "compensation"
 
 Outcome = Literal["returned", "failed", "cancelled"]
 
@@ -233,6 +235,13 @@ class Replay:
         if self._pending is not None:
             self._compare(self._pending, operation)
             self._pending = None
+        return None
+
+    def take_failure(self) -> Operation | None:
+        """Pass and return the next operation if it records the `Err` of a compensation."""
+        self._skip_patches()
+        if self._entries and self._entries[0].operation.kind == COMPENSATION:
+            return self._pop().operation
         return None
 
     def take_patch(self, name: str, *, is_deprecated: bool = False) -> bool:

@@ -206,6 +206,8 @@ def start(
             # A stored start that was retried would succeed when the run has expired.
             text = f"the run `{context.address.id}` exists, and {difference}"
             raise Refusal(text, max_attempts=1)
+        if request.is_retry and first == parent and (stored.is_failed or stored.state == CANCELLED):
+            Lifecycle(stored, context).start_over(request.arguments)
         return stored
     now = context.now
     facts = Start(*types, digest, now, parent=parent, starter=request.starter)
@@ -666,6 +668,16 @@ class Lifecycle:
         if record.failures:
             record.failures.refused = ()
         return PROCEED
+
+    def start_over(self, arguments: bytes) -> None:
+        """Let a finished run execute its body again, as after a tail call."""
+        record = self._record
+        self._context.trim(record.result_stream, 1)
+        record.result = None
+        record.saga = None
+        self._failures.error = ""
+        self._restart(arguments)
+        self.activate()
 
     def _finish(self, result: bytes | None, *, is_failed: bool = False) -> Verdict:
         record = self._record

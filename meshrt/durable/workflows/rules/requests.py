@@ -42,6 +42,7 @@ class StartRun(Request[None], tag="start", required=4):
     Attributes:
         priority: The run's priority, or None for the default.
         delay: The milliseconds before its body begins.
+        is_retry: Whether a child of `parent` starts over if it has failed or was cancelled.
     """
 
     parameters: str
@@ -52,6 +53,7 @@ class StartRun(Request[None], tag="start", required=4):
     priority: int | None = None
     delay: int = 0
     tags: tuple[Tag, ...] = ()
+    is_retry: bool = False
 
 
 class SignalRun(Request[str | None], tag="signal"):

@@ -54,23 +54,6 @@ def test_run_has_nothing_to_compensate_after_a_tail_call(program: Program) -> No
     assert not program.run(body).record.has_compensations
 
 
-def test_error_of_a_compensation_is_recorded_once_and_the_others_run(
-    program: Program, capfd: pytest.CaptureFixture[str]
-) -> None:
-    run = program.run(
-        program.undo("first", failures=1),
-        program.undo("second", result=lambda: Err("no")),
-        lambda: Err(1),
-    )
-    program.advance(1000)
-    assert (run.result, program.effects) == (Ok(Err(1)), ["second", "first", "first"])
-    assert (
-        program.requests.count("note")
-        == capfd.readouterr().err.count("a compensation returned")
-        == 1
-    )
-
-
 def test_failed_compensation_blocks_until_it_is_resumed(program: Program) -> None:
     run = program.run(
         program.undo("first"),
@@ -214,7 +197,7 @@ def test_error_does_not_cancel_the_children(program: Program) -> None:
 
 def test_replay_does_not_cancel_the_child_of_a_compensation(program: Program) -> None:
     child = program.workflow(receive, name="child")
-    run = program.run(lambda: api.on_failure(lambda: await_run(start("a", child), HOUR)), receive)
+    run = program.run(lambda: api.on_failure(lambda: [await_run(start("a", child), HOUR)]), receive)
     run.cancel()
     program.advance(HOUR)
     assert (run.result, program.handle(child).state) == (CANCELLED, "waiting")
