@@ -1,7 +1,8 @@
 """Polls: the request for the value of a watch, and the replies to it.
 
 Both travel as plain tuples. The values of the program are serialized separately, so that a build
-that cannot decode one can still answer or ask again.
+that cannot decode one can still answer or ask again. A later release may append fields to either
+tuple, which the decoders ignore.
 """
 
 from typing import Any, Final, NamedTuple
@@ -78,6 +79,11 @@ Reply = Whole | Delta | Panicked | Unreadable | UnknownRoster
 _REPLIES: Final[tuple[type[Reply], ...]] = (Whole, Delta, Panicked, Unreadable, UnknownRoster)
 
 
+def decode_poll(fields: tuple[Any, ...]) -> Poll:
+    """Return the poll for a result of `tuple(poll)`."""
+    return Poll._make(fields[: len(Poll._fields)])
+
+
 def encode_reply(reply: Reply) -> tuple[Any, ...]:
     """Return a reply as a plain tuple that starts with its kind."""
     return _REPLIES.index(reply.__class__), *reply
@@ -86,4 +92,5 @@ def encode_reply(reply: Reply) -> tuple[Any, ...]:
 def decode_reply(fields: tuple[Any, ...]) -> Reply:
     """Return the reply for a result of `encode_reply`."""
     kind: int = fields[0]
-    return _REPLIES[kind]._make(fields[1:])
+    cls = _REPLIES[kind]
+    return cls._make(fields[1 : 1 + len(cls._fields)])

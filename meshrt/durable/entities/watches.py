@@ -10,7 +10,14 @@ from meshrt.cluster.watches import gateway as gateway  # Registers the operation
 from meshrt.cluster.watches import metrics as metrics  # Registers the collector.
 from meshrt.cluster.watches import projections
 from meshrt.cluster.watches.definition import Definition, Key
-from meshrt.cluster.watches.polls import Panicked, Poll, Reply, decode_reply, encode_reply
+from meshrt.cluster.watches.polls import (
+    Panicked,
+    Poll,
+    Reply,
+    decode_poll,
+    decode_reply,
+    encode_reply,
+)
 from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.entities.rules.activation import KEY_CLASSES
 from meshrt.durable.entities.rules.protocol import PANICKED, REFUSED
@@ -37,7 +44,7 @@ class EntityWatch(Definition):
 
         @preemptible_passthrough
         def on_poll(me: Process, state: object, fields: Any) -> tuple[object, object]:
-            reply = projections.answer(me, self, RUNNING[me].key, state, Poll._make(fields))
+            reply = projections.answer(me, self, RUNNING[me].key, state, decode_poll(fields))
             if reply is None:
                 raise Parked
             return state, encode_reply(reply)
@@ -71,7 +78,7 @@ class EntityWatch(Definition):
         turns = () if driver is None else driver.host.owner.long_polls.of(self._address(key))
         name = self.full_name[1]
         return [
-            Poll._make(turn.arguments[0])  # type: ignore[arg-type]
+            decode_poll(turn.arguments[0])  # type: ignore[arg-type]
             for turn in turns
             if turn.request.handler == name and turn.arguments
         ]
