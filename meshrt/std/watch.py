@@ -39,7 +39,8 @@ def subscribe(watch: Watch, wrap: Callable[[Any], Any]) -> None:
     service, `wrap` must be the name of a variant.
 
     Subscribing again to an equal watch replaces `wrap` and the `as:` value, and sends the current
-    value again. The call is allowed where `receive` is, and in a service that has a `receive`.
+    value again. If both are unchanged, an unread value keeps its place and serves as that value.
+    The call is allowed where `receive` is, and in a service that has a `receive`.
 
     Example: Watch.subscribe(Board.page("red"), Counted)
              receive do event -> event end  # => Counted(0)

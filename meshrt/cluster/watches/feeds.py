@@ -181,7 +181,8 @@ class Feed:
         """Send one poll and handle its reply. Return the problem if it must be repeated later."""
         watch, joining = self.watch, [*self.joining]
         roster = rosters.ROSTERS.get((watch.definition, watch.key))
-        stamp, presence = (roster.stamp, roster.announcement()) if roster else (None, None)
+        stamp, presence = (roster.stamp, roster.announce()) if roster else (None, None)
+        announcements = roster.announcements if roster else 0
         waits = self._is_waiting = self._may_wait and not joining and presence is None
         self._may_wait = True
         # The key reads the stamps only in a poll whose version it does not know.
@@ -205,10 +206,8 @@ class Feed:
                 return text
             case UnknownRoster():
                 assert roster is not None
-                roster.confirmed = 0
+                roster.on_unknown(announcements)
             case _:
-                if roster is not None and stamp is not None and presence is not None:
-                    roster.confirmed = max(roster.confirmed, stamp[1])
                 return self._accept(reply, joining)
         return None
 

@@ -58,7 +58,8 @@ class _Projection:
     """The latest value of a watch with `arguments`.
 
     Attributes:
-        state, names: The inputs of the value.
+        state, names: The inputs of the last evaluation.
+        failure: The reply if that evaluation has failed, or None. `value` is then an earlier one.
         data: The serialized value, or None if it has changed since it was last serialized.
         size, growth: The bytes of the value at that time, and those of all later changes.
         steps: The serialized changes that have led to each of the last versions.
@@ -67,13 +68,14 @@ class _Projection:
 
     __slots__ = (
         *("arguments", "data", "is_used", "names", "size", "state", "step_bytes", "steps"),
-        *("growth", "value", "version"),
+        *("failure", "growth", "value", "version"),
     )
 
     def __init__(self, arguments: tuple[object, ...]) -> None:
         self.arguments = arguments
         self.state: object = _NEVER
         self.names: object = None
+        self.failure: Panicked | None = None
         self.value: object = None
         self.version: Version = (new_id(), 0)
         self.data: bytes | None = None
@@ -86,11 +88,11 @@ class _Projection:
         """Evaluate the watch. Raises the body's exception, or `Panic` if the value is too large."""
         inputs = (state, names) if definition.presence else (state,)
         value = definition.function(me, *inputs, *self.arguments)
-        if self.state is _NEVER:
+        if not self.version[1]:
             self._restart(value, _serialize(definition, value))
         elif changes := diff(self.value, value):
             self._advance(definition, value, changes)
-        self.state, self.names, self.value = state, names, value
+        self.value = value
 
     def _restart(self, value: object, data: bytes) -> None:
         self.steps.clear()
@@ -186,7 +188,11 @@ def answer(
             projection.state is not state or projection.names is not presence.values
         ):
             _evaluate(me, definition, projection, state, presence.values)
-        if presence.awaited or (poll.waits and poll.version == projection.version):
+        if presence.awaited:
+            return None
+        if projection.failure is not None:
+            return projection.failure
+        if poll.waits and poll.version == projection.version:
             return None
         return projection.reply(definition, poll.version, presence.stamps)
     except Exception as failure:
@@ -210,9 +216,14 @@ def _evaluate(
     started_at = perf_counter()
     try:
         projection.update(me, definition, state, names)
+        projection.failure = None
+    except Exception as failure:
+        # The body is deterministic, and each browser that reconnects would repeat the failure.
+        projection.failure = Panicked(report(failure), crash_site(failure))
     finally:
         definition.cost.evaluations += 1
         definition.cost.seconds += perf_counter() - started_at
+    projection.state, projection.names = state, names
 
 
 def _schedule_sweep() -> None:

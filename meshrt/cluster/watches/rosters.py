@@ -1,9 +1,10 @@
 """Rosters: the presence of the subscribers that one watch of one key has on this node.
 
-Any feed of that watch and key announces the roster with a poll. The key monitors the roster's
-process, which does nothing else.
+Any feed of that watch and key announces the roster with a poll, and the others rely on that. The
+key monitors the roster's process, which does nothing else.
 """
 
+from collections import OrderedDict
 from collections.abc import Generator
 from typing import Any, Final, Protocol
 
@@ -39,13 +40,16 @@ class Roster:
 
     Attributes:
         revision: A counter of the changes.
-        confirmed: The revision that the key is believed to have, or 0.
+        announcements: The number of polls that have carried the values.
     """
 
     def __init__(self, title: str) -> None:
         self._label = f"presence of {title}"
-        self.members: dict[Member, int] = {}
-        self.size = self.revision = self.confirmed = 0
+        # A plain dict finds its last item only after skipping those that were removed.
+        self.members: OrderedDict[Member, int] = OrderedDict()
+        self.size = self.revision = self.announcements = 0
+        # The revision that the key has or is about to get, or 0.
+        self._announced = 0
         self._start()
 
     def _start(self) -> None:
@@ -69,11 +73,19 @@ class Roster:
         """The stamp of the current revision."""
         return stamp_of(self.process, self.revision)
 
-    def announcement(self) -> bytes | None:
-        """Return the serialized values, or None if the key should have them."""
-        if self.confirmed == self.revision:
+    def announce(self) -> bytes | None:
+        """Return the serialized values for a poll, or None if an earlier poll has carried them."""
+        if self._announced == self.revision:
             return None
+        self._announced = self.revision
+        self.announcements += 1
         return encode_term(List.adopt([member.watch.presence[0] for member in self.members]))
+
+    def on_unknown(self, announcements: int) -> None:
+        """Handle `UnknownRoster` for a poll that was sent after this number of announcements."""
+        # After a move, all feeds get this reply, but only one must send the values.
+        if announcements == self.announcements:
+            self._announced = 0
 
 
 def _be_present(me: Process) -> Generator[Any, Any]:

@@ -9,8 +9,8 @@ node it sends the current value only if that differs.
 """
 
 from collections.abc import Callable, Generator
-from itertools import repeat
-from operator import is_
+from itertools import count
+from types import FunctionType
 from typing import Any, Final
 
 from meshrt.cluster.terms.digest import hash_value
@@ -18,18 +18,21 @@ from meshrt.cluster.terms.stored import encode_term
 from meshrt.cluster.watches.client import open_watcher
 from meshrt.cluster.watches.definition import Watch
 from meshrt.cluster.watches.feeds import Watcher, WatchFailed, warn
+from meshrt.process.behaviours.bounded_mailbox import is_skipped, unread_events, withdraw_events
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import NORMAL, PROGRAM_END, ExitSignal, error
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.sendable import sendable
 from meshrt.process.core.spawning import spawn_unowned
 from meshrt.process.core.suspending import call
-from meshrt.process.core.system_messages import SystemMessage, system_message
+from meshrt.process.core.system_messages import system_message
 from meshrt.values import Atom
 from meshrt.values.changes import is_same
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 _EVENT: Final = Atom("watch")
+
+_topics: Final = count()
 
 SUBSCRIPTIONS: Final[dict[Process, dict[object, Subscription]]] = per_run({})
 """The subscriptions of each process, by the `identity` of their watches."""
@@ -48,8 +51,9 @@ class Subscription:
         self._subscriber = subscriber
         self._watcher = open_watcher(subscriber, watch)
         self._known = known
-        self._message: SystemMessage | None = None
-        # The value in that message, and the one that was read before it. Each is empty if missing.
+        # Each message of this subscription equals this one.
+        self._event = system_message(_EVENT, next(_topics))
+        # The value in the last message, and the one that was read before. Each is empty if missing.
         self._sent: tuple[Any, ...] = ()
         self._read: tuple[Any, ...] = ()
         self._converter = spawn_unowned(self._convert)
@@ -68,38 +72,44 @@ class Subscription:
                 self._sent = (value,)
                 continue
             content = sendable((yield from call(me, self.wrap, value)))
-            is_unread = bool(self._read) and self._is_unread()
+            is_unread = bool(self._read and unread_events(self._subscriber, self._event))
             is_reverted = is_unread and is_same(self._read[0], value)
             self._deliver(value, content, is_reverted)
 
     def _deliver(self, value: object, content: object, is_reverted: bool) -> None:
         """Send a value. `is_reverted` says that it equals the one before the last message."""
-        message = self._message
-        if message is not None and not is_reverted and _contains(self._subscriber.mailbox, message):
-            message.content, self._sent = content, (value,)
-        elif self._withdraw() and is_reverted:
-            self._sent = (value,)
-        else:
+        subscriber = self._subscriber
+        unread = unread_events(subscriber, self._event)
+        # A selective `receive` that has skipped the message must see its successor.
+        if unread and not (is_reverted or is_skipped(subscriber, unread[0])):
+            unread[0].content = content
+        elif not (self._withdraw() and is_reverted):
             # A full mailbox never drops a system message.
-            self._message, self._sent = system_message(_EVENT, replacement=content), (value,)
-            self._subscriber.send(self._message)
-
-    def _is_unread(self) -> bool:
-        subscriber, message = self._subscriber, self._message
-        return _contains(subscriber.mailbox, message) or _contains(subscriber.skipped, message)
+            subscriber.send(system_message(*self._event, replacement=content))
+        self._sent = (value,)
 
     def _withdraw(self) -> bool:
         """Remove the last message if it is unread, and return whether it was. Update `_read`."""
-        message, self._message = self._message, None
-        # A selective `receive` that has skipped the message must see its successor.
-        queues: tuple[Any, ...] = self._subscriber.mailbox, self._subscriber.skipped
-        for queue in queues:
-            if _contains(queue, message):
-                del queue[next(at for at, entry in enumerate(queue) if entry is message)]
-                self._sent = self._read
-                return True
+        if withdraw_events(self._subscriber, self._event):
+            self._sent = self._read
+            return True
         self._read = self._sent
         return False
+
+    def renew(self, watch: Watch, wrap: Callable[[Any], Any]) -> bool:
+        """Serve a repeated `subscribe` with the value that is on its way. Return False if none is.
+
+        A new subscription would put its value behind all other messages. A process that subscribes
+        on a timer, and is slower than that timer, would then never read a value.
+        """
+        is_same_request = is_same(watch.presence, self.watch.presence) and _is_same_function(
+            wrap, self.wrap
+        )
+        if not is_same_request or (self._sent and not unread_events(self._subscriber, self._event)):
+            return False
+        # The subscriber must get that value even if it has read an equal one.
+        self._read, self._known = (), b""
+        return True
 
     @property
     def watcher(self) -> Watcher:
@@ -133,9 +143,21 @@ class Subscription:
             unsubscribe(subscriber, self.watch)
 
 
-def _contains(queue: Any, message: object) -> bool:
-    """Return whether `message` itself is in `queue`, without comparing any values."""
-    return message is not None and any(map(is_, queue, repeat(message)))
+def _is_same_function(first: object, second: object) -> bool:
+    """Return whether two functions are identical, or are one lambda with the same captures."""
+    if first is second:
+        return True
+    if not (isinstance(first, FunctionType) and isinstance(second, FunctionType)):
+        return False
+    return first.__code__ is second.__code__ and all(
+        a is b or (isinstance(a, str | int) and is_same(a, b))
+        for a, b in zip(_captures(first), _captures(second), strict=True)
+    )
+
+
+def _captures(function: FunctionType) -> list[object]:
+    cells = [cell.cell_contents for cell in function.__closure__ or ()]
+    return [*cells, *(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values()]
 
 
 def _digest(value: object) -> bytes:
@@ -149,6 +171,9 @@ def subscribe(
 
     `known` is the result of `Subscription.detach` on the previous node of a key.
     """
+    current = SUBSCRIPTIONS.get(subscriber, {}).get(watch.identity)
+    if current is not None and current.renew(watch, wrap):
+        return current
     # The new subscription comes first, so that the feed and the roster stay.
     subscription = Subscription(subscriber, watch, wrap, known)
     if subscriber not in SUBSCRIPTIONS:

@@ -10,6 +10,7 @@ restart_policy   restart strategies and restart intensity, without processes
 delayed_messages the timers that send messages
 bounded_mailbox  mailbox limits, and the rejection of messages and calls
 token_backlog    the memory of a token's unhandled requests and publications
+unread_events    the index of the unread events of a subscriber
 flow_control     the count of the frames that the owner of a socket has not read
 group_relay      the member of a group that passes its messages to a subscriber
 subscriptions    events for the members of a group, and for the nodes of the cluster

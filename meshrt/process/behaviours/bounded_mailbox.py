@@ -7,10 +7,11 @@ A message to a waiting process bypasses the mailbox. If a selective `receive` sk
 counts towards the limit from then on, and `_BoundedSkipped` enforces the limit.
 
 The same class counts the unread frames of sockets (`flow_control`). A socket limits these itself,
-so a full mailbox never drops them.
+so a full mailbox never drops them. It also indexes the events of a subscriber that has fallen
+behind (`unread_events`).
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from math import inf
 from time import monotonic
 from typing import Any, Final
@@ -18,6 +19,7 @@ from typing import Any, Final
 from meshrt.process.behaviours.call_failure import OVERLOADED
 from meshrt.process.behaviours.flow_control import CountedMessages, Window
 from meshrt.process.behaviours.service import Request, Server
+from meshrt.process.behaviours.unread_events import UnreadEvents
 from meshrt.process.core.mailbox import CustomMailbox, Signal, Skipped
 from meshrt.process.core.process import OBSERVERS, Process, current
 from meshrt.process.core.scheduler import scheduler
@@ -35,6 +37,8 @@ class BoundedMailbox(CustomMailbox):
 
     Attributes:
         counted: The unread frames, or None if no socket has counted any.
+        events: The index of the unread events, or None if no subscription has needed it.
+        withdrawn: The number of withdrawn events that are still queued or skipped.
         dropped: The number of messages and casts that were dropped.
         warned: The same as in `mailbox_watch.WatchedMailbox`.
     """
@@ -47,24 +51,57 @@ class BoundedMailbox(CustomMailbox):
         self.dropped: int = getattr(previous, "dropped", 0)
         self.warned: bool = getattr(previous, "warned", False)
         self.counted: CountedMessages | None = getattr(previous, "counted", None)
+        self.events: UnreadEvents | None = getattr(previous, "events", None)
+        self.withdrawn = 0
         self._next_warning = -inf
         # Whether the message that `receive` is examining came from this queue.
         self._popped = False
 
     def append(self, message: Any) -> None:
-        if len(self) + len(self.process.skipped) >= self.limit and not self._keeps(message):
+        unread = len(self) + len(self.process.skipped) - self.withdrawn
+        if unread >= self.limit and not self._keeps(message):
             self._reject(message)
             return
         if not len(self):
             self._popped = False
         super().append(message)
+        if self.events is not None:
+            self.events.add(message)
 
     def extend(self, messages: Iterable[Any]) -> None:
         for message in messages:
             self.append(message)
 
+    def extendleft(self, messages: Iterable[Any]) -> None:
+        super().extendleft(messages)
+        if self.events is not None:
+            self.events.restore()
+
+    def __iter__(self) -> Iterator[Any]:
+        self._compact()
+        return super().__iter__()
+
+    def __reversed__(self) -> Iterator[Any]:
+        self._compact()
+        return super().__reversed__()
+
+    def remove(self, message: Any) -> None:
+        self._compact()
+        super().remove(message)
+
+    def _compact(self) -> None:
+        if self.events is not None and self is self.process.mailbox:
+            self.events.compact()
+
     def popleft(self) -> Any:
-        message = super().popleft()
+        if self.events is None:
+            message = super().popleft()
+        elif len(self):
+            self.events.take(message := super().popleft())
+        else:
+            # `receive` has seen a message and then yielded its turn, in which that was withdrawn.
+            self.process.waiting = True
+            return self.process.block()
         self._popped = True
         if self.counted is not None:
             self.counted.take(message)
@@ -75,8 +112,10 @@ class BoundedMailbox(CustomMailbox):
         skipped.__class__ = _BoundedSkipped
         if self.counted is not None:
             self.counted.skip(skipped[-1])
+        if self.events is not None:
+            self.events.skip(skipped[-1])
         was_queued, self._popped = self._popped, False
-        if was_queued or len(self) + len(skipped) <= self.limit or self._keeps(skipped[-1]):
+        if was_queued or self.process.unread <= self.limit or self._keeps(skipped[-1]):
             return
         for at, message in enumerate(reversed(self), 1):
             if not self._keeps(message):
@@ -146,6 +185,33 @@ def send_counted(process: Process, message: object, window: Window, size: int) -
     process.send(message)
     if bypasses_mailbox:
         mailbox.counted.take(message)
+
+
+def unread_events(process: Process, event: SystemMessage) -> list[SystemMessage]:
+    """Return the unread messages of `process` that equal the event `(tag, topic)`.
+
+    The first call for a process that has unread messages takes linear time. Later ones do not.
+    """
+    return _events_of(process).find(event) if process.unread else []
+
+
+def is_skipped(process: Process, message: SystemMessage) -> bool:
+    """Return whether a selective `receive` has set aside a result of `unread_events`."""
+    return _events_of(process).is_skipped(message)
+
+
+def withdraw_events(process: Process, event: SystemMessage) -> bool:
+    """Discard the result of `unread_events`, and return whether it had any messages."""
+    if has_events := bool(unread_events(process, event)):
+        _events_of(process).withdraw(event)
+    return has_events
+
+
+def _events_of(process: Process) -> UnreadEvents:
+    mailbox = _bounded_mailbox(process)
+    if mailbox.events is None:
+        mailbox.events = UnreadEvents(process)
+    return mailbox.events
 
 
 def _bounded_mailbox(process: Process) -> BoundedMailbox:

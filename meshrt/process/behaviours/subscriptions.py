@@ -25,9 +25,13 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.core.sendable import sendable
 from meshrt.process.core.spawning import spawn_unowned
 from meshrt.process.core.suspending import call
-from meshrt.process.core.system_messages import SystemMessage, system_message
+from meshrt.process.core.system_messages import system_message
 from meshrt.values import Atom, Panic, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
+lazy from meshrt.process.behaviours.bounded_mailbox import withdraw_events
+
+# The lazy imports of this module, for `meshrt.cluster.node.preload`.
+__mesh_preload__ = ("meshrt.process.behaviours.bounded_mailbox",)
 
 Topic = tuple[str, str] | str
 """The identity of a set: the text and the type of a group, or `NODES`."""
@@ -244,8 +248,4 @@ def unsubscribe(topic: Topic) -> None:
         return
     me.cancel_at_exit(subscription.cancel)
     subscription.cancel(me)
-    event = _EVENT, topic
-    kept = [entry for entry in me.mailbox if entry.__class__ is not SystemMessage or entry != event]
-    if len(kept) < len(me.mailbox):
-        me.mailbox.clear()
-        me.mailbox.extendleft(reversed(kept))
+    withdraw_events(me, system_message(_EVENT, topic))

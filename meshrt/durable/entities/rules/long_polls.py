@@ -32,6 +32,8 @@ class LongPolls:
 
     def __init__(self) -> None:
         self._parked: dict[Address, dict[Turn, None]] = {}
+        # The same turns by their calls, of which one entity may have thousands.
+        self._calls: dict[tuple[object, ...], list[Turn]] = {}
         self.count = 0
         # A heap, which may still have the turns that were removed for another reason.
         self._deadlines: list[_Deadline] = []
@@ -40,6 +42,7 @@ class LongPolls:
     def park(self, turn: Turn, now: float) -> None:
         """Keep a turn whose guard was false."""
         self._parked.setdefault(turn.request.address, {})[turn] = None
+        self._calls.setdefault(_call_of(turn), []).append(turn)
         self.count += 1
         deadline = min(turn.deadline, now + MAX_PARKED_TIME)
         heappush(self._deadlines, _Deadline(deadline, next(self._sequence), turn))
@@ -50,9 +53,7 @@ class LongPolls:
 
     def discard(self, abandonment: Abandonment) -> None:
         """Remove the turn of a call whose caller has left, if it is parked."""
-        type_, key, *call = abandonment
-        turns = self.of((type_, key))
-        self._remove([t for t in turns if [t.request.member, t.request.number] == call])
+        self._remove([*self._calls.get(tuple(abandonment), ())])
 
     def take_ready(self, address: Address, state: State) -> list[Turn]:
         """Return the turns of an entity whose guards are true for its new, decoded `state`."""
@@ -83,11 +84,20 @@ class LongPolls:
             del self._parked[address][turn]
             if not self._parked[address]:
                 del self._parked[address]
+            call = _call_of(turn)
+            self._calls[call].remove(turn)
+            if not self._calls[call]:
+                del self._calls[call]
         self.count -= len(turns)
         if len(self._deadlines) > 2 * self.count:
             self._deadlines = [entry for entry in self._deadlines if self._is_parked(entry.turn)]
             heapify(self._deadlines)
         return turns
+
+
+def _call_of(turn: Turn) -> tuple[object, ...]:
+    """Return the fields of the `Abandonment` of a turn's call."""
+    return *turn.request.address, turn.request.member, turn.request.number
 
 
 def _is_ready(turn: Turn, state: State) -> bool:

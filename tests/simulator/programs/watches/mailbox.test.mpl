@@ -1,7 +1,7 @@
 # The rules that need no cluster. The simulation only provides the clock.
 
 from Boards import Board, Event
-from Machines import count_watcher, on, start
+from Machines import count_watcher, metric, on, start
 
 fn alone(function) = Sim.run(fn ->
   start(["a"])
@@ -107,6 +107,38 @@ test("subscribing again replaces the wrapper and the presence") do
   end)
 end
 
+test("subscribing again leaves an unread value in its place") do
+  alone(fn ->
+    let subscribe = fn offset ->
+      Watch.subscribe(Board.share(1, 1), Counted)
+      Watch.subscribe(Board.share(2, 1), fn n -> Counted(n + offset) end)
+      Timer.sleep(100)
+    end
+    subscribe(1000)
+    send(self(), Other(0))
+    subscribe(1000)
+    assert_eq(unread().drop(2), [Other(0)])
+    subscribe(1000)
+    subscribe(2000)
+    assert_eq(unread(), [Counted(0), Counted(2000)])
+  end)
+end
+
+test("subscribing again sends even the value that was read last") do
+  alone(fn ->
+    Watch.subscribe(Board.share(1, 1), Counted)
+    assert_eq(unread(), [Counted(0)])
+    for n in [1, -1] do
+      Board.add(1, n)
+      Timer.sleep(100)
+      if n == 1 do
+        Watch.subscribe(Board.share(1, 1), Counted)
+      end
+    end
+    assert_eq(unread(), [Counted(0)])
+  end)
+end
+
 test("get sees the caller's earlier casts, and has no presence") do
   alone(fn ->
     for n in 1..4 do
@@ -147,6 +179,30 @@ test("a panic in the body crashes only the watchers with those arguments") do
       let result = Service.attempt(fn -> Watch.get(Board.share(1, 0)) end)
       assert_eq(result, Err(Crashed("division by zero")))
       assert_eq((Board.add(1, 1), unread().last()), (1, Counted(1)))
+    end)
+  end)
+end
+
+test("a body that has panicked runs again only for another state") do
+  Sim.run(fn ->
+    Sim.allow_panic("division by zero")
+    start(["a"])
+    let first_value = fn ->
+      failure_of(fn ->
+        Watch.subscribe(Board.ratio(1), Counted)
+        unread()
+      end)
+    end
+    on("a", fn ->
+      Board.add(1, 5)
+      for _ in 0..5 do
+        assert(first_value().contains("Board.ratio has failed: division by zero"))
+      end
+    end)
+    assert_eq(metric(["a"], "mesh_watch_evaluations_total"), 1)
+    on("a", fn ->
+      Board.add(1, 1)
+      assert_eq(first_value(), "Ok([Counted(-100)])")
     end)
   end)
 end
