@@ -56,6 +56,7 @@ def whole_program_key(effects: Effects, entry: TypedModule) -> Hashable:
         effects.has_breakpoints,
         effects.uses_system_messages,
         effects.uses_typed_monitors,
+        effects.has_keys,
         effects.serves_http,
         frozenset(effects.dispatched),
         frozenset(effects.implemented),

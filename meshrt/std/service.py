@@ -6,6 +6,7 @@ lazy from typing import Any
 
 from meshrt.library.functions import mesh
 from meshrt.process.behaviours.call_failure import catch_failed_call
+from meshrt.process.core.held_effects import perform
 from meshrt.process.core.key_role import key_role
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values.panic import Panic, RequestPanic
@@ -75,7 +76,7 @@ def cancel(timer: str) -> None:
     if role is None:
         _current_turn("Service.cancel").cancel(timer)
     else:
-        role.cancel_timer(timer)
+        perform(role.cancel_timer, timer)
 
 
 def _current_turn(function: str) -> Turn:

@@ -18,6 +18,7 @@ from meshc.lower.dictionaries.parameters import (
 )
 from meshc.lower.dictionaries.zero_values import by_result_type, by_result_value
 from meshc.lower.foreign.messages import scope_for_callee, sender_value
+from meshc.lower.held_effects import releasing_name
 from meshc.lower.json.decoders import static_value
 from meshc.lower.json.encoders import ENCODING, encoding_function
 from meshc.lower.pyast.names import mangle
@@ -521,7 +522,8 @@ def library_name(f: Lowerer, function: LibraryFunction) -> str:
     name = function.python_name
     if function.blocking is not None and not f.module.effects.uses_processes:
         name = function.blocking.__name__
-    return f.module.names.import_name(function.python_module, name, base_name)
+    imported = f.module.names.import_name(function.python_module, name, base_name)
+    return releasing_name(f, function, imported)
 
 
 def global_let(f: Lowerer, ref: GlobalRef) -> ast.expr:

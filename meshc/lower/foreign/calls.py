@@ -27,6 +27,7 @@ from meshc.lower.core import RETURN, Destination, Lowerer, Statements
 from meshc.lower.foreign.conversions import LOST_FIELDS, Conversions, holds_object, may_hold_struct
 from meshc.lower.foreign.descriptors import class_of
 from meshc.lower.foreign.names import parse_expression, relocate, resolve_dotted
+from meshc.lower.held_effects import release_effects
 from meshc.lower.pyast.names import mangle
 from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
@@ -68,6 +69,8 @@ class _Call:
     def lower(self, out: Statements) -> None:
         """Append the statements of the function body to `out`."""
         attempt: Statements = []
+        if self.crosses_threads:
+            release_effects(self.f, out)
         if self.sent:
             py = self.f.py
             arguments = py.tuple_([self.f.env[name].value for name in self.node.parameters or ()])

@@ -182,6 +182,7 @@ class Node:
         self.responsiveness = Responsiveness(self)
         self.send = self._sender.send
         self.check = self._sender.check
+        self.admit = self._sender.admit
         self.cast = self._sender.cast
         self.wait_for_room = self._sender.wait_for_room
         self._requests = TracedRequests(self) if _IS_TRACING else Requests(self)

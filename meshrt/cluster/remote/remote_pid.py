@@ -43,6 +43,9 @@ class Router(Protocol):
     def check(self, pid: RemotePid, message: object) -> None:
         """Panic if `message` cannot be serialized."""
 
+    def admit(self, pid: RemotePid, message: object) -> bool:
+        """Prepare a held send. See `Pid.admit`."""
+
     def cast(self, pid: RemotePid, handler: tuple[str, str, str], args: tuple[Any, ...]) -> None:
         """Send a cast on behalf of the running process."""
 
@@ -138,6 +141,9 @@ class RemotePid(Pid):
 
     def check(self, message: object) -> None:
         self.router.check(self, message)
+
+    def admit(self, message: object) -> bool:
+        return self.router.admit(self, message)
 
     def cast(self, handler: tuple[str, str, str], arguments: tuple[Any, ...]) -> None:
         self.router.cast(self, handler, arguments)

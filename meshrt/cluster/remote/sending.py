@@ -18,6 +18,7 @@ from typing import Any
 
 from meshrt.cluster.remote.host import Host
 from meshrt.cluster.wire.messages import MAX_MESSAGE, Message, Request, Send, TooLarge, TypedSend
+from meshrt.process.core.held_effects import RELEASING
 from meshrt.process.core.message_types import TypedMessage, portable, without_type
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -53,6 +54,14 @@ class Sender:
         except Exception as error:
             self.fail(unsendable_message(error))
 
+    def admit(self, pid: RemotePid, message: object) -> bool:
+        """Prepare a held send, as `Pid.admit` describes."""
+        session = self._host.cluster.session_with(pid.triple)
+        if session is not None:
+            require_sendable(self._host, message)
+            self.wait_for_room(session.connection)
+        return session is not None
+
     def cast(self, pid: RemotePid, handler: tuple[str, str, str], args: tuple[Any, ...]) -> None:
         """Like `send`, but send a cast to the service handler `handler`."""
         triple = pid.triple
@@ -66,7 +75,7 @@ class Sender:
         session = find(triple)
         while session is not None and session.connection.full:
             sender = scheduler.running
-            if sender.__class__ is not Process or session.connection.closed:
+            if sender.__class__ is not Process or session.connection.closed or RELEASING:
                 break
             self._park(sender, session.connection)
             session = find(triple)
@@ -124,6 +133,14 @@ class Sender:
         await connection.wait_drained()
         for sender, token in self._stalled.pop(connection):
             sender.resume(token, None)
+
+
+def require_sendable(host: Host, message: object) -> None:
+    """Panic if `message` cannot be serialized, or is too large for another node."""
+    try:
+        host.codec.encode(Send(0, 0, without_type(message)))
+    except Exception as error:
+        raise Panic(unsendable_message(error)) from None
 
 
 def unsendable_message(error: Exception) -> str:

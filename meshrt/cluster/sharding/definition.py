@@ -49,6 +49,7 @@ from meshrt.process.behaviours.service import (
     Service,
 )
 from meshrt.process.behaviours.service_receive import ReceivingService
+from meshrt.process.core.held_effects import HELD, held_effects, perform, release
 from meshrt.process.core.key_role import key_role
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import FAST_SEND, Process, current
@@ -180,7 +181,12 @@ class ShardedService(ReceivingService):
                     if id is None and after is None
                     else _invocation(handler.full_name, values, id, after)
                 )
-                program_driver().router.cast(self.stored_name, key, checked_shard(key), invoke)
+                router, name, shard = program_driver().router, self.stored_name, checked_shard(key)
+                if (held := held_effects()) is None:
+                    router.cast(name, key, shard, invoke)
+                else:
+                    router.admit(name, shard, values)
+                    held.add(router.cast, name, key, shard, invoke)
 
         client.handler = handler  # type: ignore[attr-defined]
         return client
@@ -213,7 +219,8 @@ class ShardedService(ReceivingService):
         # The next `init` repeats its casts, so a key with one of those could never be deleted.
         outlives_deletion = timer is None and server.has_state
         due = monotonic() + max(ms, 0) / 1000
-        server.casts.add(DelayedCast(due, handler.full_name, values, timer, outlives_deletion), ms)
+        cast = DelayedCast(due, handler.full_name, values, timer, outlives_deletion)
+        perform(server.casts.add, cast, ms)
         return True
 
     def keys(self, me: Process, timeout: int | None = None) -> Generator[Any, Any, List]:
@@ -266,6 +273,8 @@ def _requester(handler: Handler) -> Callable[..., Generator[Any, Any, Any]]:
         function = observer.wrap_inline(handler, function)
 
     def client(me: Process, key: Key, *arguments: Any) -> Generator[Any, Any, Any]:
+        if HELD:
+            release()
         driver: Any = SHARDING.value
         server = None
         if driver is not None and is_immediate and FAST_SEND and driver.router.has_shortcuts:

@@ -141,6 +141,11 @@ class KeyPids:
             except Exception as error:
                 raise Panic(unsendable_message(error)) from None
 
+    def admit(self, pid: KeyPid, message: object) -> None:
+        """Prepare a held send. See `Pid.admit`."""
+        if self._instance(pid) is None and (shard := self._shard(pid)) is not None:
+            self._router.admit(pid.service, shard, message)
+
     def exit(self, pid: KeyPid, sender: Pid, reason: Reason) -> None:
         """Send an exit signal."""
         signal = ops.Exit(pid.id, sender.key_pid or sender, reason.kind, text_to_wire(reason.text))

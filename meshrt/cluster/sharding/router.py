@@ -15,7 +15,7 @@ from time import monotonic
 from typing import Any
 
 from meshrt.cluster.remote.failures import failure_reason, failure_reply
-from meshrt.cluster.remote.sending import unsendable_message
+from meshrt.cluster.remote.sending import require_sendable, unsendable_message
 from meshrt.cluster.sharding.operation_codec import encode_operation
 from meshrt.cluster.sharding.protocol.entries import Cancel, Entry, HandlerName, Invoke, Operation
 from meshrt.cluster.sharding.protocol.ownership import Key, shard_of
@@ -32,6 +32,7 @@ from meshrt.cluster.wire.messages import (
 )
 from meshrt.process.behaviours.call_failure import REJECTED, CallFailed, exit_failure
 from meshrt.process.behaviours.service import record_timeout
+from meshrt.process.core.held_effects import HELD, RELEASING, release
 from meshrt.process.core.process import CALL_ADDRESS, Process
 from meshrt.process.core.reason import NOCONNECTION, Reason
 from meshrt.process.core.reply_address import ReplyAddress
@@ -155,6 +156,8 @@ class Router:
         `name` is the handler that the error of a timeout names. Raises `CallFailed`, or `Panic` if
         an argument cannot be sent.
         """
+        if HELD:
+            release()
         region, shard = self.regions[service], checked_shard(key)
         role: object = me.role
         if role is not None and region.running.get(key) is role:
@@ -190,6 +193,11 @@ class Router:
         sender = running.number if running.__class__ is Process else 0
         self._send(service, key, shard, owner, operation, None, sender)
 
+    def admit(self, service: str, shard: int, value: object) -> None:
+        """Prepare a `cast` that a key holds and that contains `value`, as `Pid.admit` describes."""
+        if self._route(self.regions[service], shard, inf):
+            require_sendable(self._node, value)
+
     def post(self, service: str, key: Key, shard: int, operation: Operation, sender: int) -> None:
         """Send an operation without a reply for the process number `sender`, and never wait."""
         self._send(service, key, shard, self.owner(service, shard), operation, None, sender)
@@ -215,7 +223,7 @@ class Router:
                 return ""
             if not connection.full or connection.closed:
                 return owner
-            if scheduler.running.__class__ is not Process:
+            if scheduler.running.__class__ is not Process or RELEASING:
                 return owner
             if not self._node.wait_for_room(connection, due - monotonic()):
                 return None
@@ -267,6 +275,7 @@ class Router:
 
     def keys(self, me: Process, service: str, ms: int) -> Generator[Any, Any, set[Key]]:
         """Return the keys of a service on this node and on its hosts. Each has `ms` to answer."""
+        release()
         region, agreement = self.regions[service], self._agreement
         keys: set[Key] = set()
         # A moving key can be missing in the answers of both nodes, so ask again after a move.

@@ -45,6 +45,7 @@ from meshrt.durable.store.interface import (
     key_prefix,
 )
 from meshrt.durable.store.shards import shard_of
+from meshrt.process.core.held_effects import HELD, release
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.system import log
@@ -244,6 +245,8 @@ class EntityType(Behaviour):
         delay: int | None,
         timeout: float | None,
     ) -> Generator[Any, Any, Any]:
+        if HELD:
+            release()
         try:
             encoded = _encode_key(key)
             # A list has the encoding of a tuple, and needs no call from msgpack into Python.
@@ -310,6 +313,7 @@ class EntityType(Behaviour):
         self, me: Process, after: Any, limit: int, *, timeout: int = CALL_TIMEOUT
     ) -> Generator[Any, Any, List]:
         """Return at most `limit` stored keys in order, after the key in the Option `after`."""
+        release()
         if limit < 0:
             raise Panic(f"the limit of `keys` must not be negative, but is {limit}")
         # Keys of the other type, which an earlier build may have stored, sort before or after.

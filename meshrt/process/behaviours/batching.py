@@ -14,6 +14,7 @@ from typing import Any, Final
 
 from meshrt.process.behaviours import job
 from meshrt.process.behaviours.running_step import step_of
+from meshrt.process.core.held_effects import release
 from meshrt.process.core.process import Process, current
 from meshrt.process.core.reason import KILLED, NORMAL, PROGRAM_END, ExitSignal
 from meshrt.process.core.scheduler import scheduler
@@ -82,6 +83,7 @@ class _Buffer:
 
     def take(self, me: Process) -> Generator[Any, Any, list[Any]]:
         """Wait for the next batch, which is empty at the end. Raises the panic of the source."""
+        release()
         self._consumer = me
         while self._reader.alive and not self._is_due:
             timer = None

@@ -27,6 +27,7 @@ carrier         the pooled Trio tasks that run processes
 trio_call       calls of Trio functions from a process
 greenlet_guard  a guard against greenlet switches near the C recursion limit
 quiescence      the wait for the jobs and threads that outlive a process
+held_effects    the messages and timers that a key holds until its handler returns
 commit_hook     the hook that delays an effect until an entity's turn is committed
 entity_runtime  the interface of the entity runtime for lower layers
 current_node    the program's node

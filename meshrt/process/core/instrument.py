@@ -24,6 +24,9 @@ class ProcessInstrument(Protocol):
     def trio_call_started(self, process: Pid, work: Work) -> Work:
         """Handle the start of `Process.trio`, whose function is asynchronous."""
 
+    def effect_held(self, process: Pid, work: Work) -> Work:
+        """Handle an effect that the key `process` performs later, when it releases its queue."""
+
 
 INSTRUMENTS: Final[list[ProcessInstrument]] = per_run([])
 """The listeners of this run."""

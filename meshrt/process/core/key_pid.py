@@ -64,6 +64,8 @@ class KeyRouter(Protocol):
 
     def check(self, message: object, /) -> None: ...
 
+    def admit(self, pid: KeyPid, message: object, /) -> None: ...
+
     def exit(self, pid: KeyPid, sender: Pid, reason: Reason, /) -> None: ...
 
     def monitor(self, pid: KeyPid, ref: int, watcher: Pid, /) -> None: ...
@@ -150,6 +152,11 @@ class KeyPid(Pid):
     def check(self, message: object) -> None:
         if KEY_ROUTER.value is not None:
             KEY_ROUTER.value.check(message)
+
+    def admit(self, message: object) -> bool:
+        if KEY_ROUTER.value is not None:
+            KEY_ROUTER.value.admit(self, message)
+        return True
 
     def link(self, other: Pid) -> None:
         assert isinstance(other, Process)

@@ -56,6 +56,8 @@ class Posted:
 
     __slots__ = ("callback", "resume_value")
 
+    key_pid = None
+
     def __init__(self, callback: Callable[[], object]) -> None:
         self.callback = callback
         self.resume_value = None

@@ -15,6 +15,7 @@ lazy from types import FrameType
 from greenlet import getcurrent
 
 from meshrt.library.functions import PARKS
+from meshrt.process.core.held_effects import RELEASING
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.preemption import is_safepoint, preempt
@@ -25,6 +26,7 @@ def parkable() -> Process | None:
     process = scheduler.running
     if (
         process.__class__ is not Process
+        or RELEASING
         or process.waiting
         or process.awaiting is not None
         or threading.get_ident() != scheduler.thread

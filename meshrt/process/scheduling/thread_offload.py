@@ -11,6 +11,7 @@ from outcome import capture
 from trio import CapacityLimiter, to_thread
 from trio.lowlevel import RunVar
 
+from meshrt.process.core.held_effects import release
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import begin_work, end_work
 from meshrt.process.core.suspending import Suspending
@@ -41,6 +42,8 @@ def wait(function: Callable[..., Any], *arguments: Any) -> Any:
     """Like `call`, but for a function that blocks on I/O."""
     if parkable() is None:
         return function(*arguments)
+    # An iterator over lines waits outside of the library function that has created it.
+    release()
     return _parked(_MAX_IO_CALLS, function, *arguments)
 
 

@@ -27,6 +27,7 @@ from outcome import Error, Outcome, Value
 from trio.lowlevel import TrioToken, current_trio_token
 
 from meshrt.process.behaviours.running_step import RUNNING_STEPS, step_of
+from meshrt.process.core.held_effects import HELD, release
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import begin_thread_work
 from meshrt.process.core.run_state import per_run
@@ -355,6 +356,8 @@ def in_thread(me: Process, site: CallSite, function: Callable[[], Any]) -> Gener
     An exit signal terminates the process immediately, without waiting for the thread. The process
     is not quiescent until the thread has returned.
     """
+    if HELD:
+        release()
     if RUNNING_STEPS and (step := step_of(me)) is not None:
         step.note_thread()
     worker, is_pinned = worker_of(me, pins=site.pins)
@@ -379,6 +382,8 @@ def in_thread(me: Process, site: CallSite, function: Callable[[], Any]) -> Gener
                 reply: Outcome[Any] = Value(message.function(*message.arguments))
             except Exception as failure:
                 reply = Error(own_panic(failure))
+            # The thread may wait for the answer to a message that the callback has sent.
+            release()
             call.replies.put(reply)
             # Break the reference cycle between this frame and an exception's traceback.
             del reply

@@ -3,6 +3,7 @@
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.unique_ids import new_id
 from meshrt.values import Panic
+lazy from meshrt.process.core.held_effects import held_effects
 lazy from meshrt.web.websocket.backpressure import Peer, wait
 
 HIGH_WATER_MARK = 1 << 20
@@ -37,4 +38,9 @@ def send(number: int, message: str | bytes) -> int:
         return -1
     if peer.unsent > HIGH_WATER_MARK:
         wait(peer)
+    if (held := held_effects()) is not None:
+        if isinstance(message, str):
+            encode(message)
+        held.add(send, number, message)
+        return 0
     return 0 if peer.send_message(message) else -1

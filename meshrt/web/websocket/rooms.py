@@ -11,6 +11,7 @@ from collections.abc import Generator, Iterator
 from time import monotonic
 from typing import Any, Final, cast
 
+from meshrt.process.core.held_effects import held_effects, perform
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
@@ -18,7 +19,7 @@ from meshrt.process.core.suspending import Suspending
 from meshrt.process.groups import MEMBERS
 from meshrt.process.scheduling.parking import parkable, preempt_after_overrun
 from meshrt.web.websocket import backpressure
-from meshrt.web.websocket.connection_ids import HIGH_WATER_MARK, PEERS
+from meshrt.web.websocket.connection_ids import HIGH_WATER_MARK, PEERS, encode
 lazy from meshrt.cluster.remote.groups import Groups
 lazy from meshrt.process.core.process import Process
 
@@ -121,21 +122,30 @@ def join(number: int, name: str) -> int:
     """
     if number not in PEERS:
         return -1
-    room = _room(name)
-    room.numbers[number] = None
-    MEMBERS[name] = {room: None}
-    _rooms_of.setdefault(number, {})[name] = None
+    perform(_join, number, name)
     return 0
+
+
+def _join(number: int, name: str) -> None:
+    if number in PEERS:
+        room = _room(name)
+        room.numbers[number] = None
+        MEMBERS[name] = {room: None}
+        _rooms_of.setdefault(number, {})[name] = None
 
 
 def leave(number: int, name: str) -> int:
     """Remove a connection from a room. Return 0, or -1 if the connection does not exist."""
     if number not in PEERS:
         return -1
+    perform(_leave, number, name)
+    return 0
+
+
+def _leave(number: int, name: str) -> None:
     if name in _rooms_of.get(number, ()):
         del _rooms_of[number][name]
         _take_out(number, name)
-    return 0
 
 
 def leave_all(number: int) -> None:
@@ -154,7 +164,7 @@ def _take_out(number: int, name: str) -> None:
 def broadcast(name: str, message: str, *, exclude: int = 0) -> int:
     """Send a text message to the members of a room on all nodes, except to `exclude`.
 
-    Returns the number of this node's members that did not get it.
+    Returns the number of this node's members that did not get it, or 0 if a key holds it.
     """
     # Waiting comes first. Otherwise concurrent senders could together overflow every client.
     if _unpaced.get(name, 0) > HIGH_WATER_MARK and parkable() is not None:
@@ -163,15 +173,25 @@ def broadcast(name: str, message: str, *, exclude: int = 0) -> int:
     if len(_unpaced) > _MAX_COUNTED:
         _unpaced.clear()
     _unpaced[name] = _unpaced.get(name, 0) + len(message)
-    peers = _peers()
-    if peers is not None:
-        peers.forward(name, message)
-    failed = _room(name).copy(message, exclude)
+    peers, failed = _peers(), 0
+    if (held := held_effects()) is None:
+        failed = _deliver(peers, name, message, exclude)
+    else:
+        encode(message)
+        if peers is not None:
+            peers.check(name, message)
+        held.add(_deliver, peers, name, message, exclude)
     if scheduler.overrun is not None:
         preempt_after_overrun(parkable())
     if peers is not None:
         peers.pace()
     return failed
+
+
+def _deliver(peers: Groups | None, name: str, message: str, exclude: int) -> int:
+    if peers is not None:
+        peers.forward(name, message)
+    return _room(name).copy(message, exclude)
 
 
 @Suspending

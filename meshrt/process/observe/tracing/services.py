@@ -73,6 +73,22 @@ class _Tracer:
         span = CURRENT.get(process)
         return work if span is None else (await_in, (span, work[0], *work[1]))
 
+    def effect_held(self, process: Pid, work: Work) -> Work:
+        span = CURRENT.get(process)
+        return work if span is None else (_perform_in, (span, process, work))
+
+
+def _perform_in(span: Span, process: Pid, work: Work) -> None:
+    """Perform a held effect in the span of its line, which may have finished."""
+    outer, CURRENT[process] = CURRENT.get(process), span
+    try:
+        work[0](*work[1])
+    finally:
+        if outer is None:
+            del CURRENT[process]
+        else:
+            CURRENT[process] = outer
+
 
 class _TracedTwin(Twin):
     """The new `twin` of `plain`. It runs the handler in the span that is its first argument.

@@ -43,8 +43,8 @@ from Machines import begin, duration, host, notes, observe, on_web, outcome, sta
     let me = self()
     send(me, 1)
     Timer.send_after(me, 100, 10)
-    spawn(fn -> send(me, 100) end)
     Room.push(other, 1000)
+    spawn(fn -> send(me, 100) end)
     panic("broken after its effects")
   end
 
