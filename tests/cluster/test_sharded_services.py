@@ -125,6 +125,7 @@ def waiting(kind: str, fields: bytes) -> ShardEntries:
 
 
 ANNOUNCED = [view(1), ShardKeys(CELL, (1,))]
+ONE_STATE = ShardStates(CELL, (1,), (7,), (0,), (9,), (b"\x01",), (True,), (0,), 1)
 
 VIOLATIONS: list[tuple[str, list[Message]]] = [
     ("before the first ShardView", [ShardDone(1)]),
@@ -133,11 +134,11 @@ VIOLATIONS: list[tuple[str, list[Message]]] = [
     ("unknown sharded service", [view(1), ShardKeys("Main.Other", (1,))]),
     ("invalid key of Cell", [view(1), ShardKeys(CELL, ("one",))]),
     ("invalid key of Cell", [view(1), ShardKeys(CELL, (True,))]),
-    ("was not announced", [view(1), ShardSlot(CELL, 1, WireSnapshot("saved", 7, 0, 9, b"\x01"))]),
-    ("was not announced", [view(1), ShardSlot(CELL, (1,), None)]),
-    ("was not announced", [view(1), ShardStates(CELL, (1,), (7,), (0,), (9,), (b"\x01",))]),
-    ("malformed ShardStates", [*ANNOUNCED, ShardStates(CELL, (1,), (), (), (), ())]),
-    ("malformed snapshot", [*ANNOUNCED, ShardSlot(CELL, 1, WireSnapshot("other", 7, 0, 9))]),
+    ("was not announced", [view(1), ShardSlot(CELL, 1, WireSnapshot("saved", 7, 0, 9), 1)]),
+    ("was not announced", [view(1), ShardSlot(CELL, (1,), None, 1)]),
+    ("was not announced", [view(1), ONE_STATE]),
+    ("malformed ShardStates", [*ANNOUNCED, ShardStates(CELL, (1,), (), (), (), (), (), (), 1)]),
+    ("malformed snapshot", [*ANNOUNCED, ShardSlot(CELL, 1, WireSnapshot("other", 7, 0, 9), 1)]),
     ("malformed operation", [*ANNOUNCED, waiting("invoke", b"\x01")]),
     ("malformed operation", [view(1), ShardOperation(None, 1, CELL, 1, "exit", (7,), "")]),
     ("malformed data", [*ANNOUNCED, waiting("invoke", b"\xc1")]),

@@ -21,6 +21,7 @@
     instances        the keys of one service on this node, and the effect of each entry
     pids             the operations on the pids of keys
     transfer         slots as messages, and the flow control of a move
+    moves            the confirmation of moves, and their repetition after a lost connection
     estimate         the size of a step, and the time that a stop would take
     admission        the wait of a new node until it is connected to all members
     renames          the refusal of a build that has renamed a service without `@stored`

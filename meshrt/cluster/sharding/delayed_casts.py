@@ -21,6 +21,7 @@ from meshrt.cluster.sharding.protocol.entries import Entry, Invoke, InvokeWithOp
 from meshrt.cluster.sharding.stand_in import StandIn
 from meshrt.process.behaviours.service import Handler, accept
 from meshrt.process.behaviours.token_backlog import Charge, label_of
+from meshrt.process.core.key_role import key_role
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.test_mode import TEST_MODE
@@ -53,6 +54,8 @@ class DelayedCasts:
 
         `delay` is its `after:` in milliseconds, or None if it comes from another node.
         """
+        if delay is not None and (role := key_role(self._process)) is not None:
+            role.mark_changed()
         if cast.name is not None:
             self.cancel(cast.name)
             self._named[cast.name] = cast

@@ -3,6 +3,10 @@
 The node lowers its level in steps until it has no keys. At 60 % of the shutdown timeout, it
 releases all remaining shards at once, and interrupts the handlers that delay a move. Until 80 %,
 it also waits for the processes that its keys have started, whose results follow the keys.
+
+A round needs every peer, and a peer that hangs may stay connected for longer than the stop lasts.
+If the rounds stall when time is short, the node therefore sends its slots *early*, to the
+successors that still answer. They keep the slots until a round has finished.
 """
 
 from collections.abc import Callable, Mapping
@@ -29,6 +33,8 @@ lazy from meshrt.cluster.node.driver import Node
 HURRY_SHARE: Final = 0.6
 """The part of the shutdown timeout in which handlers can finish before their keys move."""
 
+# The part of the shutdown timeout after which an unfinished round counts as stalled.
+_STALL_SHARE: Final = 0.04
 # The seconds in which the requests of keys that the shutdown has stopped can still move.
 _LAST_MOVE: Final = 1.0
 # The seconds between two checks of the handlers and of the background work.
@@ -36,10 +42,9 @@ _POLL_INTERVAL: Final = 0.05
 
 
 class Departure:
-    """The stop of this node. `advance` lets the protocol take its next steps.
+    """The stop of this node.
 
-    Attributes:
-        sent_round: The last round in which this node has sent a slot.
+    `advance` lets the protocol take its next steps, and `send_early` sends slots without a round.
     """
 
     def __init__(
@@ -48,21 +53,31 @@ class Departure:
         agreement: Agreement,
         hosts: Mapping[str, Instances],
         advance: Callable[[], None],
+        send_early: Callable[[], None],
     ) -> None:
-        self.sent_round = 0
         self._node = node
         self._agreement = agreement
         self._hosts = hosts
         self._advance = advance
+        self._send_early = send_early
         self._changed = trio.Event()
         self._marker_due = self._hurry_at = self._leave_by = inf
+        # The earliest time at which slots may leave early, and the time at which the round stalls.
+        self._early_at = self._stalls_at = inf
 
     def on_progress(self) -> None:
         """Check again whether the node has left."""
         self._changed.set()
 
-    async def leave(self) -> None:
-        """Move all keys to the other hosts, and wait for the work that they have started."""
+    def on_round_finished(self) -> None:
+        """Note that the rounds make progress."""
+        self._stalls_at = inf
+
+    async def leave(self, move_seconds: float) -> None:
+        """Move all keys to the other hosts, and wait for the work that they have started.
+
+        `move_seconds` is the estimated time in which all keys would move.
+        """
         agreement = self._agreement
         is_first = not agreement.member.is_leaving
         # After `Node.stop`, the keys that cannot move continue here, and so does their work.
@@ -75,6 +90,7 @@ class Departure:
                 now + HURRY_SHARE * timeout,
                 now + DRAIN_SHARE * timeout,
             )
+            self._early_at = self._hurry_at - 2 * move_seconds
             self._advance()
         deadline = trio.current_time() + _LAST_MOVE if scheduler.exiting else self._leave_by
         # The shield extends the time that a shutdown allows for requests.
@@ -86,14 +102,28 @@ class Departure:
                     await self._changed.wait()
                 if trio.current_time() >= self._hurry_at:
                     self._hurry()
+                self._bypass_stall()
         if is_first:
             self._report(earlier)
 
-    def _hurry(self) -> None:
+    def _release_shards(self) -> None:
         agreement = self._agreement
         if agreement.member.level and any(map(agreement.has_successor, agreement.member.services)):
             agreement.update(replace(agreement.member, level=0))
             self._advance()
+
+    def _bypass_stall(self) -> None:
+        """Send the slots early if the rounds have stalled, and waiting for them is too risky."""
+        now = trio.current_time()
+        if not self._agreement.is_finished and self._stalls_at == inf:
+            self._stalls_at = now + _STALL_SHARE * SHUTDOWN_TIMEOUT_MS.seconds()
+        if now >= max(self._stalls_at, self._early_at):
+            self._early_at = now + _POLL_INTERVAL
+            self._release_shards()
+            self._send_early()
+
+    def _hurry(self) -> None:
+        self._release_shards()
         self._hurry_at = trio.current_time() + _POLL_INTERVAL
         for host in self._hosts.values():
             for server in host.servers():
@@ -102,8 +132,9 @@ class Departure:
     def _has_left(self) -> bool:
         """Return whether no key can move any more, and no entry waits on this node."""
         agreement, hosts = self._agreement, self._hosts.values()
-        if any(host.region.slots or host.memberships.needs_round for host in hosts):
-            return False
+        for host in hosts:
+            if host.region.slots or host.region.sent or host.memberships.needs_round:
+                return False
         if self._awaits_marker() and any(host.region.running for host in hosts):
             return False
         # A successor may be about to reconnect.
@@ -116,7 +147,7 @@ class Departure:
                     return False
                 # If all hosts stop, a key that is on its way must still arrive and terminate.
                 is_shared |= len(host.region.table.owners.hosts) > 1
-        return not is_shared or (agreement.is_settled and self.sent_round < agreement.round)
+        return not is_shared or agreement.is_settled
 
     def _awaits_marker(self) -> bool:
         """Return whether a peer may be a new host whose first marker is still on its way."""

@@ -4,6 +4,7 @@ A program has one driver, from its first request or from the start of its node. 
 the agreement has no peers, and all shards are open.
 """
 
+from collections.abc import Container
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from math import inf
@@ -16,6 +17,7 @@ from meshrt.cluster.sharding.background_work import hand_over_timers
 from meshrt.cluster.sharding.departure import Departure
 from meshrt.cluster.sharding.estimate import estimate
 from meshrt.cluster.sharding.instances import Instances
+from meshrt.cluster.sharding.moves import ArrivedMoves, SentMoves
 from meshrt.cluster.sharding.operation_codec import decode_operation
 from meshrt.cluster.sharding.pids import KeyPids
 from meshrt.cluster.sharding.protocol import publications
@@ -114,7 +116,9 @@ class Driver:
         self._peers: dict[Connection, _Peer] = {}
         self._admission = Admission(node)
         self._trial = Trial(node, agreement, self._schedule)
-        self._departure = Departure(node, agreement, self.hosts, self._schedule)
+        self._departure = Departure(node, agreement, self.hosts, self._schedule, self._send_early)
+        self._sent = SentMoves()
+        self._arrived = ArrivedMoves()
         self._log = publications.PublicationLog()
         self._lost_floors: dict[wire.Incarnation, _LostFloor] = {}
         self._timer: Timer | None = None
@@ -166,12 +170,14 @@ class Driver:
     def connection_opened(self, session: Session) -> None:
         """Send the current marker to a new node, unless this node is new itself and must wait."""
         node, agreement, connection = self._node, self.agreement, session.connection
-        self._peers[connection] = _Peer(
+        peer = self._peers[connection] = _Peer(
             session,
             wire.Incarnation(session.name, session.creation),
-            SlotSender(node, connection),
+            SlotSender(node, connection, self._sent),
             SlotReceiver(node, session.name, self._log),
         )
+        for confirmation in self._arrived.on_connected(peer.incarnation):
+            connection.send(confirmation)
         self._estimate()
         # The admission counts only held sessions, so a node that holds one must hold all.
         is_member = self._trial.has_passed and not (agreement.is_new or self._admission.is_waiting)
@@ -199,6 +205,8 @@ class Driver:
         """Handle a peer's marker, and let a new host test its build. Raises `ProtocolError`."""
         is_first = session.name not in self.agreement.peers
         self.agreement.on_view(session.name, marker)
+        # A peer that remembers its last connection has settled all doubts before its first marker.
+        self._sent.give_up(session.name)
         member = self.agreement.peers[session.name].member
         for service, host in self.hosts.items() if is_first and not member.level else ():
             if host.sharded.identity in member.services and (sample := host.sample()):
@@ -210,6 +218,8 @@ class Driver:
             return
         name, has_stopped = peer.session.name, peer.session.has_stopped
         self._admission.on_closed(connection)
+        self._arrived.on_lost(peer.incarnation)
+        self._sent.on_lost(name)
         self.router.connections.pop(name, None)
         self._schedule()
         if name not in self.agreement.peers:
@@ -234,7 +244,7 @@ class Driver:
         """Move all keys to the other hosts, within 80 % of the shutdown timeout."""
         if self._node.cluster.is_started:
             self._estimate()
-            await self._departure.leave()
+            await self._departure.leave(self.move_seconds)
             hand_over_timers(self.router)
 
     def node_stopping(self) -> None:
@@ -287,7 +297,10 @@ class Driver:
         if isinstance(message, wire.ShardCallMoved):
             self.router.on_call_moved(message.request, name)
             return
-        if isinstance(message, wire.ShardView):
+        peer = self._peers[connection]
+        if isinstance(message, wire.ShardArrived):
+            self._sent.on_arrived(name, message)
+        elif isinstance(message, wire.ShardView):
             if session.shard_view is None and name not in agreement.peers:
                 check_names(self._node, name, message)
             if connection in self._admission:
@@ -301,6 +314,7 @@ class Driver:
             for host in self.hosts.values():
                 host.region.on_done(name)
             agreement.on_done(name, message.round, monotonic())
+            self._arrived.on_done(peer.incarnation, message.round)
         elif message.service not in self.hosts:
             raise ProtocolError("keys of an unknown sharded service")
         elif isinstance(message, wire.ShardQuery):
@@ -314,11 +328,16 @@ class Driver:
             host = self.hosts[message.service]
             if not all(host.region.expects(name, key) for key in _checked(host, message.keys)):
                 self._trial.on_arrival()
-            host.region.on_announced(name, message.keys)
+            early_round = agreement.peers[name].marker.round if message.is_early else 0
+            host.region.on_announced(name, message.keys, early_round)
         else:
             host, marker = self.hosts[message.service], agreement.peers[name].marker
             self._trial.on_arrival()
-            self._peers[connection].receiver.receive(host, message, marker)
+            peer.receiver.receive(host, message, marker)
+            if isinstance(message, wire.ShardSlot | wire.ShardStates):
+                # No key has run yet, so the confirmation precedes their replies.
+                round_ = agreement.round
+                connection.send(self._arrived.add(peer.incarnation, message.number, round_))
         self._schedule()
 
     def _publish(self, group: Group, message: object, serial: int, origin: Any) -> None:
@@ -375,6 +394,8 @@ class Driver:
     def opened(self, number: int) -> None:
         """Resume the keys whose shards have opened."""
         self._warn_at = inf
+        self._departure.on_round_finished()
+        self._sent.give_up_all()
         self._log.trim(number)
         for host in self.hosts.values():
             host.memberships.on_opened(number)
@@ -424,12 +445,9 @@ class Driver:
     def _continue_moves(self, now: float, has_backlog: bool) -> float:
         """Start the next round or step if one is needed. Return when to check again."""
         agreement, hosts = self.agreement, self.hosts.values()
-        # A leaving node needs one more round to know that its slots have arrived.
-        is_unconfirmed = self._departure.sent_round == agreement.round and not has_backlog
         # A round restarts the sending, so the groups of the keys that have left can wait for it.
         has_departed = not has_backlog and any(host.memberships.needs_round for host in hosts)
-        needs_round = has_departed or any(host.region.needs_round for host in hosts)
-        if needs_round or (is_unconfirmed and agreement.member.is_leaving):
+        if has_departed or any(host.region.needs_round for host in hosts):
             agreement.request_round()
         in_transit = sum(host.region.in_transit for host in hosts)
         if in_transit != self._in_transit:
@@ -454,17 +472,35 @@ class Driver:
         ]
         if not queues or not agreement.is_finished:
             return False
-        handover = Handover.at(agreement.marker(0))
-        serials = {node: floor.serial for node, floor in self._lost_floors.items()}
-        serials |= {peer.incarnation: peer.serial for peer in self._peers.values()}
-        floors: publications.Floors = {
-            node: serial for node, serial in serials.items() if not handover.has_markers(node)
-        }
+        handover, floors = Handover.at(agreement.marker(0)), self._floors(agreement.peers)
         for host, owner, queue in queues:
-            if self._peers[self.router.connections[owner]].sender.send(host, handover, floors):
-                self._departure.sent_round = agreement.round
+            self._peers[self.router.connections[owner]].sender.send(host, handover, floors)
             has_backlog |= bool(queue)
         return has_backlog
+
+    def _send_early(self) -> None:
+        """Send the slots of a stopping node to the peers that answer, during a stalled round."""
+        agreement, nodes = self.agreement, self.agreement.current_peers()
+        if not agreement.awaits_host:
+            self._sent.give_up_all()
+        handover, floors = Handover.at(agreement.marker(0)), self._floors(nodes)
+        for host in self.hosts.values():
+            successors = [
+                name for name in agreement.successors(host.sharded.identity) if name in nodes
+            ]
+            if successors:
+                host.region.release_keys()
+                for name, keys in host.region.early_keys(successors).items():
+                    sender = self._peers[self.router.connections[name]].sender
+                    sender.send_early(host, keys, handover, floors)
+                    agreement.request_round()
+        self._schedule()
+
+    def _floors(self, current: Container[str]) -> publications.Floors:
+        """Return the last publication of each node, except for the peers `current`."""
+        serials = {node: floor.serial for node, floor in self._lost_floors.items()}
+        serials |= {peer.incarnation: peer.serial for peer in self._peers.values()}
+        return {node: serial for node, serial in serials.items() if node.name not in current}
 
     def _warn_if_stalled(self, now: float) -> None:
         patience = 2 * self._node.cluster.settings.ticktime

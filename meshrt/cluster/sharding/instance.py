@@ -93,7 +93,10 @@ class _Passive:
     Each subclass is a `PassiveKey`.
     """
 
-    __slots__ = ("born", "host", "id", "is_closing", "is_used", "key", "monitors", "shard", "side")
+    __slots__ = (
+        *("born", "has_changed", "id", "is_fallback", "moves", "side"),
+        *("host", "is_closing", "is_used", "key", "monitors", "shard"),
+    )
 
     def __init__(self, host: KeyHost, key: Key, shard: int, saved: Saved) -> None:
         self.host = host
@@ -101,6 +104,9 @@ class _Passive:
         self.shard = shard
         self.id = saved.id
         self.born = saved.born
+        self.has_changed = saved.has_changed
+        self.moves = saved.moves
+        self.is_fallback = saved.is_fallback
         self.side: int | None = None
         self.is_closing = False
         self.is_used = True

@@ -23,7 +23,7 @@ from meshrt.cluster.sharding.protocol.agreement import Agreement
 from meshrt.cluster.sharding.protocol.entries import Entry
 from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key
 from meshrt.cluster.sharding.protocol.region import Instance, Loss, Region
-from meshrt.cluster.sharding.protocol.slots import Lost, Saved, Snapshot
+from meshrt.cluster.sharding.protocol.slots import Lost, Rank, Saved, Snapshot
 from meshrt.cluster.sharding.request_ids import DeletedIds, OpenRequest
 from meshrt.cluster.sharding.request_options import WithOptions
 from meshrt.cluster.sharding.router import Router
@@ -108,7 +108,7 @@ class Instances:
     def start(self, key: Key, shard: int) -> KeyInstance:
         """Start a key from `init`, with a new ID."""
         self._schedule_sweep()
-        return KeyServer(self, key, shard, new_id(), time_ns()).spawn()
+        return KeyServer(self, key, shard, Snapshot(new_id(), time_ns(), 0, [])).spawn()
 
     def restore(self, key: Key, shard: int, saved: Saved) -> KeyInstance | None:
         """Continue a key. Return None if it must wait until another node can take it."""
@@ -125,7 +125,7 @@ class Instances:
             return Dormant(self, key, shard, saved, image)
         if image.upgrade is not None and self.trial.is_returning(sharded):
             return None
-        server = KeyServer(self, key, shard, saved.id, saved.born).spawn(image, saved)
+        server = KeyServer(self, key, shard, saved).spawn(image, saved)
         if image.upgrade is not None or (sharded.resume is not None and not saved.is_failing):
             self.trial.await_key(server)
         return server
@@ -172,7 +172,7 @@ class Instances:
 
     def wake(self, dormant: Dormant) -> KeyServer:
         """Create the process of a dormant key."""
-        server = KeyServer(self, dormant.key, dormant.shard, dormant.id, dormant.born)
+        server = KeyServer(self, dormant.key, dormant.shard, dormant)
         server.side, server.monitors = dormant.side, dormant.monitors
         server.is_used = dormant.is_used
         self.region.add(server.spawn(dormant.release()))
@@ -211,10 +211,13 @@ class Instances:
             self.trial.on_resumed(instance)
         elif isinstance(instance, Blocked):
             self.blocked -= 1
-        if isinstance(snapshot, Saved):
+        # A key that has lost against a copy of itself keeps its pid, and thus its monitors.
+        slot = self.region.slots.get(instance.key)
+        heir = snapshot if slot is None or isinstance(snapshot, Saved) else slot.snapshot
+        if isinstance(heir, Saved) and heir.id == instance.id:
             for monitor in monitors:
                 monitor.abandon()
-                snapshot.mailbox.insert(0, monitor.caller.entry)
+            heir.mailbox[:0] = [monitor.caller.entry for monitor in reversed(monitors)]
         else:
             if self.memberships:
                 self.memberships.leave_all(self.pid_of(instance.key, instance.id))
@@ -227,10 +230,12 @@ class Instances:
         self.region.on_exit(instance.key, snapshot)
         self._on_change()
 
-    def on_conflict(self, key: Key, id_: int) -> None:
-        """Handle the loss of the state with the ID `id_`, because the key has a better one."""
-        self.state_lost(key, "conflict")
-        self.memberships.leave_all(self.pid_of(key, id_))
+    def on_conflict(self, key: Key, loser: Rank, winner: Rank) -> None:
+        """Handle the loss of a copy of `key`, because the key has a better one."""
+        if loser.has_changed and not winner.supersedes(loser):
+            self.state_lost(key, "conflict")
+        if loser.id != winner.id:
+            self.memberships.leave_all(self.pid_of(key, loser.id))
 
     def state_lost(self, key: Key, loss: Loss, detail: str = "") -> None:
         """Count and log that the state of `key` is discarded."""
@@ -355,6 +360,7 @@ class Instances:
             case ops.Message(_, message, type_):
                 process.send(with_type(process, message, portable(type_)))
             case ops.DelayedMessage(_, delay, message):
+                server.mark_changed()
                 Delivery(message, 0, "", None).start(process, monotonic() + delay, 0)
                 scheduler.wake()
             case ops.Invoke() as invoke:

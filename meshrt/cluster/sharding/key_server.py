@@ -21,6 +21,7 @@ from meshrt.cluster.sharding.instance import CONFLICT, MOVED, KeyHost, stopped
 from meshrt.cluster.sharding.protocol import entries as ops
 from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.protocol.publications import Group
+from meshrt.cluster.sharding.protocol.region import Instance
 from meshrt.cluster.sharding.protocol.slots import Saved, Snapshot
 from meshrt.cluster.sharding.recovery import Backoff, stop_linked
 from meshrt.cluster.sharding.request_ids import OpenRequest, RequestIds
@@ -123,20 +124,23 @@ class KeyServer(Server):
 
     __slots__ = (
         *("born", "clock_offset", "has_state", "host", "id", "init_casts", "is_closing", "is_used"),
-        *("key", "process", "shard", "side", "monitors"),
+        *("key", "process", "shard", "side", "monitors", "has_changed", "moves", "is_fallback"),
         *("_extras", "_failed", "_image", "_loop", "_mailbox", "_snapshot"),
     )
 
     process: Process
 
-    def __init__(self, host: KeyHost, key: Key, shard: int, id_: int, born: int) -> None:
+    def __init__(self, host: KeyHost, key: Key, shard: int, origin: Snapshot | Instance) -> None:
         super().__init__(host.sharded.service, None)
         self.starter = None
         self.host = host
         self.key = key
         self.shard = shard
-        self.id = id_
-        self.born = born
+        self.id = origin.id
+        self.born = origin.born
+        self.has_changed = origin.has_changed
+        self.moves = origin.moves
+        self.is_fallback = origin.is_fallback
         self.side: int | None = None
         self.monitors: dict[OpenMonitor, None] | None = None
         self.clock_offset = 0
@@ -209,7 +213,14 @@ class KeyServer(Server):
 
     def _set_state(self, state: object) -> None:
         self.state, self.has_state = state, True
+        if self.is_fallback or not self.has_changed:
+            self.__class__ = ObservedServer
         self.install_terminate(self.process)
+
+    def mark_changed(self) -> None:
+        """Note a new state, a timer or a request id. Those of `init` and `upgrade` do not count."""
+        if self.has_state:
+            self.has_changed, self.is_fallback = True, False
 
     @preemptible_in_callback
     def run(self, me: Process, saved: Saved | None) -> Generator[Any, Any]:
@@ -553,6 +564,7 @@ class KeyServer(Server):
         if isinstance(snapshot, Saved):
             # Nothing can observe the process any more, so the region need not wait for its exit.
             process.cancel_at_exit(self.on_exit)
+            self.has_state = False
             process.role = self.state = self._loop = None
             process.interrupt(MOVED)
             self._mailbox = []
@@ -676,6 +688,8 @@ class KeyServer(Server):
         for request in self.pending:
             if getattr(getattr(request, "client", None), "is_open", False):
                 request.fail(exit_failure(reason))
+        # The removal of the state is no change.
+        self.has_state = False
         super().on_exit(process)
         snapshot = self._snapshot or stopped(self, [])
         snapshot.mailbox = self._mailbox or []
@@ -683,6 +697,28 @@ class KeyServer(Server):
             self._release_requests(self._extras, snapshot.mailbox)
         self._loop = self._snapshot = self._mailbox = self._image = None
         self.host.on_exit(self, snapshot, reason)
+
+
+# The descriptor of the slot that the property of `ObservedServer` hides.
+_STATE: Final[Any] = vars(Server)["state"]
+
+
+class ObservedServer(KeyServer):
+    """The class of a key's role until its state changes, so that later handlers pay nothing."""
+
+    __slots__ = ()
+
+    def _replace_state(self, state: object) -> None:
+        if state is not self.state:
+            _STATE.__set__(self, state)
+            self.on_new_state()
+
+    state = property(_STATE.__get__, _replace_state)
+
+    def on_new_state(self) -> None:
+        """Handle a state that is another object than the previous one."""
+        self.mark_changed()
+        self.__class__ = KeyServer  # type: ignore[assignment]
 
 
 @terminating

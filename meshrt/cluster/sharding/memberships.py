@@ -1,8 +1,8 @@
 """The groups of keys, and the delivery of publications to them.
 
 A membership belongs to the node that has the key, whether in a process or as a snapshot. The old
-node lists a key for two more rounds after it has sent it. By then every node has the report of the
-new one, so a subscriber sees no event, and `Group.members` never misses the key.
+node keeps it until the move is confirmed, and lists the key for two more rounds. By then every node
+has the report of the new one, so a subscriber sees no event, and `Group.members` never misses it.
 """
 
 from collections.abc import Iterable
@@ -47,8 +47,9 @@ class Memberships:
     def __bool__(self) -> bool:
         return bool(self._members)
 
-    def __contains__(self, pid: KeyPid) -> bool:
-        return pid in self._members
+    def of(self, pid: KeyPid) -> Member | None:
+        """Return the membership of a key, or None if it is in no group."""
+        return self._members.get(pid)
 
     @property
     def needs_round(self) -> bool:
@@ -83,13 +84,12 @@ class Memberships:
         if not self._by_group[group]:
             del self._by_group[group]
 
-    def depart(self, pid: KeyPid, number: int) -> Member | None:
-        """Remove and return the membership of a key whose slot leaves in the round `number`."""
+    def depart(self, pid: KeyPid, number: int) -> None:
+        """Remove the membership of a key whose slot has left in the round `number`."""
         if (member := self._members.pop(pid, None)) is not None:
             for group in member.groups:
                 self._stop_delivery(member, group)
             self._departed.append(_Departed(member, number))
-        return member
 
     def arrive(self, pid: KeyPid, names: Iterable[Group], floors: Floors) -> None:
         """Add a key whose slot has arrived to its groups. There must be at least one."""

@@ -41,6 +41,7 @@ class WithOptions(StandIn):
         if id_ is None:
             return (yield from self._perform(me, state, arguments))
         ids = server.ids
+        server.mark_changed()
         try:
             digest = self._digest()
             if (first := ids.digest_of(id_)) is not None:

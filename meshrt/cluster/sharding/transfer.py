@@ -8,11 +8,13 @@ A node queues only a little of a move on a connection at a time. Otherwise the r
 keys, and the markers of the next round, would wait behind all of it.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
+from itertools import batched
 from typing import Final
 
 from meshrt.cluster.sharding.instances import Instances
+from meshrt.cluster.sharding.moves import SentMoves
 from meshrt.cluster.sharding.operation_codec import decode_operation, encode_operation
 from meshrt.cluster.sharding.protocol.entries import Entry, Operation
 from meshrt.cluster.sharding.protocol.ownership import Key
@@ -52,70 +54,90 @@ class _Parts:
 class SlotSender:
     """The slots on their way to the peer at the other end of `connection`."""
 
-    def __init__(self, node: Node, connection: Connection) -> None:
+    def __init__(self, node: Node, connection: Connection, moves: SentMoves) -> None:
         self._node = node
         self._connection = connection
+        self._moves = moves
         # The bytes that may still be queued, until `sent_bytes` reaches `_refill_at`.
         self._credit = self._refill_at = 0
 
-    def send(self, host: Instances, handover: Handover, floors: Floors) -> bool:
-        """Send as many slots of a region as the window allows. Return whether it sent any.
+    def send(self, host: Instances, handover: Handover, floors: Floors) -> None:
+        """Send as many slots of a region as the window allows.
 
         `floors` has the last publication that this node has of each node outside the view.
         """
-        connection, states = self._connection, dict[Key, Saved]()
+        connection = self._connection
         if connection.sent_bytes >= self._refill_at:
             self._credit = _WINDOW
-        credit = self._credit
-        while self._credit > 0 and (taken := host.region.take_slot(connection.peer.name)):
-            key, slot = taken
+        if self._credit > 0:
+            slots = host.region.leaving_slots(connection.peer.name)
+            within_window = iter(lambda: next(slots, None) if self._credit > 0 else None, None)
+            self._send_all(host, within_window, handover, floors)
+            self._refill_at = connection.sent_bytes + connection.queued_bytes
+
+    def send_early(
+        self, host: Instances, keys: list[Key], handover: Handover, floors: Floors
+    ) -> None:
+        """Announce and send the slots of `keys` at once, although the round is unfinished."""
+        service = host.sharded.service.stored_name
+        for batch in batched(keys, MAX_ARRAY, strict=False):
+            self._connection.send(wire.ShardKeys(service, batch, is_early=True))
+        self._send_all(host, map(host.region.take_slot, keys), handover, floors)
+
+    def _send_all(
+        self, host: Instances, slots: Iterable[tuple[Key, Slot]], handover: Handover, floors: Floors
+    ) -> None:
+        states = dict[Key, Saved]()
+        for key, slot in slots:
             saved = slot.snapshot
             if isinstance(saved, Saved) and _is_plain(host, key, slot, saved):
                 states[key] = saved
                 self._credit -= _SLOT_BYTES + len(saved.data)
                 if len(states) == MAX_ARRAY:
-                    self._send_states(host, states)
+                    self._send_states(host, states, handover)
             else:
                 self._send_slot(host, key, slot, handover, floors)
         if states:
-            self._send_states(host, states)
-        if self._credit == credit:
-            return False
-        self._refill_at = connection.sent_bytes + connection.queued_bytes
-        return True
+            self._send_states(host, states, handover)
 
-    def _send_states(self, host: Instances, states: dict[Key, Saved]) -> None:
-        service = host.sharded.service
-        rows = [(key, item.id, item.born, item.side, item.data) for key, item in states.items()]
-        self._connection.send(wire.ShardStates(service.stored_name, *zip(*rows, strict=True)))
-        SHARDED_MOVES.add((service.name, "out"), len(states))
+    def _send_states(self, host: Instances, states: dict[Key, Saved], handover: Handover) -> None:
+        rows = [
+            (key, item.id, item.born, item.side, item.data, item.has_changed, item.moves)
+            for key, item in states.items()
+        ]
+        keys, ids, births, sides, data, have_changed, moves = zip(*rows, strict=True)
+        number = self._moves.add(self._connection.peer.name, host, keys, handover.round)
+        service = host.sharded.service.stored_name
+        self._connection.send(
+            wire.ShardStates(service, keys, ids, births, sides, data, have_changed, moves, number)
+        )
         states.clear()
 
     def _send_slot(
         self, host: Instances, key: Key, slot: Slot, handover: Handover, floors: Floors
     ) -> None:
         service, snapshot = host.sharded.service.stored_name, slot.snapshot
-        waiting = [entry for entry in slot.waiting if not handover.is_left_out(entry)]
-        for is_mailbox, entries in ((True, snapshot.mailbox if snapshot else []), (False, waiting)):
-            for batch in self._batches(host, entries):
+        mailbox = snapshot.mailbox if snapshot else []
+        for is_mailbox, entries in ((True, mailbox), (False, slot.waiting)):
+            for batch in self._batches(host, entries, handover):
                 self._connection.send(wire.ShardEntries(service, key, is_mailbox, tuple(batch)))
         record = None
         if isinstance(snapshot, Saved):
-            record = self._hand_over(host, key, snapshot, handover, floors)
+            record = self._hand_over(host, key, snapshot, floors)
             self._credit -= len(snapshot.data)
-            SHARDED_MOVES.add((host.sharded.service.name, "out"))
         elif snapshot is not None:
             kind = _KINDS[snapshot.__class__]
             record = wire.WireSnapshot(kind, snapshot.id, snapshot.born, snapshot.side)
-        self._connection.send(wire.ShardSlot(service, key, record))
+        number = self._moves.add(self._connection.peer.name, host, (key,), handover.round)
+        self._connection.send(wire.ShardSlot(service, key, record, number))
         self._credit -= _SLOT_BYTES
 
     def _hand_over(
-        self, host: Instances, key: Key, saved: Saved, handover: Handover, floors: Floors
+        self, host: Instances, key: Key, saved: Saved, floors: Floors
     ) -> wire.WireSnapshot:
         """Send the groups of a key, and return its snapshot with the floors that it needs."""
         highest: dict[wire.Incarnation | None, int] = {}
-        if member := host.memberships.depart(host.pid_of(key, saved.id), handover.round):
+        if member := host.memberships.of(host.pid_of(key, saved.id)):
             service = host.sharded.service.stored_name
             names = [wire.GroupName(*group) for group in member.groups]
             for at in range(0, len(names), MAX_ARRAY):
@@ -130,20 +152,28 @@ class SlotSender:
             *(_KINDS[Saved], saved.id, saved.born, saved.side),
             *(saved.data, saved.is_blocked, saved.is_failing),
             tuple(wire.PublicationFloor(node, serial) for node, serial in highest.items() if node),
+            *(saved.has_changed, saved.moves, saved.is_fallback),
         )
 
-    def _batches(self, host: Instances, entries: list[Entry]) -> Iterator[list[wire.WaitingEntry]]:
+    def _batches(
+        self, host: Instances, entries: list[Entry], handover: Handover
+    ) -> Iterator[list[wire.WaitingEntry]]:
+        """Yield the entries to send. Remove those that fail, so that they cannot come back."""
         own_node = wire.Incarnation(self._node.cluster.name, self._node.cluster.creation)
         batch: list[wire.WaitingEntry] = []
         size = 0
-        for entry in entries:
+        candidates, entries[:] = [*entries], []
+        for entry in candidates:
+            entries.append(entry)
+            if handover.is_left_out(entry):
+                continue
             kind, fields = encode_operation(entry.operation)
             try:
                 data = self._node.terms.pack(fields)
                 if len(data) > wire.MAX_MESSAGE - _ENVELOPE:
                     raise Unsendable(f"{len(data)} bytes")
             except Unsendable as error:
-                host.refuse(entry, f"refused: {error}")
+                host.refuse(entries.pop(), f"refused: {error}")
                 continue
             if batch and (size + len(data) > _WINDOW or len(batch) == MAX_ARRAY):
                 yield batch
@@ -162,9 +192,9 @@ class SlotSender:
 
 def _is_plain(host: Instances, key: Key, slot: Slot, saved: Saved) -> bool:
     """Return whether a slot has nothing but a small, ordinary state."""
-    if slot.waiting or saved.mailbox or saved.is_blocked or saved.is_failing:
+    if slot.waiting or saved.mailbox or saved.is_blocked or saved.is_failing or saved.is_fallback:
         return False
-    has_groups = host.memberships and host.pid_of(key, saved.id) in host.memberships
+    has_groups = host.memberships and host.memberships.of(host.pid_of(key, saved.id))
     return len(saved.data) <= _SMALL_STATE and not has_groups
 
 
@@ -199,12 +229,16 @@ class SlotReceiver:
             raise ProtocolError("slot of a key that was not announced")
 
     def _on_states(self, host: Instances, message: wire.ShardStates) -> None:
-        columns = message.keys, message.ids, message.births, message.sides, message.states
+        columns = (
+            *(message.keys, message.ids, message.births, message.sides, message.states),
+            *(message.have_changed, message.moves),
+        )
         if len({*map(len, columns)}) != 1 or not all(message.ids):
             raise ProtocolError("malformed ShardStates")
-        for key, id_, born, side, data in zip(*columns, strict=True):
+        for key, id_, born, side, data, has_changed, moves in zip(*columns, strict=True):
             self._check(host, key)
-            host.region.on_slot(self._name, key, [], Saved(id_, born, side, [], data))
+            saved = Saved(id_, born, side, [], data, has_changed=has_changed, moves=moves)
+            host.region.on_slot(self._name, key, [], saved)
         SHARDED_MOVES.add((host.sharded.service.name, "in"), len(message.keys))
 
     def _entry_of(self, host: Instances, item: wire.WaitingEntry) -> Entry | None:
@@ -245,7 +279,10 @@ class SlotReceiver:
 def _snapshot_of(record: wire.WireSnapshot, mailbox: list[Entry]) -> Snapshot:
     fields = record.id, record.born, record.side, mailbox
     if record.id and record.kind == _KINDS[Saved]:
-        return Saved(*fields, record.data, record.is_blocked, record.is_failing)
+        saved = Saved(*fields, record.data, record.is_blocked, record.is_failing)
+        saved.has_changed, saved.moves = record.has_changed, record.moves
+        saved.is_fallback = record.is_fallback
+        return saved
     for cls in (Lost, Stopped):
         if record.kind == _KINDS[cls]:
             return cls(*fields)

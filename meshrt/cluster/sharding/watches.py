@@ -12,7 +12,12 @@ from typing import Any, Final, NamedTuple
 
 from meshrt.cluster.remote.service_requests import with_room
 from meshrt.cluster.remote.sharding_interface import SHARDING
-from meshrt.cluster.sharding.key_server import ControlHandler, KeyServer, PollHandler
+from meshrt.cluster.sharding.key_server import (
+    ControlHandler,
+    KeyServer,
+    ObservedServer,
+    PollHandler,
+)
 from meshrt.cluster.sharding.protocol.entries import Invoke
 from meshrt.cluster.sharding.router import Router, checked_shard
 from meshrt.cluster.sharding.services import SERVICES
@@ -25,7 +30,6 @@ from meshrt.process.behaviours.service import (
     CALL_TIMEOUT,
     DeferredRequest,
     Request,
-    Server,
     Service,
 )
 from meshrt.process.behaviours.token_backlog import Label
@@ -120,22 +124,15 @@ class _Polls:
 
 _POLLS: Final[dict[KeyServer, _Polls]] = per_run({})
 
-# The descriptor of the slot that the property of `_WatchedServer` hides.
-_STATE: Final[Any] = vars(Server)["state"]
 
-
-class _WatchedServer(KeyServer):
+class _WatchedServer(ObservedServer):
     """The class of a key's role from its first parked poll on, so that other keys pay nothing."""
 
     __slots__ = ()
 
-    def _replace_state(self, state: object) -> None:
-        is_changed = state is not self.state
-        _STATE.__set__(self, state)
-        if is_changed:
-            self.request_evaluation()
-
-    state = property(_STATE.__get__, _replace_state)
+    def on_new_state(self) -> None:
+        self.mark_changed()
+        self.request_evaluation()
 
     def request_evaluation(self) -> None:
         """Let the key try its parked polls again, after the requests that it already has."""

@@ -226,6 +226,9 @@ class WireSnapshot:
     is_blocked: bool = False
     is_failing: bool = False
     floors: tuple[PublicationFloor, ...] = ()
+    has_changed: bool = False
+    moves: U64 = 0
+    is_fallback: bool = False
 
 
 # ------------------------------------------------------------------- session lifecycle
@@ -718,10 +721,15 @@ class ShardView(Message):
 
 @message(0x71)
 class ShardKeys(Message):
-    """Up to 2048 of the keys whose slots the sender is going to send to the receiver."""
+    """Up to 2048 of the keys whose slots the sender is going to send to the receiver.
+
+    If `is_early` is set, the sender must stop although the round is unfinished. The receiver keeps
+    the slots until a later round has finished, and passes on those that it does not own.
+    """
 
     service: str
     keys: tuple[Term, ...]
+    is_early: bool = False
 
 
 @message(0x72)
@@ -752,16 +760,20 @@ class ShardGroups(Message):
 
 @message(0x74)
 class ShardSlot(Message):
-    """The last message of the slot of `key`."""
+    """The last message of the slot of `key`. The receiver confirms the `number` of the move."""
 
     service: str
     key: Term
     snapshot: WireSnapshot | None
+    number: U64
 
 
 @message(0x76)
 class ShardStates(Message):
-    """The slots of up to 2048 keys that have only a readable state. Each field has one column."""
+    """The slots of up to 2048 keys that have only a readable state, as one move with a `number`.
+
+    Each tuple is one column.
+    """
 
     service: str
     keys: tuple[Term, ...]
@@ -769,6 +781,21 @@ class ShardStates(Message):
     births: tuple[U64, ...]
     sides: tuple[U32, ...]
     states: tuple[bytes, ...]
+    have_changed: tuple[bool, ...]
+    moves: tuple[U64, ...]
+    number: U64
+
+
+@message(0x7B)
+class ShardArrived(Message):
+    """The numbers of up to 2048 of the receiver's moves that have arrived.
+
+    A node repeats its recent confirmations at the start of each further connection. The last of
+    those messages has `is_complete`, which says that no other unconfirmed move has arrived.
+    """
+
+    numbers: tuple[U64, ...]
+    is_complete: bool = False
 
 
 @message(0x77)
@@ -817,6 +844,7 @@ ShardMessage = (
     | ShardKeys
     | ShardDone
     | ShardTransfer
+    | ShardArrived
     | ShardOperation
     | ShardQuery
     | ShardCallMoved

@@ -63,6 +63,8 @@ class Delivery:
 def start_timer(pid: Pid, ms: int, message: object, number: int, *, repeats: bool = False) -> int:
     """Start a timer with the ID `number` unless the receiver has exited, and return the ID."""
     pid.check(message)
+    if (role := key_role(scheduler.running)) is not None:
+        role.mark_changed()
     seconds = max(ms, 0) / 1000
     schedule(pid, seconds, seconds if repeats else 0, message, number)
     return number

@@ -36,6 +36,9 @@ class KeyRole(Protocol):
     def delete(self) -> None:
         """Stop after the current handler, unless that panics."""
 
+    def mark_changed(self) -> None:
+        """Note that the key has started a timer, and so differs from a new one."""
+
     def cancel_timer(self, name: str, /) -> None:
         """Cancel the delayed cast with the timer `name`, if there is one."""
 

@@ -70,7 +70,8 @@ def _trace_crash(incarnation: Incarnation) -> None:
     try:
         for host in _hosts.pop(incarnation):
             for key in dict.fromkeys(host.region.keys()):
-                if not hasattr(host.region.running.get(key), "process"):
+                is_on_its_way = key in host.region.sent
+                if not (is_on_its_way or hasattr(host.region.running.get(key), "process")):
                     title = host.sharded.title(key)
                     sim.record(incarnation.name, "lost", f"{title} loses its state", subject=title)
     finally:

@@ -152,6 +152,11 @@ class Agreement:
         return self._opened == self.round
 
     @property
+    def finished_round(self) -> int:
+        """The last round that all nodes have finished."""
+        return self._opened
+
+    @property
     def is_settled(self) -> bool:
         """Whether the current round has opened its shards, and no further round is due."""
         return self._wanted <= self._opened == self.round
@@ -265,10 +270,18 @@ class Agreement:
             level = min(SHARDS, level + max(1, step))
         self.update(replace(self.member, level=level))
 
-    def has_successor(self, service: str) -> bool:
-        """Return whether a peer hosts `service` and is not leaving."""
+    def successors(self, service: str) -> list[str]:
+        """Return the peers that host `service` and are not leaving."""
         members = (peer.member for peer in self.peers.values())
-        return any(service in member.services and not member.is_leaving for member in members)
+        return [item.name for item in members if service in item.services and not item.is_leaving]
+
+    def has_successor(self, service: str) -> bool:
+        """Return whether `service` has any `successors`."""
+        return bool(self.successors(service))
+
+    def current_peers(self) -> set[str]:
+        """Return the peers that have reached this node's round, with any view."""
+        return {name for name, peer in self.peers.items() if peer.marker.round >= self.round}
 
     def next_deadline(self) -> float:
         """Return the time at which `advance` must next run, which may be infinite."""

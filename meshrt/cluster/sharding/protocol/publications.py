@@ -12,6 +12,9 @@ A node that is not in the view, such as one that is still joining, sends no mark
 publisher, the key takes along a *floor*: the serial number of the last publication that A has
 received. B passes on only those above it, and only if they have arrived in round S or later. That
 excludes all publications of a node that has left the view.
+
+A slot that leaves early, in an unfinished round, also has a floor for each publisher whose marker A
+lacks. B passes on all publications above that floor.
 """
 
 from collections import deque
@@ -116,6 +119,10 @@ class PublicationLog:
     def missed(self, group: Group, handover: Handover, floors: Floors) -> Iterator[Published]:
         """Yield the publications to `group` that the slot of an arriving member lacks."""
         for own_round, published in self._by_group.get(group, ()):
-            number = published.round if handover.has_markers(published.sender) else own_round
-            if number >= handover.round and published.serial > floors.get(published.sender, 0):
+            sender = published.sender
+            if handover.has_markers(sender):
+                is_late = published.round >= handover.round or sender in floors
+            else:
+                is_late = own_round >= handover.round
+            if is_late and published.serial > floors.get(sender, 0):
                 yield published

@@ -7,11 +7,12 @@ peer has announced that it will send the key.
 When a round is agreed, the region asks each instance in another node's shard to exit after its
 current handler. The slot with its snapshot leaves once all peers have finished a later round. The
 markers of that round follow everything that the old process has sent, so no message of the new
-process can overtake it.
+process can overtake it. The region keeps a slot that it has sent until its arrival is confirmed.
 """
 
 from collections import deque
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain
 from typing import Final, Literal, Protocol
 
 from meshrt.cluster.sharding.protocol.agreement import Agreement, ShardTable
@@ -40,7 +41,7 @@ class Instance(Protocol):
     """A key on this node, with or without a process.
 
     Attributes:
-        id, born: As in its `Snapshot`.
+        id, born, has_changed, moves, is_fallback: As in its `Snapshot`.
         side: The region's side when a peer's process or a move was first expected, or None.
         is_closing: Whether the instance is going to exit, and must get no further entry.
     """
@@ -49,6 +50,9 @@ class Instance(Protocol):
     shard: int
     id: int
     born: int
+    has_changed: bool
+    moves: int
+    is_fallback: bool
     side: int | None
     is_closing: bool
 
@@ -80,8 +84,8 @@ class Host(Protocol):
     def refuse(self, entry: Entry, reason: str) -> None:
         """Fail a call with `reason`, or report that a cast or a message is dropped."""
 
-    def on_conflict(self, key: Key, id_: int) -> None:
-        """Handle the loss of the state with the ID `id_`, because the key has a better one."""
+    def on_conflict(self, key: Key, loser: Rank, winner: Rank) -> None:
+        """Handle the loss of a copy of `key`, because the key has a better one."""
 
 
 class Region:
@@ -91,6 +95,7 @@ class Region:
         running: The instances by key.
         by_shard: The same instances for each shard.
         outgoing: For each node, the keys whose slots can be sent to it in the current round.
+        sent: The slots that have left, and whose arrival is not confirmed.
         expected: For each node, the keys that it has announced and has not sent yet.
     """
 
@@ -100,6 +105,7 @@ class Region:
         self.by_shard: list[dict[Key, Instance]] = [{} for _ in range(SHARDS)]
         self.slots: dict[Key, Slot] = {}
         self.outgoing: dict[str, deque[Key]] = {}
+        self.sent: dict[Key, Slot] = {}
         self.expected: dict[str, set[Key]] = {}
         self._agreement = agreement
         self._host = host
@@ -113,7 +119,8 @@ class Region:
     def keys(self) -> Iterator[Key]:
         """Yield the keys that run here or are moving with their state. A key may occur twice."""
         yield from self.running
-        yield from (key for key, slot in self.slots.items() if isinstance(slot.snapshot, Saved))
+        for slots in (self.slots, self.sent):
+            yield from (key for key, slot in slots.items() if isinstance(slot.snapshot, Saved))
 
     def listed_keys(self) -> list[Key]:
         """Return `keys` and the expected keys, which no node has while they are on the network."""
@@ -153,6 +160,11 @@ class Region:
         instance = self.running.get(key)
         if is_open and key not in self.slots and (instance is None or not instance.is_closing):
             self._accept(key, shard, instance, entry)
+            return
+        if key in self.sent and isinstance(entry.operation, Publication):
+            # The next node delivers it, unless the slot comes back.
+            if len(self.sent[key].waiting) < MAX_WAITING:
+                self.sent[key].waiting.append(entry)
             return
         if not self.table.owners.hosts and self._agreement.is_settled:
             self._host.refuse(entry, self.no_host)
@@ -194,13 +206,14 @@ class Region:
         return False
 
     def on_exit(self, key: Key, snapshot: Snapshot) -> None:
-        """Handle the exit of the instance of `key`. The region sets the side of `snapshot`."""
+        """Handle the exit of the instance of `key`. The region sets the rank of `snapshot`."""
         instance = self.running.pop(key)
         del self.by_shard[instance.shard][key]
         if isinstance(snapshot, Stopped) and not snapshot.mailbox and key not in self.slots:
             return
         slot = self._slot(key)
-        snapshot.side = self._side(instance)
+        snapshot.side, snapshot.has_changed = self._side(instance), instance.has_changed
+        snapshot.moves, snapshot.is_fallback = instance.moves, instance.is_fallback
         self._merge(key, slot, snapshot)
         slot.exit_round = self._agreement.round
         if self.table.owners[instance.shard] == self._agreement.member.name:
@@ -214,15 +227,15 @@ class Region:
         instance, snapshot = self.running.get(key), slot.snapshot
         if shard not in self.table.open or (instance is not None and instance.is_closing):
             return
-        if self._is_expected(key):
+        if self._is_expected(key) or slot.early_round >= self._agreement.finished_round:
             return
         if instance is not None and snapshot is not None:
-            if snapshot.rank > Rank(True, self._side(instance), -instance.born, instance.id):
-                self._host.on_conflict(key, instance.id)
+            if snapshot.rank.beats(rank := self._rank(instance)):
+                self._host.on_conflict(key, rank, snapshot.rank)
                 instance.is_closing = True
                 instance.discard()
                 return
-            self._discard(key, snapshot)
+            self._discard(key, snapshot, rank)
             snapshot = slot.snapshot = None
         if instance is not None:
             instance.side = None
@@ -257,25 +270,34 @@ class Region:
         side = self.table.side
         return side if instance.side is None else min(instance.side, side)
 
+    def _rank(self, instance: Instance) -> Rank:
+        return Rank(
+            *(True, instance.has_changed, self._side(instance), -instance.born, instance.id),
+            *(instance.moves, instance.is_fallback),
+        )
+
     def _merge(self, key: Key, slot: Slot, snapshot: Snapshot) -> None:
         """Put `snapshot` into the slot of `key`, unless that has one with a higher rank."""
         other = slot.snapshot
-        if other is None or snapshot.rank > other.rank:
+        if other is None:
             slot.snapshot = snapshot
-        if other is not None:
-            self._discard(key, other if slot.snapshot is snapshot else snapshot)
+        elif snapshot.rank.beats(other.rank):
+            slot.snapshot = snapshot
+            self._discard(key, other, snapshot.rank)
+        else:
+            self._discard(key, snapshot, other.rank)
 
-    def _discard(self, key: Key, loser: Snapshot) -> None:
+    def _discard(self, key: Key, loser: Snapshot, winner: Rank) -> None:
         if isinstance(loser, Saved):
-            self._host.on_conflict(key, loser.id)
+            self._host.on_conflict(key, loser.rank, winner)
         # The winner may already have handled later requests of the same senders.
         for entry in loser.mailbox:
             self._host.refuse(entry, "noconnection")
 
     # ---------------------------------------------------------------------------------- rounds
 
-    def on_agreed(self) -> dict[str, list[Key]]:
-        """Begin to move the keys that other nodes own, and return them by owner."""
+    def release_keys(self) -> None:
+        """Ask the instances in the shards of other nodes to exit with their states."""
         owners, name = self.table.owners, self._agreement.member.name
         for shard, instances in enumerate(self.by_shard):
             if instances and owners[shard] not in (name, ""):
@@ -285,6 +307,11 @@ class Region:
                     if not instance.is_closing:
                         instance.is_closing = True
                         instance.move()
+
+    def on_agreed(self) -> dict[str, list[Key]]:
+        """Begin to move the keys that other nodes own, and return them by owner."""
+        owners, name = self.table.owners, self._agreement.member.name
+        self.release_keys()
         announced: dict[str, list[Key]] = {}
         large: list[tuple[str, Key]] = []
         self.outgoing = {}
@@ -304,22 +331,63 @@ class Region:
             self.outgoing.setdefault(owner, deque()).append(key)
         return announced
 
-    def take_slot(self, owner: str) -> tuple[Key, Slot] | None:
-        """Remove and return the next slot to send to `owner`, if there is one."""
+    def leaving_slots(self, owner: str) -> Iterator[tuple[Key, Slot]]:
+        """Yield the slots that can go to `owner` now. Each counts as sent once it is yielded."""
         queue = self.outgoing.get(owner)
-        if not queue or not self._agreement.is_finished:
-            return None
-        key = queue.popleft()
-        return key, self.slots.pop(key)
+        while queue and self._agreement.is_finished:
+            yield self.take_slot(queue.popleft())
 
-    def on_announced(self, node: str, keys: Iterable[Key]) -> None:
-        """Let `keys` wait until `node` has sent their slots."""
+    def early_keys(self, nodes: Sequence[str]) -> dict[str, list[Key]]:
+        """Assign each slot that waits for a round to its owner, or else to the first of `nodes`.
+
+        The caller must send the slots and start a new round, because this one does not list them.
+        """
+        owners, name = self.table.owners, self._agreement.member.name
+        self.outgoing = {}
+        keys: dict[str, list[Key]] = {}
+        for key in self.slots:
+            owner = owners[shard_of(key)]
+            if owner not in (name, "") and key not in self.running and key not in self.sent:
+                keys.setdefault(owner if owner in nodes else nodes[0], []).append(key)
+        return keys
+
+    def take_slot(self, key: Key) -> tuple[Key, Slot]:
+        """Return `key` with its slot, which counts as sent."""
+        slot = self.sent[key] = self.slots.pop(key)
+        return key, slot
+
+    def on_doubt(self, key: Key) -> None:
+        """Announce a sent key in the next rounds, so that no other node starts it from `init`."""
+        self._slot(key)
+
+    def take_back(self, key: Key) -> None:
+        """Undo the move of a slot that has not arrived."""
+        sent, slot = self.sent.pop(key), self._slot(key)
+        slot.waiting[:0] = sent.waiting
+        if sent.snapshot is not None:
+            self._merge(key, slot, sent.snapshot)
+
+    def give_up(self, key: Key) -> None:
+        """Undo the move of a slot that may have arrived. Its entries fail, as they may have run."""
+        sent = self.sent[key]
+        entries, sent.waiting = sent.entries(), []
+        if sent.snapshot is not None:
+            sent.snapshot.mailbox, sent.snapshot.is_fallback = [], True
+        self.take_back(key)
+        for entry in entries:
+            self._host.refuse(entry, "noconnection")
+
+    def on_announced(self, node: str, keys: Iterable[Key], early_round: int = 0) -> None:
+        """Let `keys` wait until `node` has sent their slots. `early_round` is as in `Slot`."""
         self._agreement.is_new = False
         announced = self._announced.setdefault(node, set())
         expected = self.expected.setdefault(node, set())
         for key in keys:
-            self._slot(key)
-            announced.add(key)
+            slot = self._slot(key)
+            if early_round:
+                slot.early_round = early_round
+            else:
+                announced.add(key)
             expected.add(key)
             if (instance := self.running.get(key)) is not None:
                 instance.side = self._side(instance)
@@ -340,6 +408,7 @@ class Region:
         slot = self._slot(key)
         slot.waiting += waiting
         if snapshot is not None:
+            snapshot.moves += not snapshot.is_fallback
             self._merge(key, slot, snapshot)
         self.resume(key)
 
@@ -378,7 +447,7 @@ class Region:
         """
         self._announced.pop(node, None)
         hosts = len(self.table.owners.hosts)
-        for slot in self.slots.values():
+        for slot in chain(self.slots.values(), self.sent.values()):
             if slot.snapshot is not None:
                 slot.snapshot.side = min(slot.snapshot.side, hosts)
             if not has_stopped:

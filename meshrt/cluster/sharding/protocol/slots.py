@@ -13,12 +13,24 @@ from meshrt.cluster.sharding.protocol.entries import Entry
 
 
 class Rank(NamedTuple):
-    """The order of two processes for one key, after a partition. The greater one wins."""
+    """The claim of one copy of a key against another, after a partition. See `Snapshot`."""
 
     has_state: bool
+    has_changed: bool
     side: int
     seniority: int
     id: int
+    moves: int
+    is_fallback: bool
+
+    def supersedes(self, other: Rank) -> bool:
+        """Return whether this copy descends from `other`, and so has all of its changes."""
+        is_same_key = self.has_state and self.id == other.id
+        return is_same_key and other.is_fallback and self.moves >= other.moves
+
+    def beats(self, other: Rank) -> bool:
+        """Return whether this copy remains, and `other` is discarded."""
+        return self.supersedes(other) or (self > other and not other.supersedes(self))
 
 
 @dataclass(slots=True)
@@ -30,17 +42,27 @@ class Snapshot:
         born: The Unix time of `init`, in nanoseconds.
         side: The number of hosts on the side of a partition on which the process ran.
         mailbox: The open calls, and the unread requests and messages.
+        has_changed: Whether the key has had a new state, a timer or a request id since `init`.
+        moves: The number of moves since `init`, without those of a fallback.
+        is_fallback: Whether a sender has restored the key after a move that may have arrived, and
+            the key has not changed since.
     """
 
     id: int
     born: int
     side: int
     mailbox: list[Entry]
+    has_changed: bool = field(default=False, kw_only=True)
+    moves: int = field(default=0, kw_only=True)
+    is_fallback: bool = field(default=False, kw_only=True)
 
     @property
     def rank(self) -> Rank:
         """The rank of the process."""
-        return Rank(isinstance(self, Saved), self.side, -self.born, self.id)
+        return Rank(
+            *(isinstance(self, Saved), self.has_changed, self.side, -self.born, self.id),
+            *(self.moves, self.is_fallback),
+        )
 
 
 @dataclass(slots=True)
@@ -75,12 +97,15 @@ class Stopped(Snapshot):
 class Slot:
     """The waiting entries of a key, and its snapshot, if that is here.
 
-    `exit_round` is the round in which the key's process has exited on this node, if it has.
+    Attributes:
+        exit_round: The round in which the key's process has exited on this node, if it has.
+        early_round: The unfinished round in which a stopping node has sent the slot, or 0.
     """
 
     waiting: list[Entry] = field(default_factory=list)
     snapshot: Snapshot | None = None
     exit_round: int | None = None
+    early_round: int = 0
 
     def entries(self) -> list[Entry]:
         """Return the mailbox and the waiting entries, in the order of their delivery."""

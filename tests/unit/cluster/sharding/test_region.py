@@ -13,7 +13,7 @@ from meshrt.cluster.sharding.protocol.entries import (
 )
 from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key, owners_in, shard_of
 from meshrt.cluster.sharding.protocol.region import MAX_WAITING, Instance, Region
-from meshrt.cluster.sharding.protocol.slots import Lost, Saved, Stopped
+from meshrt.cluster.sharding.protocol.slots import Lost, Rank, Saved, Stopped
 from meshrt.cluster.wire.messages import Incarnation, ShardMember, ShardView
 
 A, B = (ShardMember(name, SHARDS, False, ("S",)) for name in "ab")
@@ -28,6 +28,9 @@ class Process:
     shard: int
     id: int
     born: int
+    has_changed: bool = False
+    moves: int = 0
+    is_fallback: bool = False
     side: int | None = None
     is_closing: bool = False
     events: list[str] = field(default_factory=list)
@@ -69,7 +72,9 @@ class Node:
     def restore(self, key: Key, shard: int, saved: Saved) -> Process | None:
         if not self.takes_states:
             return None
-        self.processes[key] = Process(key, shard, saved.id, saved.born)
+        self.processes[key] = Process(
+            key, shard, saved.id, saved.born, saved.has_changed, saved.moves, saved.is_fallback
+        )
         return self.processes[key]
 
     def accept(self, instance: Instance | None, entry: Entry) -> None:
@@ -86,8 +91,8 @@ class Node:
     def refuse(self, entry: Entry, reason: str) -> None:
         self.refused.append((entry.context, reason))
 
-    def on_conflict(self, key: Key, id_: int) -> None:
-        self.conflicts.append((key, id_))
+    def on_conflict(self, key: Key, loser: Rank, winner: Rank) -> None:
+        self.conflicts.append((key, loser.id))
 
     def send(self, key: Key, entry: Entry) -> None:
         self.region.deliver(key, shard_of(key), entry)
@@ -166,12 +171,11 @@ def test_slot_leaves_in_the_round_after_its_exit_and_small_states_leave_first() 
     node.region.on_exit(large, saved(bytes(100_000)))
     node.region.on_exit(small, saved())
     assert node.region.needs_round
-    assert node.region.take_slot("b") is None
+    assert not [*node.region.leaving_slots("b")]
     node.meet()
-    assert node.region.take_slot("b") is None
+    assert not [*node.region.leaving_slots("b")]
     node.finish()
-    taken = iter(lambda: node.region.take_slot("b"), None)
-    assert [key for key, _ in taken] == [small, large]
+    assert [key for key, _ in node.region.leaving_slots("b")] == [small, large]
     assert node.processes[busy].events == ["start", "move"]
 
 
