@@ -19,8 +19,10 @@ a record class         a nested dataclass declared with ``@record``
 ``tuple[X, ...]``      up to 2048 values of type X
 =====================  ==========================================================
 
-Tags are part of the protocol and must never be reused. An unknown tag is a protocol error. The
-version and flags in the handshake determine which messages a peer may send.
+Tags are part of the protocol and must never be reused. An unknown tag is a protocol error, so a new
+message goes only to the peers that announce its feature. A new field goes at the end and needs a
+default, which the receiver uses if an older peer omits it. See "Extending the protocol" in
+docs/reference/cluster-protocol.md.
 """
 
 from collections.abc import Callable, Iterator
@@ -31,9 +33,9 @@ from typing import Annotated, Any, ClassVar, Final, dataclass_transform
 
 from meshrt.cluster.terms.primitives import U32, U64, PidTriple, record
 
-PROTOCOL_VERSION = 5
-"""The version in the handshake's HELLO. Increase it when a message changes its meaning or
-format.
+PROTOCOL_VERSION = 6
+"""The version in the handshake. Nodes with different versions refuse each other, so a change of the
+protocol must append a field or announce a feature instead of increasing it.
 """
 
 MAX_MESSAGE = 64 * 1024 * 1024
