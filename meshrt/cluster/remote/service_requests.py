@@ -200,7 +200,7 @@ def _repeat(
         if reason is None:
             return reply
         is_missing = reason == NOPROC.text
-        is_full = reason.startswith(NO_ROOM) or (waits_for_room and reason == OVERLOADED)
+        is_full = reason.startswith(OVERLOADED if waits_for_room else NO_ROOM)
         limit = name_end if is_missing else end if is_full else -inf
         if is_full and (label := label_of(arguments)):
             pause = max(pause, label.size // _BYTES_PER_MS)

@@ -14,7 +14,9 @@
     instance         dormant and blocked keys, which have no process
     stand_in         handlers that decide in the key's process whether a request runs
     delayed_casts    the casts with `after:` that wait in a key
-    request_ids      the values of `id:` that a key has handled, with their replies
+    finished_ids     the values of `id:` that a key has handled, with their replies
+    request_ids      all ids of a key, with those of the calls that await a later reply
+    stopped_ids      the ids of keys that were deleted, or have stopped when idle
     key_server       the process of a key
     watches          the polls that wait in a key for a change of its state
     request_options  the effect of `id:` and `after:` on a request

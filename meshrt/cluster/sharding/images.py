@@ -15,6 +15,7 @@ from typing import Any, Final, NamedTuple
 
 import msgpack
 
+from meshrt.cluster.sharding.finished_ids import KnownIds
 from meshrt.cluster.sharding.protocol.entries import HandlerName
 from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.services import Sharded, StateFunction
@@ -37,7 +38,7 @@ MAX_STATE: Final = 32_000_000
 _HEADER_BYTES: Final = 32
 
 _TRAP_EXIT, _LIMIT, _OWN_TIMER, _TIMER, _MONITOR, _KEY_MONITOR, _FEED, _NODE_MONITOR = range(8)
-_CAST, _KNOWN_ID, _OPEN_ID, _WATCH = range(8, 12)
+_CAST, _KNOWN_IDS, _OPEN_ID, _WATCH = range(8, 12)
 
 
 @dataclass(slots=True)
@@ -146,15 +147,6 @@ class DelayedCast:
 
 
 @dataclass(slots=True)
-class KnownId:
-    """An `id:` with the digest of its request, and its serialized reply if the key has that."""
-
-    id: str
-    digest: bytes
-    reply: bytes | None
-
-
-@dataclass(slots=True)
 class OpenId:
     """The `id:` of a call that awaits a later reply at the address with the ID `number`.
 
@@ -178,7 +170,7 @@ Resource = (
     | NodeMonitor
     | Watching
     | DelayedCast
-    | KnownId
+    | KnownIds
     | OpenId
 )
 
@@ -306,8 +298,8 @@ def _encode(resource: Resource) -> tuple[Any, ...]:
             return _WATCH, *watch, data, wrap(None), known
         case DelayedCast(due, handler, arguments, timer, outlives_deletion):
             return _CAST, max(due - monotonic(), 0.0), handler, arguments, timer, outlives_deletion
-        case KnownId(id_, digest, reply):
-            return _KNOWN_ID, id_, digest, reply
+        case KnownIds(origin, data):
+            return _KNOWN_IDS, float(monotonic() - origin), data
         case OpenId(id_, digest, number, callers):
             return _OPEN_ID, id_, digest, number, callers
 
@@ -317,8 +309,11 @@ def _decode(resource: Any) -> Resource:
     match fields:
         case _ if tag == _TRAP_EXIT:
             return TrapExit()
-        case [str(id_), bytes(digest), bytes() | None as reply, *_] if tag == _KNOWN_ID:
-            return KnownId(id_, digest, reply)
+        case [float(age), bytes(data), *_] if tag == _KNOWN_IDS and age >= 0:
+            known = KnownIds(monotonic() - age, data)
+            # A dormant key unpacks them only when it wakes, which is too late to reject the image.
+            known.unpack()
+            return known
         case [str(id_), bytes(digest), int(number), tuple(callers), *_] if tag == _OPEN_ID:
             if all(isinstance(address, Pid) for address in callers):
                 return OpenId(id_, digest, number, callers)

@@ -7,12 +7,13 @@ A *dormant* key has arrived while it was idle. It gets its process at its first 
 from typing import Protocol
 
 from meshrt.cluster.sharding.callers import OpenMonitor
+from meshrt.cluster.sharding.finished_ids import REPLY_BYTES, KnownIds
 from meshrt.cluster.sharding.images import (
     DelayedCast,
     Image,
-    KnownId,
     MailboxLimit,
     OwnTimer,
+    Resource,
     TrapExit,
 )
 from meshrt.cluster.sharding.memberships import Memberships
@@ -21,9 +22,9 @@ from meshrt.cluster.sharding.protocol.entries import Entry
 from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.protocol.region import Instance, Region
 from meshrt.cluster.sharding.protocol.slots import Saved, Snapshot, Stopped
-from meshrt.cluster.sharding.request_ids import DeletedIds
 from meshrt.cluster.sharding.router import Router
 from meshrt.cluster.sharding.services import Sharded
+from meshrt.cluster.sharding.stopped_ids import StoppedIds
 from meshrt.cluster.sharding.trial import Trial
 from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.reason import Reason
@@ -36,7 +37,7 @@ CONFLICT = Reason("custom", "conflict")
 MOVED = Reason("custom", "moved")
 """The exit reason of the process of a key that moves. A monitor sees it if the state is lost."""
 
-_DORMANT_RESOURCES = OwnTimer | DelayedCast | KnownId | TrapExit | MailboxLimit
+_DORMANT_RESOURCES = OwnTimer | DelayedCast | TrapExit | MailboxLimit
 
 
 class KeyInstance(Instance, Protocol):
@@ -61,7 +62,7 @@ class KeyHost(Protocol):
     sharded: Sharded
     region: Region
     memberships: Memberships
-    deleted_ids: DeletedIds
+    stopped_ids: StoppedIds
 
     def pid_of(self, key: Key, id_: int) -> KeyPid:
         """Return the pid of the key `key` with the ID `id_`."""
@@ -125,6 +126,13 @@ class _Passive:
         return self.host.sharded.title(self.key)
 
 
+def _needs_no_process(resource: Resource) -> bool:
+    if isinstance(resource, KnownIds):
+        # Only a running key drops its old ids and replies.
+        return len(resource.data) <= REPLY_BYTES
+    return isinstance(resource, _DORMANT_RESOURCES)
+
+
 class Dormant(_Passive):
     """A key that has its decoded `image`, but no process yet."""
 
@@ -148,8 +156,7 @@ class Dormant(_Passive):
     def suits(image: Image) -> bool:
         """Return whether a key with `image` needs no process until its next entry or timer."""
         return image.upgrade is None and (
-            not image.resources
-            or all(isinstance(item, _DORMANT_RESOURCES) for item in image.resources)
+            not image.resources or all(map(_needs_no_process, image.resources))
         )
 
     @property
@@ -160,8 +167,7 @@ class Dormant(_Passive):
     @property
     def id_bytes(self) -> int:
         """The approximate size of the key's request ids and their replies."""
-        ids = (item for item in self.image.resources if isinstance(item, KnownId))
-        return sum(len(item.id) + len(item.digest) + len(item.reply or b"") for item in ids)
+        return sum(len(item.data) for item in self.image.resources if isinstance(item, KnownIds))
 
     def release(self) -> Image:
         """Cancel the timer that would wake the key, and return the image."""

@@ -24,10 +24,11 @@ from meshrt.cluster.sharding.protocol.entries import Entry
 from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key
 from meshrt.cluster.sharding.protocol.region import Instance, Loss, Region
 from meshrt.cluster.sharding.protocol.slots import Lost, Rank, Saved, Snapshot
-from meshrt.cluster.sharding.request_ids import DeletedIds, OpenRequest
-from meshrt.cluster.sharding.request_options import WithOptions
+from meshrt.cluster.sharding.request_ids import OpenRequest
+from meshrt.cluster.sharding.request_options import WithOptions, id_refusal
 from meshrt.cluster.sharding.router import Router
 from meshrt.cluster.sharding.services import Sharded
+from meshrt.cluster.sharding.stopped_ids import StoppedIds
 from meshrt.cluster.sharding.trial import Trial
 from meshrt.cluster.terms.codec import Unsendable
 from meshrt.cluster.wire.peer_log import Reporter
@@ -87,7 +88,7 @@ class Instances:
         self.sharded = sharded
         self.region = Region(agreement, agreement.table(sharded.identity), self)
         self.memberships = Memberships(self.region)
-        self.deleted_ids = DeletedIds()
+        self.stopped_ids = StoppedIds()
         self.losses = Counter[Loss]()
         self.blocked = 0
         self.report = Reporter()
@@ -342,6 +343,7 @@ class Instances:
                 reason = refusal_of(process, MAX_BACKLOG - len(server.casts))
                 must_wait = process.unread > 0 or invoke.delay is not None
                 reason = reason or cast_refusal(invoke.arguments, must_wait=must_wait)
+                reason = reason or id_refusal(server, invoke.id)
         caller = self._callers.of(entry, process.number) if is_call else None
         if reason is None:
             reason = accept(process, invoke.handler, invoke.arguments, caller, entry.context, wrap)
@@ -485,8 +487,8 @@ class Instances:
         if isinstance(instance, Blocked):
             self._stop_blocked(instance, NORMAL)
         elif isinstance(instance, KeyServer):
-            instance.stop()
-        elif self.sharded.service.terminate is None:
+            instance.stop_idle()
+        elif self.sharded.service.terminate is None and not instance.id_bytes:
             instance.stop(NORMAL)
         else:
-            self.wake(instance).stop()
+            self.wake(instance).stop_idle()

@@ -16,7 +16,8 @@ from typing import Any, Final
 from meshrt.cluster.sharding import migration
 from meshrt.cluster.sharding.callers import KeyCaller, OpenMonitor
 from meshrt.cluster.sharding.delayed_casts import DelayedCasts
-from meshrt.cluster.sharding.images import DelayedCast, Image, KnownId, OpenId, Resource
+from meshrt.cluster.sharding.finished_ids import KnownIds
+from meshrt.cluster.sharding.images import DelayedCast, Image, OpenId, Resource
 from meshrt.cluster.sharding.instance import CONFLICT, MOVED, KeyHost, stopped
 from meshrt.cluster.sharding.protocol import entries as ops
 from meshrt.cluster.sharding.protocol.ownership import Key
@@ -91,10 +92,11 @@ class _Extras:
         is_failing: Whether the last run of `resume` has panicked.
         is_overdue: Whether a move must no longer wait for linked processes and sockets.
         deletion: The stop request of `Service.delete`, if a handler has called that.
+        was_idle: Whether the key stops because of `idle:`.
     """
 
     __slots__ = (
-        *("casts", "deletion", "ids"),
+        *("casts", "deletion", "ids", "was_idle"),
         *("attached", "backoff", "exits", "is_failing", "is_overdue", "needs_resume", "stopping"),
         *("panic_callbacks", "timer_limit", "timers"),
     )
@@ -110,7 +112,7 @@ class _Extras:
         self.casts: DelayedCasts | None = None
         self.ids: RequestIds | None = None
         self.deletion: Request | None = None
-        self.needs_resume = self.is_failing = self.is_overdue = False
+        self.needs_resume = self.is_failing = self.is_overdue = self.was_idle = False
 
 
 class KeyServer(Server):
@@ -495,7 +497,7 @@ class KeyServer(Server):
         """The ids of the requests that the key has handled."""
         extras, host = self.extras, self.host
         if extras.ids is None:
-            extras.ids = host.deleted_ids.take(self.key) or RequestIds(host.node.terms)
+            extras.ids = RequestIds(host.node.terms, host.stopped_ids.take(self.key))
             extras.ids.on_closed = self._on_address_exit
         return extras.ids
 
@@ -519,10 +521,10 @@ class KeyServer(Server):
         for resource in resources:
             if isinstance(resource, DelayedCast):
                 self.casts.add(resource)
-            elif isinstance(resource, KnownId | OpenId):
+            elif isinstance(resource, KnownIds | OpenId):
                 if self.extras.ids is None:
-                    # The key has run elsewhere since its deletion on this node.
-                    self.host.deleted_ids.take(self.key)
+                    # The key has run elsewhere since it stopped on this node.
+                    self.host.stopped_ids.take(self.key)
                 self.ids.restore(resource)
 
     def cancel_timer(self, name: str) -> None:
@@ -549,8 +551,11 @@ class KeyServer(Server):
             extras.casts.close()
         if extras.ids is not None:
             extras.ids.release()
-            if extras.deletion is not None:
-                self.host.deleted_ids.add(self.key, extras.ids)
+            finished, is_deleted = extras.ids.finished, extras.deletion is not None
+            if is_deleted or extras.was_idle:
+                self.host.stopped_ids.add(self.key, finished, is_deleted=is_deleted)
+            else:
+                finished.close()
         extras.casts = extras.ids = None
 
     # ---------------------------------------------------------------------------- move and stop
@@ -603,6 +608,9 @@ class KeyServer(Server):
         if extras is not None:
             resources += extras.casts or ()
             resources += extras.ids.capture() if extras.ids else ()
+        if inherited := self.host.stopped_ids.take(self.key):
+            # The key has had no request with an id since it has started again.
+            resources.append(inherited.capture())
         snapshot = self.host.save(self, Image(self.state, resources, self.clock_offset))
         if isinstance(snapshot, Saved):
             snapshot.is_failing = extras is not None and extras.is_failing
@@ -618,6 +626,12 @@ class KeyServer(Server):
     def stop(self) -> None:
         """Stop as if the process had called `Service.stop(self())`."""
         self.stop_self(self.process, Request(self.service.handlers[STOP[0]], (), None))
+
+    def stop_idle(self) -> None:
+        """Stop like `stop`, but leave the young ids to the key's next process."""
+        if self._extras is not None:
+            self._extras.was_idle = True
+        self.stop()
 
     def stop_self(self, me: Process, request: Request) -> None:
         """Stop after the current handler. The next process gets the queued requests."""

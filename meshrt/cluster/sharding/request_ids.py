@@ -1,8 +1,4 @@
-"""Request ids: the `id:` values that a key has handled, with their digests and replies.
-
-Replies are kept in serialized form. Their size is then known, and a build that cannot read one can
-still take the key. Beyond their limit, the oldest replies are dropped but their ids stay, so a
-repetition fails instead of running again.
+"""Request ids: the `id:` values of a key's open calls, and the table of its finished requests.
 
 The ordinary reply address of a call is on the caller's node, and exits when the caller gives up.
 The key would never see a later reply to it. A handler that replies later to a call with an id
@@ -13,28 +9,17 @@ reply, and passes it on to the address of each caller.
 from collections.abc import Callable, Container, Iterator
 from typing import Final
 
-from meshrt.cluster.sharding.images import KnownId, OpenId, Resource
-from meshrt.cluster.sharding.protocol.ownership import Key
+from meshrt.cluster.sharding.finished_ids import MAX_IDS, FinishedIds, KnownIds
+from meshrt.cluster.sharding.images import OpenId, Resource
 from meshrt.cluster.terms.codec import TermCodec, Unsendable
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process
 from meshrt.process.core.reason import NORMAL, SHUTDOWN, Reason
 from meshrt.process.core.reply_address import ReplyAddress
 
-MAX_IDS: Final = 1000
-"""The number of ids that a key remembers."""
-
-MAX_REPLY_BYTES: Final = 1 << 20
-"""The total size of the replies that a key remembers."""
-
 # The callers that can wait for one later reply. Most of the earlier ones have timed out.
 _MAX_CALLERS: Final = 100
 _REPLACED: Final = Reason("custom", "too many later calls have repeated its id")
-
-# The total size of the ids of deleted keys that a node keeps for one service.
-_MAX_DELETED_BYTES: Final = 16 << 20
-# The approximate memory of an id besides its text and its reply.
-_ID_OVERHEAD: Final = 400
 
 
 class OpenRequest:
@@ -78,46 +63,32 @@ class RequestIds:
     """The ids of one key.
 
     Attributes:
-        digests: The digest of each finished request, by id, oldest first.
-        replies: The serialized reply of each id that still has one, oldest first.
+        finished: The ids of the finished requests.
         open: The calls that await a later reply, by id.
         addresses: The same calls by the IDs of their addresses.
         on_closed: A function that takes the ID and the exit reason of an address, or None.
     """
 
-    __slots__ = ("_reply_bytes", "_terms", "addresses", "digests", "on_closed", "open", "replies")
+    __slots__ = ("_terms", "addresses", "finished", "on_closed", "open")
 
-    def __init__(self, terms: TermCodec) -> None:
+    def __init__(self, terms: TermCodec, finished: FinishedIds | None = None) -> None:
         self._terms = terms
-        self.digests: dict[str, bytes] = {}
-        self.replies: dict[str, bytes] = {}
+        self.finished = FinishedIds() if finished is None else finished
         self.open: dict[str, OpenRequest] = {}
         self.addresses: dict[int, OpenRequest] = {}
         self.on_closed: Callable[[int, Reason], None] | None = None
-        self._reply_bytes = 0
 
     @property
     def size(self) -> int:
-        """The approximate memory in bytes."""
-        return self._reply_bytes + sum(len(id_) + _ID_OVERHEAD for id_ in self.digests)
+        """The approximate size in an image, in bytes."""
+        return self.finished.id_bytes + self.finished.reply_bytes
 
     def digest_of(self, id_: str) -> bytes | None:
         """Return the digest of the request with an id, or None if the id is unknown."""
-        return self.open[id_].digest if id_ in self.open else self.digests.get(id_)
-
-    def add(self, id_: str, digest: bytes, reply: bytes | None) -> None:
-        """Record the id of a finished request, and drop the oldest ids and replies if necessary."""
-        if len(self.digests) >= MAX_IDS:
-            self.forget(next(iter(self.digests)))
-        self.digests[id_] = digest
-        if reply is not None and len(reply) <= MAX_REPLY_BYTES:
-            self.replies[id_] = reply
-            self._reply_bytes += len(reply)
-            while self._reply_bytes > MAX_REPLY_BYTES:
-                self._reply_bytes -= len(self.replies.pop(next(iter(self.replies))))
+        return self.open[id_].digest if id_ in self.open else self.finished.digest_of(id_)
 
     def serialize(self, reply: object) -> bytes | None:
-        """Return a reply in the form for `add`, or None if it has none."""
+        """Return a reply in the form for `FinishedIds.add`, or None if it has none."""
         try:
             return self._terms.pack(reply)
         except Unsendable:
@@ -127,8 +98,7 @@ class RequestIds:
         """Remove an id with its reply or its address, if it is known."""
         if id_ in self.open:
             self.finish(self.open[id_], None, SHUTDOWN)
-        self.digests.pop(id_, None)
-        self._reply_bytes -= len(self.replies.pop(id_, b""))
+        self.finished.forget(id_)
 
     def begin(self, record: OpenId) -> None:
         """Create the address that takes the later reply of a call."""
@@ -137,7 +107,7 @@ class RequestIds:
     def finish(self, request: OpenRequest, reply: bytes | None, reason: Reason) -> None:
         """Record an open call as finished, and let its address exit with `reason`."""
         del self.open[request.id], self.addresses[request.number]
-        self.add(request.id, request.digest, reply)
+        self.finished.add(request.id, request.digest, reply)
         request.address.expire(reason)
         if self.on_closed is not None:
             self.on_closed(request.number, reason)
@@ -160,42 +130,15 @@ class RequestIds:
 
     def capture(self) -> Iterator[Resource]:
         """Yield the ids for the key's image."""
-        for id_, digest in self.digests.items():
-            yield KnownId(id_, digest, self.replies.get(id_))
+        if self.finished:
+            yield self.finished.capture()
         for request in self.open.values():
             yield OpenId(request.id, request.digest, request.number, tuple(request.callers))
 
-    def restore(self, record: KnownId | OpenId) -> None:
-        """Add an id from the key's image, unless a faulty peer has sent it twice."""
-        if self.digest_of(record.id) is not None:
-            return
-        if isinstance(record, KnownId):
-            self.add(record.id, record.digest, record.reply)
-        elif record.number not in self.addresses:
+    def restore(self, record: KnownIds | OpenId) -> None:
+        """Add ids from the key's image, except for those that a faulty peer has sent twice."""
+        if isinstance(record, KnownIds):
+            if not (self.finished or self.open):
+                self.finished = FinishedIds(record)
+        elif self.digest_of(record.id) is None and record.number not in self.addresses:
             self.begin(record)
-
-
-class DeletedIds:
-    """The ids of the keys that were last deleted on this node.
-
-    A key takes them back when it starts again here, so a repetition of the request that has deleted
-    it does not run. They do not move, because a deleted key has no slot.
-    """
-
-    def __init__(self) -> None:
-        self._by_key: dict[Key, RequestIds] = {}
-        self._size = 0
-
-    def add(self, key: Key, ids: RequestIds) -> None:
-        """Keep the ids of `key`, and drop the oldest ones beyond the limit."""
-        self.take(key)
-        self._by_key[key] = ids
-        self._size += ids.size + _ID_OVERHEAD
-        while self._size > _MAX_DELETED_BYTES:
-            self.take(next(iter(self._by_key)))
-
-    def take(self, key: Key) -> RequestIds | None:
-        """Remove and return the ids of `key`, if they are still here."""
-        if (ids := self._by_key.pop(key, None)) is not None:
-            self._size -= ids.size + _ID_OVERHEAD
-        return ids

@@ -5,16 +5,16 @@ from time import monotonic
 from typing import Any, Final
 
 from meshrt.cluster.sharding.callers import KeyCaller
+from meshrt.cluster.sharding.finished_ids import MAX_BYTES, MAX_IDS, YOUNG_SECONDS
 from meshrt.cluster.sharding.images import DelayedCast, OpenId
 from meshrt.cluster.sharding.key_server import KeyServer
-from meshrt.cluster.sharding.protocol.entries import Entry, InvokeWithOptions
-from meshrt.cluster.sharding.request_ids import MAX_IDS
+from meshrt.cluster.sharding.protocol.entries import MAX_ID_BYTES, Entry, InvokeWithOptions
 from meshrt.cluster.sharding.stand_in import Rejection, StandIn
 from meshrt.cluster.terms.codec import UnknownType, Unsendable
 from meshrt.cluster.terms.digest import HASH_SIZE, content_digest, hash_value, is_same_content
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire.statuses import REUSED_REQUEST_ID
-from meshrt.process.behaviours.call_failure import REJECTED
+from meshrt.process.behaviours.call_failure import OVERLOADED, REJECTED
 from meshrt.process.behaviours.service import Handler
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal
@@ -22,6 +22,25 @@ from meshrt.process.core.unique_ids import new_id
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 _NO_REPLY: Final = "exit: the request has already taken effect, but its reply cannot be returned"
+_FULL: Final = (
+    f"{OVERLOADED}: the key has {MAX_BYTES >> 20} MiB of request ids from the last "
+    f"{YOUNG_SECONDS // 60} minutes, and takes no new one"
+)
+# The room that is reserved for the id of an unfinished request, with its digest.
+_RESERVED_BYTES: Final = MAX_ID_BYTES + 256
+
+
+def id_refusal(server: KeyServer, id_: str | None) -> str | None:
+    """Return the reason why the key may have no room for the id of a client's cast, or None.
+
+    The client gets its confirmation before the key reaches the cast, and would not learn of a later
+    refusal. So there must also be room for the ids of all requests before it. The gateway
+    repeats a refused cast until its timeout.
+    """
+    if id_ is None or (ids := server.ids).digest_of(id_) is not None:
+        return None
+    unfinished = 1 + server.process.unread + len(ids.open)
+    return None if ids.finished.has_room(unfinished * _RESERVED_BYTES) else _FULL
 
 
 class WithOptions(StandIn):
@@ -47,6 +66,8 @@ class WithOptions(StandIn):
             if (first := ids.digest_of(id_)) is not None:
                 self._check_repetition(first, digest)
                 return self._repeat(id_, state, arguments)
+            if not ids.finished.has_room():
+                raise Rejection(_FULL)
         except Rejection as rejection:
             if self.replies:
                 raise
@@ -55,7 +76,7 @@ class WithOptions(StandIn):
             return state
         if not self.defers:
             result = yield from self._perform(me, state, arguments)
-            ids.add(id_, digest, ids.serialize(result[1]) if self.replies else None)
+            ids.finished.add(id_, digest, ids.serialize(result[1]) if self.replies else None)
             return result
         if len(ids.open) >= 2 * (MAX_IDS + len(server.requests)):
             # A handler need not ever reply, and the key must not keep such calls without limit.
@@ -119,7 +140,7 @@ class WithOptions(StandIn):
         return state
 
     def _kept_reply(self, id_: str) -> object:
-        if (data := self._server.ids.replies.get(id_)) is None:
+        if (data := self._server.ids.finished.reply_of(id_)) is None:
             raise Rejection(f"{_NO_REPLY}: the key does not have it")
         try:
             return self._server.host.node.terms.decode(data)

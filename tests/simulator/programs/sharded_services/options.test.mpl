@@ -235,19 +235,16 @@ test("a crash loses the pid, the delayed casts and the ids, and only a request s
   end)
 end
 
-test("a key remembers 1,000 ids, and the ids of replies that it has dropped") do
+test("a key remembers the ids of replies that it has dropped") do
   Sim.run(fn ->
     start(["a"])
     Sim.on("a", fn ->
-      for n in (0..1001).to_list() ++ [1, 0] do
-        Room.add(1, 1, id: "${n}")
-      end
-      for id in ["old", "new", "new"] do
+      for id in ["old"] ++ (0..13).map(fn n -> "${n}" end) ++ ["0"] do
         assert_eq(Room.text(2, 600000, id: id).length(), 600000)
       end
     end).unwrap()
     assert(lacks_reply(fn -> Room.text(2, 600000, id: "old") end))
-    assert_eq((count(1), count(2)), (1002, 2))
+    assert_eq(count(2), 14)
   end)
 end
 

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import Any, get_args
 
+import msgpack
 import pytest
 
 from meshrt.cluster.sharding import images
@@ -112,8 +113,7 @@ RESOURCES: list[images.Resource] = [
     images.NodeMonitor("b", False, NO_REPLACEMENT),
     images.Watching(("Main.Room", "watch size", "()"), b"data", Ok, b"known"),
     images.DelayedCast(50.0, ("Main.Room", "put", "(Int)"), (1,), None, True),
-    images.KnownId("x", b"digest", None),
-    images.KnownId("y", b"digest", b"reply"),
+    images.KnownIds(4.0, msgpack.packb([["x"], [bytes(42)]])),
     images.OpenId("z", b"digest", 9, (PID,)),
 ]
 
