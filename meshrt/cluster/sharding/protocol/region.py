@@ -173,7 +173,7 @@ class Region:
         if entry.request is not None and (reason := self._host.refusal_to_wait(entry)):
             self._host.refuse(entry, reason)
             return
-        waiting = len(self.slots[key].waiting) if key in self.slots else 0
+        waiting = self.slots[key].count_waiting() if key in self.slots else 0
         if entry.request is not None and not entry.operation.is_control:
             is_refused = max(waiting, 0 if is_open else self._closed_entries) >= MAX_WAITING
         else:
@@ -246,23 +246,22 @@ class Region:
         elif snapshot is not None and not isinstance(snapshot, Stopped):
             self.add(self._host.start(key, shard))
         del self.slots[key]
-        if slot.waiting or (snapshot is not None and snapshot.mailbox):
+        if slot.waiting or slot.backlog or (snapshot is not None and snapshot.mailbox):
             self._replay(key, shard, slot)
 
     def _replay(self, key: Key, shard: int, slot: Slot) -> None:
-        entries = slot.entries()
+        entries = slot.take_entries()
         limit = _RESTART_BATCH if isinstance(slot.snapshot, Stopped) else len(entries)
-        for at, entry in enumerate(entries):
+        while entries:
             instance = self.running.get(key)
-            if instance is not None and (at >= limit or instance.is_closing):
-                rest = entries[at:]
-                for serial, waiting in enumerate(rest):
-                    # These entries are in order, and precede those of every round.
-                    waiting.round, waiting.serial = 0, serial
-                self._slot(key).waiting[:0] = rest
+            if instance is not None and (limit <= 0 or instance.is_closing):
+                slot = self._slot(key)
+                entries += slot.backlog or ()
+                slot.backlog = entries
                 self._host.resume_later(key)
                 return
-            self._accept(key, shard, instance, entry)
+            limit -= 1
+            self._accept(key, shard, instance, entries.popleft())
 
     # ------------------------------------------------------------------------------- conflicts
 
@@ -354,6 +353,7 @@ class Region:
     def take_slot(self, key: Key) -> tuple[Key, Slot]:
         """Return `key` with its slot, which counts as sent."""
         slot = self.sent[key] = self.slots.pop(key)
+        slot.merge_backlog()
         return key, slot
 
     def on_doubt(self, key: Key) -> None:
@@ -431,7 +431,7 @@ class Region:
     def fail_waiting(self, reason: str) -> None:
         """Fail all waiting entries with `reason`."""
         for key, slot in [*self.slots.items()]:
-            entries, slot.waiting = slot.entries(), []
+            entries, slot.waiting, slot.backlog = slot.entries(), [], None
             if slot.snapshot is not None:
                 slot.snapshot.mailbox = []
             elif not self._is_expected(key):
@@ -452,6 +452,7 @@ class Region:
                 slot.snapshot.side = min(slot.snapshot.side, hosts)
             if not has_stopped:
                 # The peer's later requests may reach the key first, on the other side.
+                slot.merge_backlog()
                 slot.waiting = [
                     entry
                     for entry in slot.waiting

@@ -5,11 +5,14 @@ in which it was sent. All requests of one sender in one round go to the same nod
 by round restores the order of each sender. Serial numbers place the publications among them.
 """
 
+from collections import deque
 from dataclasses import dataclass, field
 from operator import attrgetter
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from meshrt.cluster.sharding.protocol.entries import Entry
+
+_POSITION: Final = attrgetter("position")
 
 
 class Rank(NamedTuple):
@@ -100,14 +103,35 @@ class Slot:
     Attributes:
         exit_round: The round in which the key's process has exited on this node, if it has.
         early_round: The unfinished round in which a stopping node has sent the slot, or 0.
+        backlog: The entries that a restarted key has yet to get. They are in order, and precede
+            `waiting`, so that a key which stops for each one need not sort them again.
     """
 
     waiting: list[Entry] = field(default_factory=list)
     snapshot: Snapshot | None = None
     exit_round: int | None = None
     early_round: int = 0
+    backlog: deque[Entry] | None = None
 
     def entries(self) -> list[Entry]:
         """Return the mailbox and the waiting entries, in the order of their delivery."""
         mailbox = self.snapshot.mailbox if self.snapshot else []
-        return mailbox + sorted(self.waiting, key=attrgetter("position"))
+        return [*mailbox, *(self.backlog or ()), *sorted(self.waiting, key=_POSITION)]
+
+    def take_entries(self) -> deque[Entry]:
+        """Return the `entries` of a slot that is discarded, without copying its backlog."""
+        entries, self.backlog = self.backlog or deque(), None
+        entries.extendleft(reversed(self.snapshot.mailbox if self.snapshot else []))
+        entries += sorted(self.waiting, key=_POSITION)
+        return entries
+
+    def count_waiting(self) -> int:
+        """Return the number of entries outside the mailbox."""
+        return len(self.waiting) + len(self.backlog or ())
+
+    def merge_backlog(self) -> None:
+        """Move the backlog into `waiting`, with positions before those of every round."""
+        if self.backlog is not None:
+            for serial, entry in enumerate(self.backlog):
+                entry.round, entry.serial = 0, serial
+            self.waiting[:0], self.backlog = self.backlog, None

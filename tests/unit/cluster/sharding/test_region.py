@@ -249,6 +249,31 @@ def test_restarted_key_gets_only_the_start_of_a_long_backlog_at_first() -> None:
     assert node.processes[OWN].events == [*texts, "later"]
 
 
+def test_backlog_is_not_sorted_again_for_each_stop(monkeypatch: pytest.MonkeyPatch) -> None:
+    sorted_entries: list[Entry] = []
+    monkeypatch.setattr(
+        Entry, "position", property(lambda entry: sorted_entries.append(entry) or 0)
+    )
+    node = Node()
+    for _ in range(100):
+        node.send(OWN, request("exit"))
+    for _ in range(99):
+        node.region.on_exit(OWN, stopped())
+        assert node.processes[OWN].events == ["exit"]
+    assert (len(sorted_entries), node.region.slots) == (99, {})
+
+
+def test_backlog_leaves_with_its_slot_before_the_later_entries() -> None:
+    node, key = Node(), PEER_KEYS[0]
+    node.send(key, request("crash"))
+    texts = [str(number) for number in range(40)]
+    node.region.on_exit(key, stopped(*(request(text, 5) for text in texts)))
+    node.send(key, request("later", 1))
+    _, slot = node.region.take_slot(key)
+    assert [entry.context for entry in slot.waiting] == [*texts[32:], "later"]
+    assert slot.entries() == slot.waiting
+
+
 def test_operation_on_a_pid_does_not_start_the_key() -> None:
     node = Node()
     node.send(OWN, Entry(Monitor(7), C, 1))
