@@ -1,16 +1,17 @@
 """An index of the unread events of subscriptions, which finds and withdraws them without a scan.
 
-An event is the system message `(tag, topic)`. Deleting one from the middle of a deque takes linear
-time, so a withdrawn event keeps its place until it reaches the front, until half of the messages
-are withdrawn, or until other code iterates over the mailbox. The first message of a mailbox is
-never a withdrawn one, so `receive` can still test whether the mailbox is empty.
+An event is the system message `(tag, topic)`, or the `down` of a monitor, whose topic is its
+reference. Deleting one from the middle of a deque takes linear time, so a withdrawn event keeps its
+place until it reaches the front, until half of the messages are withdrawn, or until other code
+iterates over the mailbox. The first message of a mailbox is never a withdrawn one, so `receive` can
+still test whether the mailbox is empty.
 """
 
 from collections import deque
 from collections.abc import Iterable
 
 from meshrt.process.core.process import Process
-from meshrt.process.core.system_messages import SystemMessage
+from meshrt.process.core.system_messages import DOWN, SystemMessage
 
 
 class UnreadEvents:
@@ -21,7 +22,7 @@ class UnreadEvents:
     def __init__(self, process: Process) -> None:
         self._process = process
         # Messages are identified by their `id`, because those of one topic are equal.
-        self._by_topic: dict[SystemMessage, dict[int, SystemMessage]] = {}
+        self._by_topic: dict[tuple[object, ...], dict[int, SystemMessage]] = {}
         self._skipped: set[int] = set()
         self._withdrawn: set[int] = set()
         for message in process.skipped:
@@ -49,15 +50,15 @@ class UnreadEvents:
 
     def add(self, message: object) -> None:
         """Record that the mailbox has queued `message`."""
-        if message.__class__ is SystemMessage and len(message) == 2:
-            self._by_topic.setdefault(message, {})[id(message)] = message
+        if message.__class__ is SystemMessage and (len(message) == 2 or message[0] is DOWN):
+            self._by_topic.setdefault(message[:2], {})[id(message)] = message
 
     def take(self, message: object) -> None:
         """Record that `receive` has taken `message` from the front of the mailbox."""
-        if message.__class__ is SystemMessage and len(message) == 2:
-            messages = self._by_topic.get(message, {})
+        if message.__class__ is SystemMessage and (len(message) == 2 or message[0] is DOWN):
+            messages = self._by_topic.get(message[:2], {})
             if messages.pop(id(message), None) is not None and not messages:
-                del self._by_topic[message]
+                del self._by_topic[message[:2]]
         if self._withdrawn:
             self._trim()
 

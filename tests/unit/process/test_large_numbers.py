@@ -170,3 +170,24 @@ def main(me):
     yield me.yield_turn()
 """)
     assert ran.log == ["shutdown"] * 300
+
+
+def test_fired_monitors_are_removed_without_a_search_for_each(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("meshrt.process.core.process.flush_down", _forbidden)
+    ran = program("""
+def main(me):
+    target = spawn(idle)
+    refs = [me.watch(target) for _ in range(1000)]
+    Process_.exit_process(target, "kill")
+    while me.unread < 1000:
+        yield me.yield_turn()
+    log.append({Process_.demonitor(ref) for ref in refs[:199:-1]})
+    log.append(me.unread)
+    for ref in refs[:50]:
+        assert (yield from receive(me))[1] == ref
+        Process_.demonitor(ref)
+    log.append([message[1] for message in me.mailbox] == refs[50:200])
+""")
+    assert ran.log == [{1}, 200, True]
