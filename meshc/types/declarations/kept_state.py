@@ -126,8 +126,9 @@ class _Body:
             return _OTHER
         found: set[_Part | None] = set()
         for part in self._summary(ref, path):
-            is_passed = part is not None and part.position < len(arguments)
-            found |= self.origins(arguments[part.position], part.path) if is_passed else _OTHER
+            if part is None or part.position >= len(arguments):
+                return _OTHER
+            found |= self.origins(arguments[part.position], part.path)
         return frozenset(found)
 
     def _summary(self, ref: FunctionRef, path: _Path) -> _Origins:
