@@ -45,6 +45,7 @@ from Machines import begin, duration, host, notes, observe, on_web, outcome, sta
     Timer.send_after(me, 100, 10)
     Room.push(other, 1000)
     spawn(fn -> send(me, 100) end)
+    Room.push(other, 10000)
     panic("broken after its effects")
   end
 
@@ -89,7 +90,7 @@ test("a panic in a call, a cast or a receive arm keeps the state, the pid and ot
   end)
 end
 
-test("the sends, casts, timers and spawns of a handler that panics take effect") do
+test("a panic undoes only the effects that follow the last spawn") do
   Sim.run(fn ->
     Sim.allow_panic("broken")
     Room.act(1, 2)
