@@ -45,10 +45,14 @@ def _running(f: Lowerer) -> ast.expr:
     return py.any_of([running, py.name(f.runtime("meshrt.process.api", "NULL_PID"))])
 
 
-def release_effects(f: Lowerer, out: Statements) -> None:
-    """Emit the release that precedes a call of Python code, or a request to another node."""
+def release_effects(f: Lowerer, operands: list[ast.expr], out: Statements) -> None:
+    """Emit the release that precedes a call of Python code, or a request to another node.
+
+    The `operands` may have effects too, so they are replaced with their saved values.
+    """
     py = f.py
     if _may_run_in_key(f):
+        f.save(operands, out)
         release = py.expression(py.call(f.runtime(_MODULE, "release"), []))
         out.append(py.if_(py.name(f.runtime(_MODULE, "HELD")), [release]))
 

@@ -70,7 +70,7 @@ class _Call:
         """Append the statements of the function body to `out`."""
         attempt: Statements = []
         if self.crosses_threads:
-            release_effects(self.f, out)
+            release_effects(self.f, [], out)
         if self.sent:
             py = self.f.py
             arguments = py.tuple_([self.f.env[name].value for name in self.node.parameters or ()])

@@ -39,6 +39,7 @@ from meshrt.process.behaviours.service import (
     serve,
 )
 from meshrt.process.behaviours.subscriptions import Subscription
+from meshrt.process.core.held_effects import discard, release
 from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.key_role import FOREIGN_LINK, ORIGINS
 from meshrt.process.core.mailbox import EMPTY
@@ -230,7 +231,10 @@ class KeyServer(Server):
         if self._image is None:
             # If `init` fails, the queued calls fail with it, so that it is not retried in a loop.
             me.raise_pending()
-            self._set_state((yield from self.host.sharded.init(me, self.key)))
+            state = yield from self.host.sharded.init(me, self.key)
+            release()
+            self._set_state(state)
+            del state
         try:
             me.raise_pending()
             if self._image is not None:
@@ -264,6 +268,7 @@ class KeyServer(Server):
                 # The region gets the old state back, as if it had just arrived.
                 saved.mailbox, self._snapshot = [], saved
                 raise ExitSignal(MOVED)
+            release()
             self._set_state(state)
         self._image = None
         exits = {} if self._extras is None else self._extras.exits
@@ -697,6 +702,8 @@ class KeyServer(Server):
         """Fail the calls that the process has begun, and return the rest to the region."""
         reason = process.exit_reason
         assert reason is not None
+        # `init` or `upgrade` may have failed, or the upgraded state is not used.
+        discard(process.number)
         if reason is not PROGRAM_END:
             stop_linked(process)
         for request in self.pending:

@@ -1,10 +1,12 @@
 """Delayed and periodic messages, which implement the timers of `Timer`."""
 
 from collections.abc import Generator
+from functools import partial
 from time import monotonic
 from typing import Any, Final
 
 from meshrt.process.core.dead_letters import send_from, sender_site
+from meshrt.process.core.held_effects import held_effects
 from meshrt.process.core.key_role import KeyRole, key_role
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
@@ -66,25 +68,45 @@ def start_timer(pid: Pid, ms: int, message: object, number: int, *, repeats: boo
     if (role := key_role(scheduler.running)) is not None:
         role.mark_changed()
     seconds = max(ms, 0) / 1000
-    schedule(pid, seconds, seconds if repeats else 0, message, number)
+    schedule(pid, seconds, seconds if repeats else 0, message, number, can_hold=True)
     return number
 
 
-def schedule(pid: Pid, delay: float, interval: float, message: object, number: int) -> None:
-    """Start a timer of the running process. `delay` and `interval` are in seconds."""
-    site, running = "", scheduler.running
+def schedule(
+    pid: Pid, delay: float, interval: float, message: object, number: int, *, can_hold: bool = False
+) -> None:
+    """Start a timer of the running process. `delay` and `interval` are in seconds.
+
+    With `can_hold`, a key holds the timer like a send. The delay still counts from this call.
+    """
+    running = scheduler.running
     starter = key_role(running)
     if starter is not None and pid in (running, running.key_pid):
         pid, starter = running, None
+    site = "" if isinstance(pid, Process) else sender_site()
+    timer = Delivery(message, interval, site, starter), pid, monotonic() + delay, number
+    held = held_effects() if can_hold else None
+    if held is None or (isinstance(pid, Process) and not pid.alive):
+        _start(*timer)
+    else:
+        held.timers.add(number)
+        held.add(_start_held, held.timers, *timer)
+
+
+def _start(delivery: Delivery, pid: Pid, due: float, number: int) -> None:
     if not isinstance(pid, Process):
-        site = sender_site()
-        if (interval or delay > _SHORT) and pid not in _watchers:
+        if (delivery.interval or due - monotonic() > _SHORT) and pid not in _watchers:
             _watchers[pid] = spawn_unowned(_watch, pid)
     elif not pid.maybe_alive:
         pid.record_drop()
         return
-    Delivery(message, interval, site, starter).start(pid, monotonic() + delay, number)
+    delivery.start(pid, due, number)
     scheduler.wake()
+
+
+def _start_held(wanted: set[int], delivery: Delivery, pid: Pid, due: float, number: int) -> None:
+    if number in wanted:
+        _start(delivery, pid, due, number)
 
 
 def _watch(me: Process, pid: Pid) -> Generator[Any, Any]:
@@ -109,9 +131,18 @@ def _unwatch_if_unused(pid: Pid | None) -> None:
 
 def cancel_timer(number: int) -> bool:
     """Cancel the timer with the ID `number`. Return False if there is none."""
-    if (timer := scheduler.timers.numbered.get(number)) is not None:
-        cancel_delivery(timer)
-    return timer is not None
+    held = held_effects()
+    if number and held is not None and number in held.timers:
+        held.timers.remove(number)
+        return True
+    if (timer := scheduler.timers.numbered.get(number)) is None:
+        return False
+    if held is not None:
+        # The timer must not fire after the result `true`, so a panic starts it again instead.
+        assert isinstance(timer.action, Delivery) and timer.pid is not None
+        held.undo.append(partial(_start, timer.action, timer.pid, timer.due, number))
+    cancel_delivery(timer)
+    return True
 
 
 def cancel_delivery(timer: Timer) -> None:

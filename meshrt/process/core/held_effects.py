@@ -66,8 +66,6 @@ def held_effects() -> HeldEffects | None:
     me = scheduler.running
     if me is None or me.key_pid is None or me.exit_reason is not None or RELEASING:
         return None
-    if not me.role.has_state:
-        return None
     if (held := HELD.get(me.number)) is None:
         held = HELD[me.number] = HeldEffects()
     return held

@@ -104,7 +104,7 @@ def test_result_of_get_is_not_updated_in_place() -> None:
         yield from ()
         return scores
 
-    module |= {"Watch_get": get, "Room_scores": lambda _: None}
+    module |= {"releasing_Watch_get": get, "Room_scores": lambda _: None}
     with pytest.raises(StopIteration) as stop:
         next(module["extend"](ME, 1))
     assert (len(stop.value.value), len(scores)) == (2, 1)
