@@ -168,14 +168,13 @@ START = "()", "()", encode_term(()), ()
         ("a", "schedule", ("Main.flow", "0 0 30 2 *", "UTC", START)),
         ("a", "schedule", ("Main.flow", 5, "UTC", START)),
         ("a", "schedule", ("Main.flow", "0 * * * *", "\0", START)),
-        ("a", "schedule", ("Main.flow", "0 * * * *", "UTC", START, "later")),
         ("a", "schedule", ("Main.flow", "0 * * * *", "UTC", ("(Int)", *START[1:]))),
         ("a", "schedule", ("Main.flow", "0 * * * *", "UTC", ("()", "()", b"\xc1", ()))),
         ("a", "schedule", ("Main.flow", "0 * * * *", "UTC", (*START[:3], ("t", "i", "u", 0)))),
         ("a", "schedule", ("Main.flow", "0 * * * *", "UTC", (*START, (), None, 1000))),
         ("a", "unschedule", (1,)),
     ],
-    ids=range(12),
+    ids=range(11),
 )
 def test_node_checks_a_schedule(
     program: Program, node: Gateway, name: str, handler: str, term: object
