@@ -21,14 +21,14 @@ _numbers = count(1)
 _servers: list[subprocess.Popen[str]] = []
 
 
-class NoProcess(Exception):
+class Unavailable(Exception):
     """No PostgreSQL server is available. The message has the reason."""
 
 
 def server(shared: Path, owner: int) -> str:
     """Return the URL of a server that runs until the process with pid `owner` exits.
 
-    Callers that pass the same `shared` folder get the same server. Raises `NoProcess`.
+    Callers that pass the same `shared` folder get the same server. Raises `Unavailable`.
     """
     named = os.environ.get("MESH_TEST_DATABASE_URL")
     if named:
@@ -43,7 +43,7 @@ def server(shared: Path, owner: int) -> str:
             line = _start(owner)
             file.write(line)
     if line.startswith("missing: "):
-        raise NoProcess(line.removeprefix("missing: "))
+        raise Unavailable(line.removeprefix("missing: "))
     return line
 
 
@@ -69,7 +69,7 @@ def connect(url: str) -> Any:
             return connection
         message = connection.error_message.decode()
         if time.monotonic() > until:
-            raise NoProcess(f"cannot connect to {url}: {message}")
+            raise Unavailable(f"cannot connect to {url}: {message}")
         time.sleep(0.02)
 
 
