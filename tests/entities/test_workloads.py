@@ -2,6 +2,7 @@
 
 import os
 
+from meshrt.durable.store.interface import HELD
 from tests.cluster.store_cluster import wait_until
 from tests.entities import scenarios
 from tests.entities.cluster import Cluster
@@ -15,16 +16,22 @@ def test_answered_writes_and_request_ids_survive_the_loss_of_all_nodes(
     scenarios.restart_all(shared_cluster)
 
 
-def test_message_that_panics_is_listed_and_blocks_nothing(shared_cluster: Cluster) -> None:
+def test_message_that_panics_is_listed_and_holds_the_next_until_it_is_discarded(
+    shared_cluster: Cluster,
+) -> None:
     shared_cluster.grow(3)
     node = shared_cluster.nodes[0]
     node.ask("sabotage", "saboteur")
-    wait_until(lambda: node.ask("rings", "saboteur") != "[]", "the later message has run")
-    shared_cluster.wait_for_messages()
+    held = f"SELECT 1 FROM _mesh_store_messages WHERE due = {HELD}"
+    wait_until(lambda: shared_cluster.rows(held), "the later cast is held")
+    assert node.ask("rings", "saboteur") == "[]"
     environment = os.environ | {"MESH_STORE": shared_cluster.url}
     listed = forking.meshc(["entities", "failed"], shared_cluster.folder, environment)
     assert "saboteur" in listed.stdout, listed.stderr
     assert "this handler always panics" in listed.stdout
+    assert "held_by" in listed.stdout
+    forking.meshc(["entities", "discard", "--all", "--yes"], shared_cluster.folder, environment)
+    wait_until(lambda: node.ask("rings", "saboteur") != "[]", "the later cast has run")
 
 
 def test_memory_stays_level_with_more_keys_than_the_limit(shared_cluster: Cluster) -> None:

@@ -90,9 +90,10 @@ def test_command_refuses_an_older_store_and_leaves_it_unchanged(
 
 
 def export_as_previous_release(source: Store, command: Command) -> None:
-    """Write the file `old`. The previous format differs only in its version."""
+    """Write the file `old`. The format of 0.4.0 differs only in its version, and has no senders."""
     assert command(source, "export", "old")[0] == 0
-    data = Path("old").read_bytes().replace(b'"version":3', b'"version":2', 1)
+    data = Path("old").read_bytes().replace(b'"version":4', b'"version":2', 1)
+    data = data.replace(b',"sender":null', b"")
     Path("old").write_bytes(resealed(data.splitlines(keepends=True)))
 
 
@@ -176,7 +177,7 @@ def test_runs_of_this_release_are_never_skipped(
 def test_export_from_before_the_previous_release_is_refused(
     source: Store, store: Store, command: Command
 ) -> None:
-    Path("old").write_bytes(Path("export").read_bytes().replace(b'"version":3', b'"version":1'))
+    Path("old").write_bytes(Path("export").read_bytes().replace(b'"version":4', b'"version":1'))
     status, text = command(store, "import", "old", "--skip-runs")
     assert status == 1 and "Import it with Mesh 0.4.0, and export that store again" in text
     assert not store.exists()

@@ -17,6 +17,7 @@ from meshrt.durable.store.bulk import export_format
 from meshrt.durable.store.bulk.contents import TABLES
 from meshrt.durable.store.conformance.rows import message
 from meshrt.durable.store.interface import (
+    HELD,
     Claim,
     StoreUnavailable,
     encode_key,
@@ -423,3 +424,9 @@ def test_frozen_server_fails_a_transaction_but_a_slow_statement_does_not(
             getattr(gate, fault)()
             with pytest.raises(StoreUnavailable, match="has stopped responding"):
                 snapshot.count(TABLES[0])
+
+
+def test_senders_and_holds_survive_an_export(source: Store, store: Store, command: Command) -> None:
+    source.sql(f"UPDATE ~messages SET sender = x'4100ff', due = {HELD} WHERE id = 1")
+    assert (command(source, "export", "held")[0], command(store, "import", "held")[0]) == (0, 0)
+    assert store.sql("SELECT sender, due FROM ~messages WHERE id = 1") == [(b"A\0\xff", HELD)]

@@ -12,6 +12,7 @@ from typing import Final
 
 from meshc.cli.entities.inspection import (
     encoded_keys,
+    holds_table,
     is_internal,
     message_filter,
     no_match,
@@ -84,6 +85,7 @@ async def _select_messages(
     preview: Report = {
         "messages": [message_row(message, with_address=True) for message in first],
         "more": len(ids) > options.limit,
+        **await holds_table(store, first),
     }
     if preview["more"] or options.json:
         preview["totals"] = [

@@ -117,7 +117,7 @@ def _add_message_filters(action: Parser, name: str) -> None:
             "failed",
             "retrying",
             "set-aside",
-            *(("pending", "any") if name == "discard" else ()),
+            *(("pending", "held", "any") if name == "discard" else ()),
         ),
         default="failed",
         help="select the messages with this status (default: failed, which is retrying or "

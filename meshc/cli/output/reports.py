@@ -47,16 +47,20 @@ def address(message: Pending) -> Report:
     return {"type": message.type, "key": key_value(message.key)}
 
 
+def id_value(id_: int) -> int | str:
+    """Return the id of a message. A rounded one could name another message of the same commit."""
+    return id_ if id_ <= _MAX_NUMBER else str(id_)
+
+
 def message_row(message: Pending, *, with_address: bool = False) -> Report:
     """Return the columns of a message."""
     return {
-        # A rounded id could name another message of the same commit.
-        "id": message.id if message.id <= _MAX_NUMBER else str(message.id),
+        "id": id_value(message.id),
         **(address(message) if with_address else {}),
         "message": _message_text(message),
         "timer": None if message.timer is None else message.timer.decode(errors="backslashreplace"),
         "status": message.status,
-        "due": instant_text(message.due),
+        "due": None if message.status == "held" else instant_text(message.due),
         "attempts": message.attempts,
         "error": hide_passwords(message.error) or None,
     }
@@ -113,4 +117,4 @@ def as_text(report: Report) -> str:
 def _cell(name: str, value: Any) -> str:
     if value is None:
         return "-"
-    return value if isinstance(value, str) and name != "key" else value_text(value)
+    return value if isinstance(value, str) and not name.endswith("key") else value_text(value)

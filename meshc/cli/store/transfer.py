@@ -15,7 +15,7 @@ from meshc.cli.output.reports import Rejected, counted
 from meshc.cli.output.terminal import Interrupted, Meter, all_or_nothing
 from meshc.reporting.reporter import Reporter
 from meshrt.durable.store.bulk.contents import TABLES
-from meshrt.durable.store.bulk.export_format import PREVIOUS_VERSION, InvalidExport, Reader, Writer
+from meshrt.durable.store.bulk.export_format import OLDEST_VERSION, InvalidExport, Reader, Writer
 from meshrt.durable.store.bulk.previous_release import Conversion
 from meshrt.durable.store.opening import command_store, existing_store
 from meshrt.durable.store.tables import SqlStore
@@ -71,7 +71,7 @@ def import_store(options: argparse.Namespace) -> int:
         ):
             reader = Reader(file.readline)
             lines = reader.rows()
-            if reader.version == PREVIOUS_VERSION:
+            if reader.version == OLDEST_VERSION:
                 lines = conversion.rows(lines)
             import_rows(store, reader.header, lines, meter.update, finish)
     except InvalidExport as error:

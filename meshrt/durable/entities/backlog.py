@@ -83,7 +83,7 @@ class Census:
 
 
 class MessageTally:
-    """The `Tally` of the stored messages that are due or have failed."""
+    """The `Tally` of the stored messages that are due, have failed or are held."""
 
     def __init__(self, membership: Membership, clock: Clock) -> None:
         self._membership = membership
@@ -92,6 +92,7 @@ class MessageTally:
         self._waiting: Counter[str] = Counter()
         self._failing: Counter[str] = Counter()
         self._set_aside: Counter[str] = Counter()
+        self._held: Counter[str] = Counter()
         self._oldest: dict[str, float] = {}
 
     async def count_page(self, store: Store, should_count: Callable[[str], bool]) -> bool:
@@ -99,7 +100,7 @@ class MessageTally:
         if not await count.read_page(cast("SqlStore", store)):
             return False
         self._count = None
-        for totals in self._waiting, self._failing, self._set_aside, self._oldest:
+        for totals in self._waiting, self._failing, self._set_aside, self._held, self._oldest:
             totals.clear()
         for due in count.due:
             self._waiting[due.type] += due.size
@@ -107,6 +108,8 @@ class MessageTally:
         for failed in count.failed:
             self._failing[failed.type] += failed.size - failed.set_aside
             self._set_aside[failed.type] += failed.set_aside
+        for held in count.held:
+            self._held[held.type] += held.size
         return True
 
     def samples(self, age: Callable[[float], float]) -> Iterator[metrics.Sample]:
@@ -115,6 +118,7 @@ class MessageTally:
             yield metrics.ENTITY_BACKLOG_AGE, (name,), age(self._oldest.get(name, inf))
             yield metrics.ENTITY_FAILING, (name,), self._failing[name]
             yield metrics.ENTITY_SET_ASIDE, (name,), self._set_aside[name]
+            yield metrics.ENTITY_HELD, (name,), self._held[name]
 
 
 class SnapshotTally:

@@ -24,6 +24,7 @@ from meshrt.durable.entities.memory import measure_entities
 from meshrt.durable.entities.metrics import host_samples, store_samples
 from meshrt.durable.entities.rules.settings import Settings
 from meshrt.durable.entities.rules.turn import Behaviour, defer_effect, enclosing_turn
+from meshrt.durable.entities.schemas.migration import migration_of
 from meshrt.durable.entities.schemas.step import SchemaStep
 from meshrt.durable.schema import registry
 from meshrt.durable.store import opening
@@ -197,6 +198,7 @@ def current_driver() -> Driver:
     driver = _driver.value = Driver(TYPES, settings, store, SystemClock(), steps, registry.revision)
     driver.writer.add_operation("schemas", lambda: schemas.refresh_at, schemas.refresh)
     driver.writer.add_operation("schemas", lambda: schemas.continue_at, schemas.continue_checks)
+    store.migrate = migration_of(store, driver.host)
     driver.on_refused.append(_on_refused)
     driver.host.on_fenced.append(_disconnect_clients)
     if _has_pending_lets() and not EVALUATING_LETS:

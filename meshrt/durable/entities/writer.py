@@ -17,6 +17,7 @@ from typing import Final, Protocol
 
 from meshrt.durable.entities.admission import Admission, BuildRefused
 from meshrt.durable.entities.metrics import record_commit
+from meshrt.durable.entities.rules import holds
 from meshrt.durable.entities.rules.batch import Batch
 from meshrt.durable.entities.rules.host import Host
 from meshrt.durable.entities.rules.instrument import INSTRUMENTS
@@ -170,6 +171,7 @@ class Writer:
             _Operation("commit", self._commit_due, self._commit),
             _Operation("fetch", self._fetch_due, self._fetch),
             _Operation("fetch", self._scan_due, self._scan),
+            _Operation("fetch", self._sweep_due, self._sweep),
             _Operation("query", lambda: 0.0 if self.queries else inf, self._query),
         ]
 
@@ -510,14 +512,28 @@ class Writer:
         inbox = self._host.inbox
         clock = self._clock
         fetch = inbox.begin_fetch()
+        store = self._store
+        wall = clock.wall()
         try:
-            messages = await self._store.fetch(
-                fetch.type, fetch.entities, clock.wall(), fetch.limit
-            )
+            casts, timers = await store.fetch(fetch.type, fetch.entities, wall, fetch.limit)
+            channels, share = inbox.channels_to_read(fetch, casts, timers)
+            stalled = await store.stalled_casts(channels, share + 1) if channels else ()
+            release = holds.release(stalled, share, wall)
+            released = await store.read_messages(release.ids) if release.ids else ()
         except StoreError as error:
             inbox.fetch_failed(fetch, isinstance(error, StoreFailure))
             raise
-        inbox.on_fetched(fetch, *messages, clock.now())
+        inbox.on_fetched(fetch, casts, timers, release, released, clock.now())
+
+    def _sweep_due(self) -> float:
+        inbox = self._host.inbox
+        due = inbox.sweep.due_at
+        return due if due < inf and inbox.is_open and inbox.can_sweep else inf
+
+    async def _sweep(self) -> None:
+        inbox = self._host.inbox
+        page, rows = await self._store.scan_stalled(inbox.sweep.cursor)
+        inbox.on_swept(page, rows, self._clock.now())
 
     def _scan_due(self) -> float:
         inbox = self._host.inbox

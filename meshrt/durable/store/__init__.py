@@ -5,6 +5,7 @@ shards       the shard of a key
 shard_pages  paged reads of some shards
 checksums    detection of damaged rows
 schema       the tables and indexes
+migration    the migration from the previous schema
 statements   statements, their parameters and their untyped rows
 view_tables  the SQL for the table of a view, and the interface of a database's own part
 tables       the base class of the stores, with the operations that they share

@@ -151,7 +151,7 @@ def read_schemas(query: Query, digest: str) -> Generator[Any, Any, list[SchemaRo
 def insert(query: Query, store: Location, message: Message) -> Generator[Any, Any]:
     """Store a cast in the store that `locate` has found."""
     fields = with_checksum(message)._asdict()
-    del fields["id"], fields["sent"]
+    del fields["id"], fields["sent"], fields["sender"]
     expressions = {"sent": PostgresStore.NOW}
     if store.is_distributed:
         ((last,),) = yield from query(_LAST_ID, bucket_of(message.key), *message.address)

@@ -40,6 +40,9 @@ Its optional argument is the state type that the entity must have.
 NEVER: Final = 2**63 - 1
 """The due time of a message that is set aside, and the expiry of a retained request."""
 
+HELD: Final = NEVER - 1
+"""The due time of a cast that waits for an earlier cast of its `Channel`."""
+
 ID_LIFETIME: Final = 24 * 3600 * 1000
 """The milliseconds for which the reply to a request with an `id:` is kept."""
 
@@ -192,10 +195,13 @@ class Message(NamedTuple):
         sent: The time at which the message was committed.
         crashes: The number of recorded attempts in a row that had no outcome. See `quarantine`.
         trace: The trace context of the sender, or "". See `meshrt.durable.entities.spans`.
+        sender: The `encode_sender` of the entity that has sent a cast, or None. A message without
+            a sender neither holds others back nor is held.
         id: The store assigns it on insertion and never reuses it. It is greater than the ids of
-            the entity's stored casts, and of its messages with the same `due`, that are earlier in
-            the same commit or from a commit that returned before. A message with a smaller id can
-            still appear later, because transactions commit in any order.
+            the entity's stored casts, of its messages with the same `due`, and of those with the
+            same sender, that are earlier in the same commit or from a commit that returned before.
+            A message with a smaller id can still appear later, because transactions commit in any
+            order.
     """
 
     type: str
@@ -211,6 +217,7 @@ class Message(NamedTuple):
     sent: int = 0
     crashes: int = 0
     trace: str = ""
+    sender: bytes | None = None
     id: int = 0
 
     @property
@@ -219,8 +226,37 @@ class Message(NamedTuple):
         return self.type, self.key
 
 
+class Channel(NamedTuple):
+    """The casts of one sender for one entity, with the fields of `Message`.
+
+    A cast is *stalled* if it has a due time, because it has failed or is `HELD`.
+    """
+
+    type: str
+    shard: str
+    key: bytes
+    sender: bytes
+
+
+class StalledCast(NamedTuple):
+    """A stalled cast of a `Channel`. `size` is the length of its arguments."""
+
+    type: str
+    shard: str
+    key: bytes
+    sender: bytes
+    id: int
+    due: int
+    size: int
+
+    @property
+    def channel(self) -> Channel:
+        """The channel that the cast belongs to."""
+        return Channel(self.type, self.shard, self.key, self.sender)
+
+
 class Retry(NamedTuple):
-    """New values for the message `id` after a failed delivery. `error` is kept for operators."""
+    """New values for the message `id`, which has failed or is held. `error` is for operators."""
 
     id: int
     due: int
@@ -448,8 +484,8 @@ class Receipt(NamedTuple):
 
     Attributes:
         ids: If the commit wants them, the id of each new message. It is 0 if the message's entity
-            still has a cast from an earlier commit, which must be delivered first. A store may
-            return no ids at all.
+            still has a cast from an earlier commit, even a stalled one, which may have to be
+            delivered first. A store may return no ids at all.
     """
 
     ids: Sequence[int] = ()
@@ -469,10 +505,12 @@ class Fetched(NamedTuple):
     Attributes:
         messages: The first messages of each entity, ordered by `due` and `id`.
         skipped: The keys of the entities for which `READ_BYTES` may have cut off messages.
+        has_stalled: Whether there are messages, and any entity of the type has a stalled cast.
     """
 
     messages: Sequence[Message]
     skipped: Sequence[bytes] = ()
+    has_stalled: bool = False
 
 
 class Queue(NamedTuple):
@@ -520,7 +558,7 @@ class Store(Protocol):
     """The maximum number of rows that one purge deletes from a table."""
 
     async def open(self) -> str:
-        """Create the tables if necessary, and return the store's random identifier.
+        """Create or migrate the tables if necessary, and return the store's random identifier.
 
         If a later reconnection finds another identifier, operations raise `StoreFailure`.
         """
@@ -604,6 +642,19 @@ class Store(Protocol):
         An entity is given as shard and key.
         """
 
+    async def stalled_casts(self, channels: Sequence[Channel], limit: int) -> Sequence[StalledCast]:
+        """Return the first `limit` stalled casts of each channel, ordered by channel and id."""
+
+    async def scan_stalled(self, after: Channel | None) -> tuple[Sequence[StalledCast], int]:
+        """Return the first stalled cast of the next channels, and the number of rows it has read.
+
+        The scan continues after the channel of the last cast, and ends with an empty page. The cost
+        of a page is independent of the lengths of the channels.
+        """
+
+    async def read_messages(self, ids: Sequence[int]) -> Sequence[Message]:
+        """Return the messages with these ids that exist, in any order."""
+
     async def keys(
         self, type: str, after: bytes | None, limit: int, member: int = 0
     ) -> Sequence[bytes]:
@@ -628,6 +679,17 @@ def encode_key(key: Key) -> bytes:
     if isinstance(key, str):
         return _STRING_TAG + key.encode("utf-8", "surrogatepass")
     return _INT_TAG + (key + _SIGN).to_bytes(8, "big")
+
+
+def encode_sender(address: Address) -> bytes:
+    """Return the `Message.sender` of an entity, which no move and no restart changes."""
+    return address[0].encode() + b"\0" + address[1]
+
+
+def decode_sender(sender: bytes) -> Address:
+    """Invert `encode_sender`."""
+    type_, _, key = sender.partition(b"\0")
+    return type_.decode(errors="replace"), key
 
 
 def key_prefix(key_type: type[str | int]) -> bytes:

@@ -12,7 +12,7 @@ from typing import Final
 import trio
 
 from meshrt.durable.store.distributed.store import DistributedStore
-from meshrt.durable.store.interface import Commit, Receipt, StoreFailure
+from meshrt.durable.store.interface import HELD, Commit, Receipt, StoreFailure
 from meshrt.durable.store.postgres.store import PostgresStore
 from meshrt.durable.store.sqlite.database import MEMORY
 from meshrt.durable.store.sqlite.store import SqliteProcessStore, SqliteStore
@@ -116,7 +116,7 @@ class MemoryStore(SqliteStore):
     async def commit(self, commit: Commit) -> Receipt | None:
         receipt = await super().commit(commit)
         if receipt is not None:
-            self.errors += [retry.error for retry in commit.retries]
+            self.errors += [retry.error for retry in commit.retries if retry.due != HELD]
             if commit.consumed or commit.retries:
                 self.rounds += 1
             for message in commit.messages[-1:]:

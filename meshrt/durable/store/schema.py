@@ -12,11 +12,24 @@ in the same transaction, as an import does.
 import secrets
 from typing import Final
 
-SCHEMA_VERSION: Final = 6
+SCHEMA_VERSION: Final = 7
 """The version of the tables and of the formats of their rows.
 
 docs/internals/entity-store.md describes how to change it.
 """
+
+PREVIOUS_SCHEMA: Final = 6
+"""The version of Mesh 0.5.0 and 0.6.0, which commands accept and programs migrate."""
+
+IS_STALLED: Final = "due + 0 > 0 AND sender IS NOT NULL"
+"""The condition of the casts that have failed or are held. The addition excludes other indexes."""
+
+_STALLED_INDEX: Final = f"""\
+CREATE INDEX _mesh_store_stalled ON _mesh_store_messages (type, shard, key, sender, id)
+    WHERE {IS_STALLED}"""
+
+BAR_PREVIOUS: Final = "ALTER TABLE _mesh_store_members ADD COLUMN schema_7 bigint NOT NULL"
+"""The statement after which the join of an earlier release fails. The table must be empty."""
 
 POSTGRES_NAMESPACE: Final = (
     "(SELECT relnamespace FROM pg_class WHERE oid = '_mesh_store'::regclass)"
@@ -35,7 +48,7 @@ INSERT INTO _mesh_store VALUES ({version}, '{identifier}', 0, '', 0, 0, 0);
 CREATE TABLE _mesh_store_members (
     id bigint PRIMARY KEY, node text NOT NULL, types text NOT NULL, leaving bigint NOT NULL,
     seq bigint NOT NULL, age bigint NOT NULL, life bigint NOT NULL, unreachable text NOT NULL,
-    pins text NOT NULL, schema_digest text NOT NULL);
+    pins text NOT NULL, schema_digest text NOT NULL, schema_7 bigint NOT NULL);
 CREATE TABLE _mesh_store_claims (
     name text PRIMARY KEY, owner bigint REFERENCES _mesh_store_members ON DELETE SET NULL,
     epoch bigint NOT NULL, released bigint NOT NULL);
@@ -58,7 +71,7 @@ CREATE TABLE _mesh_store_messages (
     due bigint NOT NULL, timer {bytes}, handler text NOT NULL, signature text NOT NULL,
     arguments {bytes} NOT NULL, attempts bigint NOT NULL, checksum bigint NOT NULL,
     error text NOT NULL DEFAULT '', sent bigint NOT NULL DEFAULT 0,
-    crashes bigint NOT NULL DEFAULT 0, trace text NOT NULL DEFAULT '');
+    crashes bigint NOT NULL DEFAULT 0, trace text NOT NULL DEFAULT '', sender {bytes});
 CREATE INDEX _mesh_store_timers ON _mesh_store_messages (type, key, timer) WHERE timer IS NOT NULL;
 CREATE INDEX _mesh_store_casts ON _mesh_store_messages (type, shard, key, id) WHERE due <= 0;
 CREATE INDEX _mesh_store_due ON _mesh_store_messages (type, due, id) WHERE due > 0;
@@ -124,9 +137,25 @@ WHERE substr(name, 1, 6) <> 'lease:' ON CONFLICT (name) DO UPDATE SET version = 
 """The statement that shows the claims of an import to the members that join."""
 
 
+RAISE_VERSION: Final = f"""
+UPDATE _mesh_store SET schema_version = {SCHEMA_VERSION} WHERE schema_version = {PREVIOUS_SCHEMA}"""
+"""The write that changes a row unless another program has migrated the store."""
+
+
+def migration(bytes_type: str) -> list[str]:
+    """Return the statements that follow `RAISE_VERSION` in its transaction."""
+    return [
+        "DELETE FROM _mesh_store_members",
+        BAR_PREVIOUS,
+        f"ALTER TABLE _mesh_store_messages ADD COLUMN sender {bytes_type}",
+        _STALLED_INDEX,
+    ]
+
+
 def creation(bytes_type: str, serial_type: str) -> str:
     """Return the statements that create a store with a new identifier, separated by `;`."""
-    return f"{_MEMBERSHIP}; {_ENTITIES}; {_WORKFLOWS}; {_SCHEMAS_AND_VIEWS}".format(
+    parts = _MEMBERSHIP, _ENTITIES, _STALLED_INDEX, _WORKFLOWS, _SCHEMAS_AND_VIEWS
+    return "; ".join(parts).format(
         bytes=bytes_type,
         serial=serial_type,
         version=SCHEMA_VERSION,

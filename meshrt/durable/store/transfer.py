@@ -11,7 +11,7 @@ from meshrt.durable.store.bulk.transaction import Transaction
 from meshrt.durable.store.distributed.store import DistributedStore
 from meshrt.durable.store.interface import StoreFailure
 from meshrt.durable.store.postgres.store import PostgresStore
-from meshrt.durable.store.schema import STAMP_SHARDS
+from meshrt.durable.store.schema import SCHEMA_VERSION, STAMP_SHARDS
 from meshrt.durable.store.sqlite.store import SqliteStore
 from meshrt.durable.store.sqlite.transaction import SqliteTransaction
 from meshrt.durable.store.statements import Row
@@ -80,7 +80,7 @@ def export_lines(snapshot: Transaction, writer: Writer, counts: dict[str, int]) 
     """
     yield writer.header(Header(_package(snapshot), snapshot.last_message_id()))
     for table in TABLES:
-        yield from writer.rows(table, snapshot.rows(table))
+        yield from writer.rows(table, snapshot.current_rows(table))
         if writer.counts[table.name] != counts[table.name]:
             raise StoreFailure(
                 f"an index of {table.sql_name} in {snapshot.store.name} is damaged, so the export "
@@ -143,6 +143,8 @@ def _require_empty(transaction: Transaction, package: str) -> None:
                 f"{name} already has data (in {table.sql_name}). An import neither merges nor "
                 f"replaces data, so {_REMEDY}"
             )
+    if transaction.store.version < SCHEMA_VERSION:
+        raise StoreFailure(f"{name} was created by an older version of Mesh, so {_REMEDY}")
     if names := members(transaction):
         raise StoreFailure(
             f"{name} is in use ({', '.join(names)}). Stop all programs that use it. If they have "

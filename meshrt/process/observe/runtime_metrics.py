@@ -301,6 +301,9 @@ ENTITY_FAILING = _gauge(
 ENTITY_SET_ASIDE = _gauge(
     "mesh_entity_set_aside_messages", "Stored messages that wait for an operator.", "entity"
 )
+ENTITY_HELD = _gauge(
+    "mesh_entity_held_messages", "Stored casts that wait for a cast that has failed.", "entity"
+)
 ENTITY_VIEW_COMPLETE = _gauge(
     "mesh_entity_view_complete", "Whether a view of this node can be queried.", "view"
 )

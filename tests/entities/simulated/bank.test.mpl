@@ -256,12 +256,11 @@ fn audit(name :: String) -> List<Book> do
   Sim.on(name, fn -> keys.map(fn key -> retried(fn -> Account.audit(key) end) end) end).unwrap()
 end
 
-# Returns whether each account's casts and timers have arrived once, and its casts in order. Later
-# casts overtake one whose turn was refused.
+# Returns whether each account's casts and timers have arrived once, and its casts in order.
 fn is_delivered(books :: List<Book>) -> Bool do
   books.zip(books.drop(1).append(books[0])).all(fn ((sender, receiver)) ->
     let counts = (1..sender.count + 1).to_list()
-    (receiver.credits == counts or (has_seen("refused turn") and receiver.credits.sort() == counts))
+    receiver.credits == counts
       and receiver.rings.sort() == counts.filter(fn count -> count % 3 == 0 end)
       and sender.idle == counts.filter(fn count -> sender.idle.contains(count) end)
       and (sender.count == 0 or sender.idle.contains(sender.count))

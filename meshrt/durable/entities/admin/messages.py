@@ -6,15 +6,17 @@ still exist, so a discarded message changes no state, even if its handler is run
 
 from collections.abc import AsyncGenerator, Awaitable, Callable, Sequence
 from functools import partial
+from itertools import batched
 from typing import Final
 
 import trio
 
 from meshrt.durable.entities.rules.quarantine import MAX_CRASHES
-from meshrt.durable.store.interface import StoreUnavailable
+from meshrt.durable.store.interface import Channel, StoreUnavailable
 from meshrt.durable.store.pace import BATCH, PAGE, POLL_INTERVAL, Progress, yield_lock
 from meshrt.durable.store.queries import message_table
-from meshrt.durable.store.queries.message_table import Match, MessageFilter, Pending
+from meshrt.durable.store.queries.message_table import Hold, Match, MessageFilter, Pending
+from meshrt.durable.store.shards import shard_of
 from meshrt.durable.store.tables import SqlStore
 
 NO_ARGUMENTS: Final = b"\x90"
@@ -45,6 +47,17 @@ async def read(store: SqlStore, ids: Sequence[int]) -> list[Pending]:
     for start in range(0, len(ids), BATCH):
         messages += await message_table.read(store, ids[start : start + BATCH])
     return sorted(messages)
+
+
+async def holds(store: SqlStore, messages: Sequence[Pending]) -> list[Hold]:
+    """Return the holds in which any of `messages` has failed or is held."""
+    channels = {
+        Channel(each.type, shard_of(each.type, each.key), each.key, each.sender)
+        for each in messages
+        if each.sender is not None and each.due > 0
+    }
+    parts = batched(sorted(channels), BATCH, strict=False)
+    return [hold for part in parts for hold in await message_table.holds(store, part)]
 
 
 async def retry(

@@ -14,6 +14,7 @@ row_changes     a turn's changes to the journal, the run row and retained reques
 batch           the contents of a commit
 bisection       the search for the entities that make a commit fail
 inbox, scanner  delivery of stored casts and timers, and the search for them
+holds           the casts that wait behind one that has failed
 quarantine      isolation of poison messages
 replies         deduplication of retries
 client_floors   the acknowledgements of clients

@@ -10,6 +10,7 @@ from meshrt.durable.entities.rules.row_changes import RowChanges
 from meshrt.durable.entities.rules.turn import Cast, Turn
 from meshrt.durable.store.checksums import with_checksum
 from meshrt.durable.store.interface import (
+    HELD,
     NEVER,
     Address,
     Commit,
@@ -37,6 +38,7 @@ class Batch:
         turns: The turns that are answered after the commit, with their entities.
         attempts: The suspects whose attempts the commit records, with their entities.
         failed: The stored messages whose turns have failed, each with its retry.
+        holds_casts: Whether the commit gives any cast the due time `HELD`.
         view_rows: The `ViewChanges.rows` of each entity type that has a view.
 
     The other attributes are the fields of `Commit`.
@@ -47,6 +49,7 @@ class Batch:
         self.turns: list[tuple[Activation, list[Turn]]] = []
         self.attempts: list[tuple[Activation, Message]] = []
         self.failed: list[tuple[Message, Retry]] = []
+        self.holds_casts = False
         self.view_rows: dict[str, list[tuple[bytes, tuple[object, ...] | None]]] = {}
         self.states: list[StateRow] = []
         self.requests: list[RequestRow] = []
@@ -99,8 +102,11 @@ class Batch:
             if turn.message is not None:
                 if turn.status == OK:
                     self.consumed.append((turn.message.id, turn.message.checksum))
-                else:
+                elif not turn.is_held:
                     failed.append((turn.message, turn))
+                elif (held := turn.message).due != HELD:
+                    self.retries.append(Retry(held.id, HELD, held.attempts, "", held.crashes))
+                    self.holds_casts = True
         if has_ids:
             self._add_requests(entity, turns)
         if has_rows:

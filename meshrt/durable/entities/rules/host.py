@@ -356,7 +356,7 @@ class Host:
             owner.cache.unpin()
             self.acquired = list(owner.epochs)
         if self.acquired:
-            self.inbox.scanner.restart()
+            self.inbox.restart()
         self._report_isolation(now)
         self.failures.flush(now)
         self.rebalance(now)
@@ -488,10 +488,14 @@ class Host:
                 # A further crash leaves no other clue to its cause.
                 text = f"{_describe(message)} may have caused {message.crashes + 1} crashes"
                 self.failures.write(message.address, f"{text} of its node, and runs again", now)
+        if batch.holds_casts:
+            self.inbox.sweep.on_held(now)
         for message, retry in batch.failed:
             delay = (retry.due - wall) / 1000
             text = f"failed (attempt {retry.attempts}, next in {delay:.0f} s)"
             text = f"{_describe(message)} {'failed' if retry.due == NEVER else text}"
+            if message.sender is not None:
+                text += ", and holds back its sender's later casts"
             self.failures.write(message.address, f"{text}: {retry.error}", now)
         self.owner.cache.passivate(now)
         self.caller.send_postponed(now)

@@ -18,7 +18,14 @@ from meshrt.durable.entities.rules.instrument import INSTRUMENTS
 from meshrt.durable.entities.rules.long_polls import LongPolls
 from meshrt.durable.entities.rules.membership import Membership
 from meshrt.durable.entities.rules.placement import is_pinned, pin_of
-from meshrt.durable.entities.rules.protocol import OK, OVERLOADED, PARKED, REDIRECTED, REFUSED
+from meshrt.durable.entities.rules.protocol import (
+    OK,
+    OVERLOADED,
+    PANICKED,
+    PARKED,
+    REDIRECTED,
+    REFUSED,
+)
 from meshrt.durable.entities.rules.quarantine import Quarantine
 from meshrt.durable.entities.rules.turn import Turn
 from meshrt.durable.store.interface import Address, Loaded, Message
@@ -57,6 +64,8 @@ class Owner:
         unanswered, uncommitted: The sums of `Turn.request_size` and of `Turn.size`.
         changed: The entities that have something for the next commit, except in `bisection`.
         departing: The entities that still have turns although their shards are closed.
+        barriers: For each entity with fetched messages, the id after which the casts of a sender
+            are held. See `holds`.
     """
 
     def __init__(self, membership: Membership, on_reply: Callable[[Turn], None]) -> None:
@@ -75,6 +84,7 @@ class Owner:
         self.unanswered = self.uncommitted = 0
         self.changed: dict[Activation, None] = {}
         self.departing: dict[Activation, None] = {}
+        self.barriers: dict[Address, dict[bytes, int]] = {}
         # The entities whose next message is a suspect: those that wait for the quarantine, and
         # those that wait for the commit which records the attempt.
         self._quarantined: dict[Activation, None] = {}
@@ -178,6 +188,8 @@ class Owner:
                 # The turn might be rolled back, or produce large replies and casts. The end of the
                 # entity's next commit continues.
                 break
+            elif self.barriers and self._is_held(turn):
+                self._hold(entity, queue.popleft())
             elif turn.message is not None and turn.message.id in self.quarantine.suspects:
                 if not self._hold_suspect(entity, queue, turn.message):
                     break
@@ -189,6 +201,34 @@ class Owner:
                 self.defer_reply(entity, turn)
         if not queue:
             entity.queue = None
+
+    def hold_after(self, message: Message, id_: int) -> None:
+        """Hold the fetched casts in the channel of `message` whose ids are greater than `id_`."""
+        if (sender := message.sender) is not None:
+            barriers = self.barriers.setdefault(message.address, {})
+            barriers[sender] = min(id_, barriers.get(sender, id_))
+
+    def _is_held(self, turn: Turn) -> bool:
+        message = turn.message
+        if message is None or message.sender is None:
+            return False
+        return message.id > self.barriers.get(message.address, {}).get(message.sender, message.id)
+
+    def _hold(self, entity: Activation, turn: Turn) -> None:
+        """Finish a turn without running it. The commit records that its cast is held."""
+        turn.fail("", REFUSED)
+        turn.is_held = True
+        if self._attempts.get(entity) is turn.message:
+            del self._attempts[entity]
+        self.defer_reply(entity, turn)
+
+    def _fail(self, entity: Activation, turn: Turn, reason: str, status: int = REFUSED) -> None:
+        """Finish a turn with a failure, unless the failure of an earlier one holds it."""
+        if self._is_held(turn):
+            self._hold(entity, turn)
+        else:
+            turn.fail(reason, status)
+            self.defer_reply(entity, turn)
 
     def _hold_suspect(self, entity: Activation, queue: deque[Turn], message: Message) -> bool:
         """Keep a suspect from running for now. Return whether a call has taken its place."""
@@ -246,6 +286,8 @@ class Owner:
         """
         entity.finished.append(turn)
         self._mark_changed(entity)
+        if turn.status != OK and turn.message is not None:
+            self.hold_after(turn.message, turn.message.id)
 
     def _mark_changed(self, entity: Activation) -> None:
         if not entity.is_bisected:
@@ -355,8 +397,7 @@ class Owner:
             entity.queue = deque()
             for turn in queued or ():
                 if id_ in (None, turn.request.id):
-                    turn.fail(reason, REFUSED)
-                    self.defer_reply(entity, turn)
+                    self._fail(entity, turn, reason)
                 else:
                     entity.queue.append(turn)
             self._advance(entity, now)
@@ -395,8 +436,7 @@ class Owner:
         """Fail the first turn whose state cannot be stored, and run the later turns again."""
         index, reason = entity.first_unstorable()
         first, *later = self._roll_back(entity, index)
-        first.fail(reason)
-        entity.finished.append(first)
+        self._fail(entity, first, reason, PANICKED)
         entity.checks_each_state = True
         self._requeue(entity, later + self._abandon(entity))
         self._advance(entity, now)
@@ -451,7 +491,7 @@ class Owner:
             (entity,) = entities
             del self.changed[entity]
             if is_external and all(map(_is_stored, entity.finished)):
-                # No caller waits, and a failure would let later casts overtake these.
+                # No caller waits, and the messages are not the cause.
                 self.bisection.postpone(entity, now)
             else:
                 # A further turn in the commit of the refusals would make that one fail as well.
@@ -486,8 +526,7 @@ class Owner:
             if turn.message is not None and (is_external or turn.status != OK):
                 self._redirect(entity, turn)
             else:
-                turn.fail(reason, REFUSED)
-                entity.finished.append(turn)
+                self._fail(entity, turn, reason)
         self._advance(entity, now)
 
     # Shards.

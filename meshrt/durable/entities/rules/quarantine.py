@@ -18,7 +18,7 @@ Calls are limited by their sender (`caller.Caller`).
 
 from typing import Final
 
-from meshrt.durable.store.interface import Message
+from meshrt.durable.store.interface import HELD, Message
 
 MAX_CRASHES: Final = 3
 """The value of `Message.crashes` at which a message is set aside."""
@@ -71,7 +71,8 @@ class Quarantine:
         since, wall = self._takeovers.get(message.shard, (now - _SUSPICION_TIME, 0))
         # A time in the future comes from a wrong clock, so the message may be of any age.
         is_credible = message.sent <= wall + (now - since) * 1000 + _CLOCK_MARGIN
-        was_due = max(message.sent if is_credible else 0, message.due) <= wall + _CLOCK_MARGIN
+        due = 0 if message.due == HELD else message.due
+        was_due = max(message.sent if is_credible else 0, due) <= wall + _CLOCK_MARGIN
         is_suspect = message.crashes > 0 or (was_due and now - since < _SUSPICION_TIME)
         if is_suspect and message.crashes < MAX_CRASHES:
             self.suspects.add(message.id)

@@ -34,6 +34,7 @@ from meshrt.durable.entities.rules.quarantine import MAX_CRASHES
 from meshrt.durable.entities.rules.row_changes import RowChanges, check_indexed_text
 from meshrt.durable.schema.source_names import handler_title, type_title
 from meshrt.durable.store.interface import (
+    INTERNAL_PREFIX,
     REWRITE,
     Address,
     JournalRow,
@@ -41,6 +42,7 @@ from meshrt.durable.store.interface import (
     Message,
     RunRow,
     decode_key,
+    encode_sender,
 )
 from meshrt.durable.store.shards import shard_of
 from meshrt.process.behaviours.job import owners
@@ -244,13 +246,14 @@ class Turn:
         changes_row: Whether the entity's row must be written.
         keeps_reply: Whether the reply is stored for deduplication.
         crashes: The new value of `Message.crashes` if the turn fails.
+        is_held: Whether its message has not run, because an earlier cast holds it back.
     """
 
     __slots__ = (
         *("after", "arguments", "before", "behaviour", "casts", "changes_row", "data", "deadline"),
         *("deletes", "effects", "handler", "has_value", "keeps_reply", "message", "origin"),
         *("crash_site", "crashes", "request", "rows", "size", "status", "timers", "value"),
-        *("before_cast", "may_be_repeated", "request_size", "write_bytes"),
+        *("before_cast", "is_held", "may_be_repeated", "request_size", "write_bytes"),
     )
 
     handler: Handler
@@ -278,6 +281,7 @@ class Turn:
         self.status = OK
         self.write_bytes = 0
         self.crashes = 0
+        self.is_held = False
         self.data = b""
         self.crash_site = ""
         self.value: Any = None
@@ -594,6 +598,9 @@ class Turn:
         if message.timer is None:
             if not isinstance(self.casts, list):
                 self.casts = []
+            # Workflows have their own rules for a request that fails or arrives early.
+            if delay is None and INTERNAL_PREFIX not in (message.type[:1], self.request.type[:1]):
+                message = message._replace(sender=encode_sender(self.address))
             self.casts.append(Cast(message, delay))
         elif (message.type, message.key) == (self.request.type, self.request.key):
             self._set_timer(message.timer, Cast(message, delay))

@@ -10,6 +10,7 @@
     refusal     the message for a refused build
     start_up    refuses or records the build
     step        the step of the admission
+    migration   the check before a migration of the store
 
 docs/internals/schemas.md describes the design.
 """

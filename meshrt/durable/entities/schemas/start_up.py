@@ -8,11 +8,11 @@ from meshrt.cluster.terms.codec import RETIRED_FIELDS
 from meshrt.durable.entities.admission import BuildRefused, Candidate
 from meshrt.durable.entities.schemas.code_check import BEFORE_SEARCH, CodeCheck
 from meshrt.durable.entities.schemas.records import History
-from meshrt.durable.entities.schemas.tasks import Task
+from meshrt.durable.entities.schemas.tasks import Task, complete
 from meshrt.durable.schema.evidence import Evidence
 from meshrt.durable.schema.model import Schema
 from meshrt.durable.store.tables import SqlStore
-lazy from meshrt.durable.entities.schemas.check import Check
+lazy from meshrt.durable.entities.schemas.check import Check, Finding, start_check, taken_view_names
 lazy from meshrt.durable.entities.schemas.refusal import refusal_lines
 lazy from meshrt.durable.entities.schemas.unhosted import abandoned_types
 
@@ -89,6 +89,26 @@ def _check(
             f"the store has data of {', '.join(abandoned)}, which the previous build hosted and "
             "this build does not. If that is a rename, keep the old name with `@stored`"
         )
+
+
+async def check_without_recording(
+    store: SqlStore,
+    build: Schema,
+    candidate: Candidate,
+    progress: Callable[[str, int], None],
+    code_checks: Sequence[CodeCheck],
+) -> None:
+    """Raise `BuildRefused` if the admission would refuse `build`. The store is only read."""
+    for add_sources in BEFORE_SEARCH:
+        add_sources()
+    check = await complete(start_check(store, build, progress))
+    verdict = await complete(check.run())
+    findings = verdict.findings + [Finding(each) for each in await taken_view_names(store, build)]
+    if findings:
+        raise BuildRefused("\n".join(refusal_lines(store, candidate, findings)))
+    RETIRED_FIELDS.update(verdict.retired)
+    for code_check in code_checks:
+        await complete(code_check.run(check.history.marks, only_warns=False))
 
 
 def progress_logger(log: Callable[[str], None]) -> Callable[[str, int], None]:

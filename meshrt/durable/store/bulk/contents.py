@@ -70,10 +70,10 @@ def is_text(value: str) -> bool:
 
 
 def table(name: str, key_length: int, nullable: str = "", /, **kinds: Kind) -> Table:
-    """Return a table with a column for each keyword. Only the column `nullable` accepts NULL."""
+    """Return a table with a column for each keyword. `nullable` names those that accept NULL."""
     types = {Kind.TEXT: str, Kind.INTEGER: int}
     columns = [
-        Column(column, kind, types.get(kind, bytes), column == nullable)
+        Column(column, kind, types.get(kind, bytes), column in nullable.split())
         for column, kind in kinds.items()
     ]
     return Table(name, tuple(columns), key_length)
@@ -93,10 +93,10 @@ STATES: Final = table(
     checksum=_INTEGER,
 )
 MESSAGES: Final = table(
-    "messages", 1, "timer",
+    "messages", 1, "timer sender",
     id=_INTEGER, type=_TEXT, key=_KEY, shard=_TEXT, due=_INTEGER, timer=_NAME, handler=_TEXT,
     signature=_TEXT, arguments=_BYTES, attempts=_INTEGER, checksum=_INTEGER, sent=_INTEGER,
-    crashes=_INTEGER, trace=_TEXT, error=_TEXT,
+    crashes=_INTEGER, trace=_TEXT, error=_TEXT, sender=_NAME,
 )
 REQUESTS: Final = table(
     "requests", 3,
@@ -122,6 +122,9 @@ TABLES: Final = (SCHEMAS, CLAIMS, STATES, MESSAGES, REQUESTS, RUNS, JOURNAL, CON
 `DERIVED` in tests/store/test_transfer.py lists the columns that an export leaves out, and why.
 """
 
+
+PREVIOUS_MESSAGES: Final = MESSAGES._replace(columns=MESSAGES.columns[:-1])
+"""The messages of schema 6 and of the exports before version 4, which have no sender."""
 
 STORED_STATES: Final = STATES.extended(life=_INTEGER, age=_INTEGER, deleted=_INTEGER)
 """The table of states with the columns that `with_derived_columns` adds."""

@@ -17,10 +17,12 @@ from meshrt.durable.store.interface import decode_key, encode_key
 from meshrt.durable.store.statements import Row
 
 FORMAT: Final = "mesh-store-export"
-VERSION: Final = 3
+VERSION: Final = 4
 
-PREVIOUS_VERSION: Final = 2
+OLDEST_VERSION: Final = 2
 """The version that Mesh 0.4.0 writes. See `previous_release`."""
+
+_FIRST_WITH_SENDERS: Final = 4
 
 MAX_LINE: Final = 64 << 20
 """The bytes that a line may have, with its line feed."""
@@ -273,7 +275,7 @@ class Reader:
     `limit` bytes, or nothing at the end.
 
     Attributes:
-        version: `VERSION` or `PREVIOUS_VERSION`.
+        version: The version of the format, from `OLDEST_VERSION` to `VERSION`.
         counts: The number of rows so far, by table.
     """
 
@@ -304,7 +306,7 @@ class Reader:
                     f"a newer version of Mesh has written this file (format {version}; this "
                     f"version reads {VERSION}). Upgrade Mesh"
                 )
-            case [("format", _), ("version", int(version)), *_] if version < PREVIOUS_VERSION:
+            case [("format", _), ("version", int(version)), *_] if version < OLDEST_VERSION:
                 raise self._error(
                     f"a version of Mesh before 0.4.0 has written this file (format {version}). "
                     "Import it with Mesh 0.4.0, and export that store again"
@@ -337,6 +339,8 @@ class Reader:
             # Each copy of a large row is freed as soon as the next one exists.
             size = len(line)
             del line
+            if self.version < _FIRST_WITH_SENDERS and members[0][1] == MESSAGES.name:
+                members += (("sender", None),)
             row_names, values = zip(*members, strict=True)
             if values[0] != table.name or previous is None:
                 while remaining and remaining[0].name != values[0]:

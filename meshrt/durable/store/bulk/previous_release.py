@@ -1,6 +1,6 @@
 """The import of an export of Mesh 0.4.0.
 
-Such an export has the current tables and columns. The rows of entities, leases, schedules and
+Its `Reader` yields the current tables and columns. The rows of entities, leases, schedules and
 operator controls have kept their formats, so they are copied. Runs have not. The limiters and the
 records of clustered work would wait for those runs forever, so they cannot be copied either.
 """

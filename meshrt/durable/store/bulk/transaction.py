@@ -4,7 +4,8 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterator, Sequence
 from typing import Any, Final, NamedTuple
 
-from meshrt.durable.store.bulk.contents import Table
+from meshrt.durable.store.bulk.contents import MESSAGES, PREVIOUS_MESSAGES, Table
+from meshrt.durable.store.schema import SCHEMA_VERSION
 from meshrt.durable.store.statements import Row
 from meshrt.durable.store.tables import SqlStore
 
@@ -67,6 +68,12 @@ class Transaction(ABC):
 
         Several of these iterators can be open, and a `StoreFailure` in one does not affect another.
         """
+
+    def current_rows(self, table: Table) -> Iterator[Row]:
+        """Yield the `rows` of a table, and fill in the columns that the previous schema lacks."""
+        if table is MESSAGES and self.store.version < SCHEMA_VERSION:
+            return ((*row, None) for row in self.rows(PREVIOUS_MESSAGES))
+        return self.rows(table)
 
     @abstractmethod
     def insert(self, table: Table, rows: Sequence[Row]) -> None:

@@ -7,6 +7,7 @@ members         checks of opening, members and claims
 commits         checks of commits and their resolution
 states          checks of states, tombstones and requests
 messages        checks of casts and timers
+holds           checks of the casts that have failed or are held
 journals        checks of journals and run rows
 runs            checks of the queries of runs
 repairs         checks of an operator's queries

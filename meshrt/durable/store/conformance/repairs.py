@@ -104,7 +104,7 @@ async def check_messages_are_read_by_id_and_by_entity(nodes: Nodes) -> None:
     expect([await message_table.id_after(store, second, n) for n in (0, 3, 4)], [third, last, None])
     found = await message_table.matches(store, MessageFilter(), ids[2] - 1, ids[2])
     expect(found, [(ids[2], "Cart", b"k", b"name", "add", "pending")])
-    aside = ids[4], "Cart", b"z", NEVER, None, "add", b"4", 9, "boom", "set-aside"
+    aside = ids[4], "Cart", b"z", NEVER, None, "add", b"4", 9, "boom", None, "set-aside"
     expect(await message_table.read(store, [ids[4], last + 1]), [aside])
     expect(
         [each.id for each in await message_table.messages_for(store, ("Cart", b"k"), 3)], ids[:3]

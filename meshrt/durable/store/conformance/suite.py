@@ -10,6 +10,7 @@ import trio
 
 from meshrt.durable.store.conformance import (
     commits,
+    holds,
     journals,
     members,
     messages,
@@ -36,6 +37,7 @@ CHECKS: Final[dict[str, Check]] = {
         commits,
         states,
         messages,
+        holds,
         journals,
         runs,
         repairs,

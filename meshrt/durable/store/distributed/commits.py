@@ -109,8 +109,11 @@ def statements(commit: Commit, ids: Sequence[int], purge: Purge) -> list[Stateme
 
 def insertion(messages: Sequence[Message], ids: Sequence[int]) -> list[Statement]:
     """Return the statement that stores `messages` with `ids`, if there are any."""
-    sql = f"INSERT INTO _mesh_store_messages ({tables.MESSAGE_COLUMNS}, id) VALUES {{rows}}"
-    return with_rows(sql, [(*each[:-1], id) for each, id in zip(messages, ids, strict=True)])
+    # A command also stores messages in the previous schema, which has no senders.
+    columns = Message._fields[: -1 if any(each.sender for each in messages) else -2]
+    sql = f"INSERT INTO _mesh_store_messages ({', '.join(columns)}, id) VALUES {{rows}}"
+    rows = [(*each[: len(columns)], id) for each, id in zip(messages, ids, strict=True)]
+    return with_rows(sql, rows)
 
 
 def with_id_buckets(rows: Sequence[Row]) -> list[Row]:

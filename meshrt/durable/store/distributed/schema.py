@@ -16,6 +16,7 @@ import re
 from typing import Final
 
 from meshrt.durable.store.interface import LEASE_PREFIX
+from meshrt.durable.store.schema import IS_STALLED
 
 BUCKETS: Final = range(8)
 
@@ -44,11 +45,16 @@ CockroachDB would commit each table before its indexes (25.1), and lock it again
 _FLAGS: Final = {
     "due <= 0": "is_cast",
     "attempts > 0": "has_failed",
+    IS_STALLED: "is_stalled",
     "state || '' IN ('ready', 'suspect', 'isolated')": "in_lane",
 }
 
 _BUCKET: Final = f"bucket bigint AS ({BUCKET_OF}) STORED CHECK ({IN_ANY_BUCKET})"
 _KEY_BUCKET: Final = _BUCKET.format("key")
+
+_STALLED_FLAG: Final = "is_stalled boolean AS (due > 0 AND sender IS NOT NULL) STORED"
+_STALLED_INDEX: Final = """\
+_mesh_store_stalled ON _mesh_store_messages (is_stalled, type, shard, key, sender, id)"""
 
 _TABLES: Final = f"""\
 CREATE TABLE _mesh_store (
@@ -61,7 +67,7 @@ CREATE TABLE _mesh_store_members (
     id bigint PRIMARY KEY, node text NOT NULL, types text NOT NULL, leaving bigint NOT NULL,
     seq bigint NOT NULL, age bigint NOT NULL, life bigint NOT NULL, unreachable text NOT NULL,
     pins text NOT NULL, schema_digest text NOT NULL, claims_seq bigint NOT NULL DEFAULT 0,
-    leases_seq bigint NOT NULL DEFAULT 0);
+    leases_seq bigint NOT NULL DEFAULT 0, schema_7 bigint NOT NULL);
 CREATE TABLE _mesh_store_claims (
     name text NOT NULL, owner bigint, epoch bigint NOT NULL, released bigint NOT NULL,
     changed_by bigint NOT NULL DEFAULT 0, stamp bigint NOT NULL DEFAULT 0,
@@ -84,7 +90,8 @@ CREATE TABLE _mesh_store_messages (
     crashes bigint NOT NULL DEFAULT 0, trace text NOT NULL DEFAULT '', {_KEY_BUCKET},
     id_bucket bigint AS (abs(id % {len(BUCKETS)})) STORED CHECK (id_bucket IN {_VALUES}),
     is_cast boolean AS (due <= 0) STORED, has_failed boolean AS (attempts > 0) STORED,
-    PRIMARY KEY (id_bucket, id));
+    sender bytea, {_STALLED_FLAG}, PRIMARY KEY (id_bucket, id));
+CREATE INDEX {_STALLED_INDEX};
 CREATE INDEX _mesh_store_timers ON _mesh_store_messages (bucket, type, key, timer);
 CREATE INDEX _mesh_store_casts ON _mesh_store_messages (is_cast, type, shard, key, id);
 CREATE INDEX _mesh_store_failed ON _mesh_store_messages (has_failed, type, shard, key, id);
@@ -148,6 +155,16 @@ def creation(is_cockroach: bool) -> list[str]:
     """Return the statements that create the missing tables and indexes, without any row."""
     sql = re.sub("CREATE (TABLE|INDEX)", r"\g<0> IF NOT EXISTS", _TABLES)
     return _with_generated_columns(sql, is_cockroach).split(";\n")
+
+
+def additions(is_cockroach: bool) -> list[str]:
+    """Return the repeatable statements of a migration that do not disturb the previous release."""
+    add = "ALTER TABLE _mesh_store_messages ADD COLUMN IF NOT EXISTS"
+    return [
+        f"{add} sender bytea",
+        f"{add} {_with_generated_columns(_STALLED_FLAG, is_cockroach)}",
+        f"CREATE INDEX IF NOT EXISTS {_STALLED_INDEX}",
+    ]
 
 
 def view_key(is_cockroach: bool) -> str:

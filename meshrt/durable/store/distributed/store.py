@@ -11,6 +11,7 @@ import sys
 import time
 from collections.abc import Awaitable, Callable, Collection, Iterable, Sequence
 from contextlib import suppress
+from itertools import batched
 from typing import Any, Final
 from zlib import crc32
 
@@ -41,7 +42,7 @@ from meshrt.durable.store.interface import (
     Version,
 )
 from meshrt.durable.store.postgres.store import LIMITED, load_driver, location_of
-from meshrt.durable.store.schema import SCHEMA_VERSION
+from meshrt.durable.store.schema import BAR_PREVIOUS, PREVIOUS_SCHEMA, RAISE_VERSION, SCHEMA_VERSION
 from meshrt.durable.store.shards import shard_name
 from meshrt.durable.store.statements import Parameters, Row, Statement, via
 from meshrt.durable.store.tables import ClaimChanges, SqlStore
@@ -68,6 +69,9 @@ _SCAN_ROWS: Final = 1024
 
 # The attempts of a transaction whose message ids collide with those of another member.
 _ID_ATTEMPTS: Final = 3
+
+# The number of new messages whose predecessors one statement looks up.
+_LOOKUP_MESSAGES: Final = 2048
 
 _FIND_TABLES: Final = """
 SELECT tablename::text FROM pg_tables WHERE schemaname = current_schema()
@@ -98,6 +102,19 @@ _EVICT: Final = (
         leases=f"1 + (SELECT leases_seq {tables.EVICTED})",
     ),
     f"DELETE {tables.EVICTED}",
+)
+
+# This is `_EVICT` for all members. It must not affect those of a store that is already migrated.
+_EVICT_PREVIOUS: Final = (
+    required((f"SELECT 1 FROM _mesh_store WHERE schema_version = {PREVIOUS_SCHEMA}", ()))[0],
+    "DELETE FROM _mesh_store_fences WHERE true",
+    "UPDATE _mesh_store_claims SET owner = NULL WHERE owner IS NOT NULL",
+    "DELETE FROM _mesh_store_view_hosts WHERE true",
+    f"{tables.CHANGE_CLAIMS} WHERE true".format(
+        shards="1 + (SELECT coalesce(sum(claims_seq), 0)::bigint FROM _mesh_store_members)",
+        leases="1 + (SELECT coalesce(sum(leases_seq), 0)::bigint FROM _mesh_store_members)",
+    ),
+    "DELETE FROM _mesh_store_members WHERE true",
 )
 
 _SHARDS: Final = f"{tables.CLAIMS}{via('claims_by_stamp')} WHERE NOT is_lease"
@@ -230,6 +247,9 @@ class DistributedStore(SqlStore):
     def in_bucket_of(self, key: str) -> str:
         return f"bucket = {schema.BUCKET_OF.format(key)}"
 
+    def has_id(self, ids: Iterable[int]) -> str:
+        return f"id_bucket IN ({', '.join(map(str, BUCKETS))}) AND {super().has_id(ids)}"
+
     async def distinct_types(self, table: str, condition: str) -> list[str]:
         # Only a primary key has the bucket before the type.
         first = self.first_rows if condition == "true" else super().first_rows
@@ -305,6 +325,19 @@ class DistributedStore(SqlStore):
     async def _create_tables(self) -> bool:
         await self.create_empty_tables()
         return bool(await self._write(_CREATE_HEADER, SCHEMA_VERSION, secrets.token_hex(16)))
+
+    async def migrate_tables(self) -> bool:
+        # CockroachDB cannot mix DDL and writes, so any program can finish the work of another.
+        for sql in schema.additions(self.is_cockroach):
+            await self._change_tables(sql)
+        if not await self.transact(*[(sql, ()) for sql in _EVICT_PREVIOUS], allowance=self.timeout):
+            return False
+        # This fails if a program of the previous release has joined since the eviction.
+        await self._change_tables(BAR_PREVIOUS.replace("COLUMN", "COLUMN IF NOT EXISTS"))
+        return bool(await self._write(f"{RAISE_VERSION} RETURNING 1"))
+
+    async def _change_tables(self, sql: str) -> None:
+        await self.transact((schema.PLAIN_DDL, ()), (sql, ()), allowance=tables.MIGRATION_TIMEOUT)
 
     async def begin_import(self, identifier: str) -> bool:
         """Create a store that no program can open, or take over one. Raises `StoreError`.
@@ -403,11 +436,15 @@ class DistributedStore(SqlStore):
         depends neither on a shared counter nor on synchronized clocks.
         """
         last = time.time_ns()
-        queues = sorted({(*each.address, due) for each in messages for due in (0, each.due)})
-        query = f"""SELECT max(id) {_messages("due_by_key")} (bucket, type, key, due) IN ({{rows}})
-            AND id > $1"""
-        for sql, parameters in in_parts(query, with_buckets(queues), last):
-            last = max(last, (await self.select(sql, *parameters))[0][0] or 0)
+        for part in batched(messages, _LOOKUP_MESSAGES, strict=False):
+            parameters = Parameters([last])
+            queues = sorted({(*each.address, due) for each in part for due in (0, each.due)})
+            sql = f"""SELECT max(id) {_messages("due_by_key")} id > $1
+                AND (bucket, type, key, due) IN ({tuples(parameters, with_buckets(queues))})"""
+            if channels := {(m.type, m.shard, m.key, m.sender) for m in part if m.sender}:
+                sql += f""" UNION ALL SELECT max(id) {tables.STALLED} AND id > $1
+                    AND (type, shard, key, sender) IN ({tuples(parameters, sorted(channels))})"""
+            last = max(last, *[id or 0 for (id,) in await self.select(sql, *parameters)])
         first = id_after(last)
         return range(first, first + len(messages))
 
@@ -483,12 +520,11 @@ class DistributedStore(SqlStore):
     async def _find_messages(
         self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int
     ) -> tuple[list[Row], list[Row]]:
-        columns = f"{tables.MESSAGE_COLUMNS}, id"
         select = f"""
             SELECT id_bucket, id, due, $3 AS n, length(arguments) AS size
             {_messages("due_by_key")} bucket = $7 AND type = $1 AND key = $2
             AND due BETWEEN $4 AND $5 ORDER BY due, id LIMIT $6"""
-        sizes = for_each(
+        sizes, parameters = for_each(
             select,
             [
                 (type, key, n, *dues, limit, bucket_of(key))
@@ -496,11 +532,12 @@ class DistributedStore(SqlStore):
                 for dues in ((0, 0), (1, now))
             ],
         )
+        has_stalled = tables.HAS_STALLED.format(type=parameters.add(type))
         found = await self._limited(
             "_mesh_store_messages",
             "id_bucket, id",
-            columns,
-            sizes,
+            f"{tables.MESSAGE_COLUMNS}, id, {has_stalled}",
+            (sizes, parameters),
             "n, due, id",
             "PARTITION BY due > 0",
         )

@@ -113,6 +113,19 @@ DO $change$BEGIN
     IF FOUND THEN {{body}} END IF;
 END$change$"""
 
+# The members come first, as in a commit, and no program can join until the transaction ends.
+_MIGRATE: Final = f"""
+SET LOCAL statement_timeout = 0;
+LOCK TABLE _mesh_store_members IN ACCESS EXCLUSIVE MODE;
+DO $migrate$BEGIN
+    {schema.RAISE_VERSION};
+    IF FOUND THEN
+        {{statements}};
+        PERFORM set_config('mesh.migrated', 'yes', true);
+    END IF;
+END$migrate$;
+SELECT 1 WHERE current_setting('mesh.migrated', true) = 'yes'"""
+
 # The schema in which the search path finds the store, the one in which it would be created, and
 # whether the store has the tables of `meshrt.durable.store.distributed`.
 FIND_SCHEMA: Final = """
@@ -159,7 +172,7 @@ _FIND_REQUESTS: Final = LIMITED.format(
     order="n",
 )
 _FIND_MESSAGES: Final = LIMITED.format(
-    columns=f"{tables.MESSAGE_COLUMNS}, id",
+    columns=f"{tables.MESSAGE_COLUMNS}, id, {tables.HAS_STALLED.format(type='$1')}",
     rows=f"""
     SELECT found.*, n, length(arguments) AS size
     FROM unnest($2, $3) WITH ORDINALITY AS wanted (shard, key, n), LATERAL (
@@ -231,7 +244,7 @@ _ADDRESS: Final = (str, bytes)
 _NAMED: Final = (str, bytes, bytes)
 _STATE: Final = (str, bytes, str, str, bytes, bytes, int)
 _REQUEST: Final = (str, bytes, bytes, bytes, bytes, int, int, str)
-_MESSAGE: Final = (str, bytes, str, int, bytes, str, str, bytes, int, int, int, int, str)
+_MESSAGE: Final = (str, bytes, str, int, bytes, str, str, bytes, int, int, int, int, str, bytes)
 _JOURNAL: Final = (str, bytes, str, int, bytes, int)
 _RANGE: Final = (str, bytes, str, int, int)
 _TRIM: Final = (str, bytes, str, int)
@@ -412,6 +425,10 @@ class PostgresStore(SqlStore):
         await self._run(f"SET LOCAL statement_timeout = 0; {creation()}", None, waits=True)
         return True
 
+    async def migrate_tables(self) -> bool:
+        sql = _MIGRATE.format(statements="; ".join(schema.migration("bytea")))
+        return bool(await self._run(sql, None, tables.MIGRATION_TIMEOUT, waits=True))
+
     async def join(self, member: Member) -> int | None:
         for _ in range(_JOIN_ATTEMPTS):
             await self.open()
@@ -498,8 +515,10 @@ def _new_ids(commit: Commit) -> str:
     """Return the query for `Receipt.ids`. Its snapshot does not show this commit's changes."""
     guard = "AND id <> ALL(ARRAY(SELECT id FROM handled))" if commit.consumed else ""
     earlier = tables.CASTS_OF.format(type="new.type", shard="new.shard", key="new.key", guard=guard)
+    stalled = tables.STALLED_OF.format(type="new.type", shard="new.shard", key="new.key")
     return f"""
-        SELECT CASE WHEN (SELECT id {earlier} LIMIT 1) IS NULL THEN new.id ELSE 0 END
+        SELECT CASE WHEN coalesce((SELECT id {earlier} LIMIT 1), (SELECT id {stalled} LIMIT 1))
+            IS NULL THEN new.id ELSE 0 END
         FROM messages AS new ORDER BY new.id"""
 
 

@@ -4,7 +4,7 @@ header          the package name, the clock and the claimed names
 controls        the named integers that an operator sets for all members
 state_table     counts and lists of states
 message_table   selection, insertion, retry and removal of stored messages
-message_counts  the counts of the messages that are due or have failed
+message_counts  the counts of the messages that are due, have failed or are held
 entity_removal  the deletion of entities that have no owner
 run_index       the runs that a member executes
 run_counts      the counts of the unfinished runs in a member's shards

@@ -1,10 +1,11 @@
-"""The counts of the stored messages that are due or have failed. No other timer is read."""
+"""The counts of the stored messages that are due, failed or held. No other timer is read."""
 
 from collections.abc import Callable
 from typing import Final, NamedTuple
 
 from meshrt.durable.store import shard_pages
-from meshrt.durable.store.interface import NEVER, Positions
+from meshrt.durable.store.interface import HELD, NEVER, Positions
+from meshrt.durable.store.schema import IS_STALLED
 from meshrt.durable.store.shards import shards_of
 from meshrt.durable.store.statements import Row, via
 from meshrt.durable.store.tables import SqlStore
@@ -36,6 +37,7 @@ def _count_query(index: str, condition: str, *order: str) -> str:
 _CASTS: Final = _count_query("casts", "due <= 0 AND type = $4", "key", "id")
 _TIMERS: Final = _count_query("due_by_shard", "due <> 0 AND due <= $3 + 0", "due", "key", "id")
 _FAILED: Final = _count_query("failed", "attempts > 0 AND type = $4", "key", "id")
+_HELD: Final = _count_query("due_by_shard", f"due <> 0 AND due = {HELD}", "key", "id")
 
 
 class MessageCount(NamedTuple):
@@ -63,7 +65,7 @@ class MessageCount(NamedTuple):
 
 
 class Count:
-    """A paged count of the messages that are due at `now`, and of those that have failed.
+    """A paged count of the messages that are due at `now`, have failed, or are held.
 
     It covers the shards for which `should_count` is true. A due retry is in both groups.
     """
@@ -74,9 +76,10 @@ class Count:
         self._passes: dict[str, Positions] | None = None
         self.due: list[MessageCount] = []
         self.failed: list[MessageCount] = []
+        self.held: list[MessageCount] = []
 
     async def read_page(self, store: SqlStore) -> bool:
-        """Extend `due` or `failed`, and return whether both are complete. Raises `StoreError`."""
+        """Extend one of the counts, and return whether all are complete. Raises `StoreError`."""
         if self._passes is None:
             self._passes = await self._plan(store)
         else:
@@ -84,7 +87,7 @@ class Count:
             counts, self._passes[sql] = await shard_pages.read_page(
                 store, MessageCount, sql, positions, _PAGE_SIZE, self._now
             )
-            (self.failed if sql is _FAILED else self.due).extend(counts)
+            {_FAILED: self.failed, _HELD: self.held}.get(sql, self.due).extend(counts)
         self._passes = {sql: positions for sql, positions in self._passes.items() if positions}
         return not self._passes
 
@@ -94,6 +97,7 @@ class Count:
             _CASTS: [queue.type for queue in queues if not queue.is_timers],
             _TIMERS: [queue.type for queue in queues if queue.is_timers],
             _FAILED: await store.distinct_types("_mesh_store_messages", "attempts > 0"),
+            _HELD: await store.distinct_types("_mesh_store_messages", IS_STALLED),
         }
         return {
             sql: {

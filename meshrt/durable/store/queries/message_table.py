@@ -3,15 +3,25 @@
 A list of ids or keys has between one and a few hundred items.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from meshrt.durable.store.interface import DELETE, INTERNAL_PREFIX, NEVER, REWRITE, Address, Message
+from meshrt.durable.store.interface import (
+    DELETE,
+    HELD,
+    INTERNAL_PREFIX,
+    NEVER,
+    REWRITE,
+    Address,
+    Channel,
+    Message,
+)
 from meshrt.durable.store.statements import Parameters, literals
-from meshrt.durable.store.tables import CASTS_OF, SqlStore
+from meshrt.durable.store.tables import CASTS_OF, IN_CHANNEL, STALLED, SqlStore
 
 _STATUS: Final = f"""
-CASE WHEN attempts <= 0 THEN 'pending' WHEN due = {NEVER} THEN 'set-aside' ELSE 'retrying' END"""
+CASE WHEN due = {HELD} THEN 'held' WHEN attempts <= 0 THEN 'pending'
+    WHEN due = {NEVER} THEN 'set-aside' ELSE 'retrying' END"""
 
 _STATUS_GROUPS: Final = {"any": "true", "failed": "attempts > 0"}
 
@@ -21,7 +31,7 @@ class Pending(NamedTuple):
 
     Attributes:
         error: The error of the last attempt.
-        status: "pending" if it has not failed, "retrying", or "set-aside".
+        status: "pending" or "held" if it has not failed, and otherwise "retrying" or "set-aside".
     """
 
     id: int
@@ -33,7 +43,18 @@ class Pending(NamedTuple):
     arguments: bytes
     attempts: int
     error: str
+    sender: bytes | None
     status: str
+
+
+class Hold(NamedTuple):
+    """The stalled casts of a `Channel`: the id of the first, and the number of those behind it."""
+
+    type: str
+    key: bytes
+    sender: bytes
+    holder: int
+    held: int
 
 
 class Match(NamedTuple):
@@ -51,7 +72,7 @@ class MessageFilter(NamedTuple):
     """The conditions that a message must all meet. An empty field matches every message.
 
     Attributes:
-        status: A `Pending.status`, "failed" for all except "pending", or "any".
+        status: A `Pending.status`, "failed" for "retrying" and "set-aside", or "any".
         error: A part of the last error.
         spares_internal: Whether to leave out the messages of internal types that have not failed.
     """
@@ -66,19 +87,13 @@ class MessageFilter(NamedTuple):
     spares_internal: bool = False
 
 
-def _select(kind: type[Pending | Match]) -> str:
-    columns = ", ".join(kind._fields[:-1])
+def _select(store: SqlStore, kind: type[Pending | Match] = Pending) -> str:
+    columns = store.message_columns(kind._fields[:-1])
     return f"SELECT {columns}, {_STATUS} AS status FROM _mesh_store_messages"
 
 
-_PENDING: Final = _select(Pending)
 _IDS: Final = "SELECT id FROM _mesh_store_messages WHERE"
 _REWRITES: Final = "WHERE type = $1 AND handler = $2 AND key BETWEEN $3 AND $4"
-
-
-def _has_id(ids: Iterable[int]) -> str:
-    """Return the condition that selects messages by id. `ids` must not be empty."""
-    return f"id IN ({', '.join(map(str, ids))})"
 
 
 def _condition(store: SqlStore, criteria: MessageFilter, parameters: Parameters) -> str:
@@ -92,7 +107,7 @@ def _condition(store: SqlStore, criteria: MessageFilter, parameters: Parameters)
     if criteria.keys:
         parts += [store.in_buckets(*criteria.keys), f"key IN ({parameters.add(*criteria.keys)})"]
     if criteria.ids:
-        parts.append(_has_id(criteria.ids))
+        parts.append(store.has_id(criteria.ids))
     if criteria.error:
         # The databases have no common function that searches for a substring.
         parts.append(f"replace(error, {parameters.add(criteria.error)}, '') <> error")
@@ -122,7 +137,7 @@ async def matches(store: SqlStore, criteria: MessageFilter, after: int, last: in
     """Return the matching messages with an id above `after` and up to `last`, in that order."""
     parameters = Parameters([after, last])
     condition = _condition(store, criteria, parameters)
-    sql = f"{_select(Match)} WHERE id > $1 AND id <= $2 AND {condition}"
+    sql = f"{_select(store, Match)} WHERE id > $1 AND id <= $2 AND {condition}"
     return sorted(await store.select_records(Match, sql, *parameters))
 
 
@@ -135,12 +150,12 @@ async def matching_ids(store: SqlStore, criteria: MessageFilter) -> list[int]:
 
 async def read(store: SqlStore, ids: Sequence[int]) -> list[Pending]:
     """Return the messages with these ids that still exist, in any order."""
-    return await store.select_records(Pending, f"{_PENDING} WHERE {_has_id(ids)}")
+    return await store.select_records(Pending, f"{_select(store)} WHERE {store.has_id(ids)}")
 
 
 async def messages_for(store: SqlStore, entity: Address, limit: int) -> list[Pending]:
     """Return the first `limit` casts and timers of an entity, by due time."""
-    sql = f"""{_PENDING} WHERE {store.in_buckets(entity[1])} AND type = $1 AND key = $2
+    sql = f"""{_select(store)} WHERE {store.in_buckets(entity[1])} AND type = $1 AND key = $2
         ORDER BY due, id LIMIT $3"""
     return await store.select_records(Pending, sql, *entity, limit)
 
@@ -151,7 +166,7 @@ async def casts_for(
     """Return an entity's first `limit` casts for `handlers`, which the runtime itself defines."""
     type, key = entity
     sql = f"""
-        {_PENDING} WHERE due <= 0 AND type = $1 AND shard = $2 AND key = $3
+        {_select(store)} WHERE due <= 0 AND type = $1 AND shard = $2 AND key = $3
         AND handler IN ({literals(handlers)}) ORDER BY id LIMIT $4"""
     return await store.select_records(Pending, sql, type, shard, key, limit)
 
@@ -161,6 +176,14 @@ async def first_cast(store: SqlStore, type: str, shard: str, key: bytes) -> int 
     casts = CASTS_OF.format(type="$1", shard="$2", key="$3", guard="")
     rows = await store.select(f"SELECT id {casts} LIMIT 1", type, shard, key)
     return rows[0][0] if rows else None
+
+
+async def holds(store: SqlStore, channels: Sequence[Channel]) -> list[Hold]:
+    """Return the holds of those `channels` in which a stalled cast has others behind it."""
+    sql = f"""
+        SELECT type, key, sender, min(id) AS holder, count(*) - 1 AS held {STALLED} AND {IN_CHANNEL}
+        GROUP BY type, key, sender HAVING count(*) > 1"""
+    return sorted(await store.select_each(Hold, sql, [tuple(each) for each in channels]))
 
 
 async def timers_set_after(
@@ -244,7 +267,7 @@ async def insert_rewrites(
 
 async def read_rewrites(store: SqlStore, type: str, first: bytes, last: bytes) -> list[Pending]:
     """Return the `REWRITE` messages for the keys from `first` to `last`."""
-    sql = f"{_PENDING} {_REWRITES} AND {store.in_buckets()}"
+    sql = f"{_select(store)} {_REWRITES} AND {store.in_buckets()}"
     return await store.select_records(Pending, sql, type, REWRITE, first, last)
 
 

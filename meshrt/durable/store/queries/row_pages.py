@@ -157,8 +157,9 @@ async def read_page(
         return Page()
     scanned, *end = ends[0]
     condition = rows.condition.format(now=store.NOW, in_bucket=store.in_bucket_of("candidate.key"))
+    columns = store.message_columns(Message._fields) if table.row is Message else table.columns
     sql = f"""
-        SELECT {table.columns} FROM {table.name} AS candidate
+        SELECT {columns} FROM {table.name} AS candidate
         WHERE {scope} AND ({table.order}) <= ({parameters.add(*end)})
         AND ({_may_match(store, rows, names, parts, parameters)}) AND {condition}"""
     return Page(await store.select_records(table.row, sql, *parameters), scanned, end)

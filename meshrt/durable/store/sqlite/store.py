@@ -122,8 +122,10 @@ SELECT json_extract(value, '$[0]') FROM json_each({wanted}) WHERE NOT EXISTS (
 _EARLIER_CASTS: Final = tables.CASTS_OF.format(
     type="new.type", shard="new.shard", key="new.key", guard=""
 )
+_STALLED_CASTS: Final = tables.STALLED_OF.format(type="new.type", shard="new.shard", key="new.key")
 _NEW_IDS: Final = f"""\
-SELECT CASE WHEN (SELECT id {_EARLIER_CASTS} LIMIT 1) <= last_insert_rowid() - $1 THEN 0 ELSE id END
+SELECT CASE WHEN (SELECT id {_EARLIER_CASTS} LIMIT 1) <= last_insert_rowid() - $1
+    OR EXISTS (SELECT 1 {_STALLED_CASTS}) THEN 0 ELSE id END
 FROM _mesh_store_messages AS new WHERE id > last_insert_rowid() - $1 ORDER BY id"""
 
 
@@ -243,6 +245,11 @@ class SqliteStore(SqlStore):
         guard = f"SELECT 1 WHERE NOT EXISTS ({FIND_TABLES})"
         return bool((await self._run(True, *((sql, [()]) for sql in (guard, *creation()))))[0])
 
+    async def migrate_tables(self) -> bool:
+        statements = f"{schema.RAISE_VERSION} RETURNING 1", *schema.migration("blob")
+        steps = [(sql, [()]) for sql in statements]
+        return bool((await self._run(True, *steps, allowance=tables.MIGRATION_TIMEOUT))[0])
+
     async def join(self, member: Member) -> int | None:
         await self.open()
         step = tables.JOIN.format(guard="true"), [tables.member_parameters(member)]
@@ -358,7 +365,8 @@ class SqliteStore(SqlStore):
         self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int
     ) -> tuple[list[Row], list[Row]]:
         await self._verify()
-        columns = f"{_cast_columns(Message)}, length(arguments)"
+        has_stalled = tables.HAS_STALLED.format(type="$1")
+        columns = f"{_cast_columns(Message)}, {has_stalled}, length(arguments)"
         casts = tables.CASTS_OF.format(type="$1", shard="$2", key="$3", guard="")
         timers = tables.TIMERS_OF.format(type="$1", key="$3")
         cast_rows, timer_rows = await self._run(

@@ -258,12 +258,12 @@ class Node:
         records = {
             host: "to_claim to_release",
             host.caller: "calls suspects _by_address _resent",
-            owner: "closing running uncommitted changed departing _quarantined _attempts",
+            owner: "closing running uncommitted changed departing barriers _quarantined _attempts",
             owner.long_polls: "_parked count _deadlines",
             owner.bisection: "_groups _failures",
             owner.cache: "_state_loads _id_loads _pinned_loads",
             owner.quarantine: "suspects interrupted _admitted _recorded",
-            inbox: "busy _casts _waiting _fetching _deferred has_casts",
+            inbox: "busy _casts _waiting _fetching _deferred _released has_casts",
             host.membership: "pins",
         }
         values = {name: getattr(part, name) for part in records for name in records[part].split()}

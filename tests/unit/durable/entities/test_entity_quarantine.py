@@ -12,6 +12,7 @@ from meshrt.durable.entities.rules import (
 from meshrt.durable.entities.rules.protocol import OK, RETRY_WINDOW, UNKNOWN
 from meshrt.durable.entities.rules.turn import Turn
 from meshrt.durable.store.interface import (
+    HELD,
     NEVER,
     Commit,
 )
@@ -56,16 +57,17 @@ def test_poison_cast_is_set_aside_after_four_crashes(cluster: Cluster, node: Nod
     node.holds = holds
     cast_all(node, (BOX, "add", 1), POISON, (BOX, "add", 2), *((each, "add", 1) for each in others))
     crashes = 0
-    while cluster.messages("due") != [(NEVER,)]:
+    while cluster.messages("due") != [(NEVER,), (HELD,)]:
         assert cluster.now < 20
         cluster.tick()
         if any(map(is_poison, node.started)):
             node, crashes = restart(node, holds), crashes + 1
     cluster.until(lambda: not node.leftovers())
-    assert (crashes, cluster.stored(BOX)) == (4, (1, 2))
+    assert (crashes, cluster.stored(BOX)) == (4, (1,))
     assert [cluster.stored(each) for each in others] == [(1,)] * 8
-    assert f'Box("a"): the cast add (id 2) failed: {quarantine.SET_ASIDE}' in node.log
-    assert cluster.messages("crashes") == [(quarantine.MAX_CRASHES,)]
+    failure = "the cast add (id 2) failed, and holds back its sender's later casts"
+    assert f'Box("a"): {failure}: {quarantine.SET_ASIDE}' in node.log
+    assert cluster.messages("crashes") == [(quarantine.MAX_CRASHES,), (0,)]
 
 
 @pytest.mark.parametrize(("crashes", "running"), [(0, 20), (1, 16), (2, 1)])

@@ -8,11 +8,12 @@ import pytest
 
 from meshrt.cluster.terms.stored import decode_term
 from meshrt.durable.entities.rules.caller import Call
-from meshrt.durable.entities.rules.protocol import OK, REFUSED, UNKNOWN
+from meshrt.durable.entities.rules.protocol import OK, UNKNOWN
 from meshrt.durable.entities.rules.turn import Turn
 from meshrt.durable.store.interface import (
     StoreUnavailable,
 )
+from meshrt.values.panic import Panic
 from tests.support.tiers import sampled_seeds
 from tests.unit.durable.entities.entity_box import (
     HANDLERS,
@@ -26,8 +27,16 @@ KEYS = "abcdef"
 
 def relay(turn: Turn, state: Any, number: int, receiver: str) -> Any:
     """Record a call, and cast its number together with the sender's position in its own history."""
-    cast(turn, ("Box", receiver), "add", ("cast", number, turn.key, len(state)))
+    cast(turn, ("Box", receiver), "accept", ("cast", number, turn.key, len(state)))
     return (*state, ("call", number)), None
+
+
+def accept(turn: Turn, state: Any, item: Any) -> Any:
+    """Record a cast. Every ninth fails in its first attempt."""
+    assert turn.message is not None
+    if item[1] % 9 == 0 and not turn.message.attempts:
+        raise Panic("a passing failure")
+    return (*state, item), None
 
 
 class Run:
@@ -35,7 +44,9 @@ class Run:
 
     def __init__(self, seed: int) -> None:
         self.cluster = Cluster(
-            behaviour("Box", (), relay=relay, **HANDLERS), seed=seed, max_entities=3
+            behaviour("Box", (), relay=relay, accept=accept, **HANDLERS),
+            seed=seed,
+            max_entities=3,
         )
         self.random = Random(seed)
         self.calls: list[Call] = []
@@ -85,11 +96,6 @@ class Run:
             self.calls.append(node.call(("Box", sender), "relay", number, receiver, id=id_))
         cluster.tick()
 
-    def failed(self) -> set[int]:
-        """Return the numbers of the casts that have failed, which later ones may overtake."""
-        turns = [turn for turn in self.finish_at if turn.message and turn.status == REFUSED]
-        return {decode_term(turn.request.data)[0][1] for turn in turns}
-
     def finish(self) -> None:
         for node in list(self.cluster.nodes.values()):
             if node.host.membership.me.leaving:
@@ -115,9 +121,8 @@ def test_effects_happen_once_and_in_order_under_combined_faults(seed: int) -> No
         has_run = ("call", number) in effects
         assert call.status in (None, UNKNOWN) or has_run == (call.status == OK)
         assert (("cast", number) in effects) == (has_run and number not in run.discarded)
-    failed = run.failed()
     for history in histories:
-        casts = [item for item in history if item[0] == "cast" and item[1] not in failed]
+        casts = [item for item in history if item[0] == "cast"]
         for sender in KEYS:
             positions = [position for _, _, key, position in casts if key == sender]
             assert positions == sorted(positions)

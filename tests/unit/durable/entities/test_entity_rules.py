@@ -474,13 +474,16 @@ def test_removed_timer_has_no_effect(
     assert ask(node, "get") == (OK, expected)
 
 
-def test_failing_message_backs_off_and_blocks_nothing(cluster: Cluster, node: Node) -> None:
+def test_failing_message_backs_off_and_holds_the_next_cast(cluster: Cluster, node: Node) -> None:
     ask(node, "send", "crash", ())
     ask(node, "send", "add", (1,))
     cluster.run(3.5)
     attempts = complete(cluster.store.select("SELECT attempts FROM _mesh_store_messages"))
-    assert (attempts, cluster.stored(BOX)) == ([(3,)], (1,))
-    assert node.log[-1] == 'Box("a"): the cast crash (id 1) failed (attempt 3, next in 4 s): crash'
+    assert (attempts, cluster.stored(BOX)) == ([(3,), (0,)], ())
+    assert node.log[-1] == (
+        'Box("a"): the cast crash (id 1) failed (attempt 3, next in 4 s), and holds back its '
+        "sender's later casts: crash"
+    )
     assert not node.host.inbox.has_casts
 
 

@@ -255,7 +255,9 @@ def test_failed_release_of_a_lease_is_repeated(cluster: Cluster, node: Node) -> 
 # Messages that no longer exist.
 
 
-@pytest.mark.parametrize("change", ["DELETE FROM {}", "UPDATE {} SET checksum = 1, due = 1 << 62"])
+@pytest.mark.parametrize(
+    "change", ["DELETE FROM {}", "UPDATE {} SET checksum = 1, due = 1 << 62, sender = NULL"]
+)
 @pytest.mark.parametrize("lookup_fails", [False, True])
 def test_vanished_message_has_no_effect(
     cluster: Cluster, node: Node, change: str, lookup_fails: bool

@@ -21,7 +21,9 @@ from meshrt.durable.store.conformance.rows import (
     state,
 )
 from meshrt.durable.store.interface import (
+    HELD,
     NEVER,
+    Channel,
     Column,
     JournalRange,
     Member,
@@ -58,6 +60,7 @@ BACKLOGS = {
     "timers of many entities": ("{n}", SHARD, "5", "$3"),
     "timers of another member": ("{n}", OTHER_SHARD, "5", "$3"),
     "distant timers": ("{n}", SHARD, "2000 + n", "$3"),
+    "held casts of one entity": ("$3", SHARD, str(HELD), "NULL"),
 }
 
 
@@ -86,10 +89,11 @@ async def add_backlog(store: SqlStore, kind: str, first: int, last: int) -> None
     numbers = """
         WITH RECURSIVE numbers (n) AS (SELECT $1 UNION ALL SELECT n + 1 FROM numbers WHERE n < $2)
         SELECT {} FROM numbers WHERE {{guard}}"""
-    columns = "handler, signature, arguments, attempts, checksum"
+    columns = "handler, signature, arguments, attempts, checksum, sender"
+    sender = "$3" if kind.startswith("held") else "NULL"
     for table, values in {
         f"messages (type, key, shard, due, timer, {columns})": (
-            f"'Cart', {key}, '{shard}', {due}, {timer}, '', '', $3, 0, 0"
+            f"'Cart', {key}, '{shard}', {due}, {timer}, '', '', $3, 0, 0, {sender}"
         ),
         "states": f"'Cart', {as_bytes}, '{shard}', '', $3, $3, 0, 1, 0, 0, 0",
         "requests": f"'Cart', $3, {as_bytes}, $3, $3, {NEVER}, 0, ''",
@@ -115,6 +119,9 @@ async def costs(node: Node) -> dict[str, list[int]]:
         cast, _, timer = [each._replace(id=rows[0][0] - 2 + n) for n, each in enumerate(sent)]
         for name, operation in {
             "fetch": partial(node.due, key, limit=1),
+            "stalled": partial(
+                store.stalled_casts, [Channel("Cart", SHARD, key, s) for s in (b"k", b"z")], 2
+            ),
             "load": partial(store.load, [("Cart", key)], [("Cart", key, b"id")]),
             "missing": partial(store.missing_messages, references([cast])),
             "write": partial(node.commit, states=[state(key)], requests=[request(key)]),
@@ -129,6 +136,8 @@ async def costs(node: Node) -> dict[str, list[int]]:
             await measure(f"{name} {key.decode()}", operation)
     await measure("cleared", node.commit, cleared=[("Cart", b"z")])
     await measure("purge", node.commit, purge=5)
+    for after in None, Channel("Cart", SHARD, b"k", b"k"):
+        await measure(f"scan stalled after {after}", partial(store.scan_stalled, after))
     await measure("due_queues", partial(store.due_queues, 1000))
     await measure("scan casts", partial(store.scan, 1, [SHARD], Queue("Cart", False), None, 1000))
     for cursor in None, {SHARD: (5, b"1")}, {SHARD: (5, b"9999")}, 5, 900:

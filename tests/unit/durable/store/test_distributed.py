@@ -114,12 +114,15 @@ def in_sqlite(statements: Iterable[str]) -> sqlite3.Connection:
 
 
 def test_tables_start_with_the_columns_of_the_other_stores() -> None:
+    appended = "schema_7", "sender"
+
     def columns(statements: Iterable[str]) -> dict[str, list[str]]:
         with closing(in_sqlite(statements)) as database:
             sql = """SELECT tables.name, columns.name FROM sqlite_master AS tables,
                 pragma_table_info(tables.name) AS columns WHERE tables.type = 'table'"""
             found: dict[str, list[str]] = {}
-            for table, column in database.execute(sql):
+            # A migration appends these, and every statement names them.
+            for table, column in database.execute(f"{sql} AND columns.name NOT IN {appended}"):
                 found.setdefault(table, []).append(column)
             return found
 
@@ -415,7 +418,7 @@ def test_commit_draws_new_ids_after_a_collision(url: str, monkeypatch: pytest.Mo
 
 def test_id_survives_a_json_reader_with_doubles() -> None:
     id = 1_798_801_406_569_584_281
-    row = message_row(Pending(id, "Cart", b"k", 0, None, "add", b"", 1, "", "retrying"))
+    row = message_row(Pending(id, "Cart", b"k", 0, None, "add", b"", 1, "", None, "retrying"))
     assert int(json.loads(json.dumps(row), parse_int=float)["id"]) == id
 
 

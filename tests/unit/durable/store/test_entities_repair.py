@@ -25,6 +25,7 @@ from meshrt.durable.store.checksums import is_intact, with_checksum
 from meshrt.durable.store.conformance.rows import CENTS, published_view
 from meshrt.durable.store.interface import (
     DELETE,
+    HELD,
     NEVER,
     Commit,
     JournalRow,
@@ -38,6 +39,7 @@ from meshrt.durable.store.interface import (
     StoreUnavailable,
     decode_key,
     encode_key,
+    encode_sender,
 )
 from meshrt.durable.store.postgres.store import PostgresStore
 from meshrt.durable.store.queries import view_catalogue, view_hosts
@@ -461,3 +463,23 @@ def test_set_package_lets_a_renamed_program_open_the_store(program: Program) -> 
     status, text = program.run("set-package market --yes")
     assert status == 0 and "old_package: shop\n" in text and "1 program as running" in text
     trio.run(program.store.open)
+
+
+def test_held_casts_are_shown_with_their_holder_and_can_be_discarded(program: Program) -> None:
+    sent = cast("a")._replace(sender=encode_sender(("Main.Shop", encode_key(7))))
+    program.report("discard --all --status any --yes")
+    program.write(messages=[sent] * 3)
+    first, *later = program.ids()
+    program.write(retries=[Retry(first, 5, 1, "boom"), *[Retry(n, HELD, 0, "") for n in later]])
+    failed = program.report("failed")
+    (holder,) = failed["messages"]
+    sender = {"sender_type": "Main.Shop", "sender_key": 7}
+    assert failed["held"] == [
+        {"type": CART, "key": "a", **sender, "held_by": holder["id"], "casts": 2}
+    ]
+    shown = program.report(f"show {CART} a")
+    assert [row["status"] for row in shown["messages"]] == ["retrying", "held", "held"]
+    assert shown["held"] == failed["held"]
+    assert program.report("retry --all")["retried"] == 1
+    assert program.report(f"discard {CART} --status held --yes")["discarded"] == 2
+    assert program.ids() == [first] and "held" not in program.report("failed")

@@ -1,0 +1,58 @@
+"""The migration of a store from the previous schema, which cannot be reversed."""
+
+from collections.abc import Awaitable, Callable
+from typing import Final
+
+import trio
+
+from meshrt.durable.store.interface import StoreUnavailable
+from meshrt.durable.store.statements import Row
+from meshrt.durable.store.tables import SqlStore
+
+SILENCE: Final = 1.5
+"""The seconds for which no member may commit before a migration. A live one commits every 0.25."""
+
+
+class Migration:
+    """The `SqlStore.migrate` of a program.
+
+    Args:
+        check: A function that reads the old store, and raises an exception if the program could
+            not use it. The earlier release can then continue.
+        announce: A function that is called when this program has migrated the store.
+    """
+
+    def __init__(
+        self, store: SqlStore, check: Callable[[], Awaitable[None]], announce: Callable[[], None]
+    ) -> None:
+        self._store = store
+        self._check = check
+        self._announce = announce
+        # The members before the last successful check.
+        self._checked: list[Row] | None = None
+
+    async def __call__(self) -> None:
+        """Migrate the store. Raises `StoreUnavailable` while an earlier release uses it.
+
+        The check runs at once, so that a bad build fails while the old programs still serve. It is
+        repeated when they have stopped, if they have committed since it began.
+        """
+        members = await self._members()
+        if self._checked is None:
+            await self._check()
+            self._checked = members
+        if members:
+            await trio.sleep(SILENCE)
+        if members == await self._members() and members != self._checked:
+            await self._check()
+            self._checked = members
+        if members != await self._members():
+            raise StoreUnavailable(
+                f"{self._store.name} needs a migration, which waits until no program of the older "
+                "version of Mesh uses it. Stop all of them"
+            )
+        if await self._store.migrate_tables():
+            self._announce()
+
+    async def _members(self) -> list[Row]:
+        return await self._store.select("SELECT id, seq FROM _mesh_store_members ORDER BY id")
