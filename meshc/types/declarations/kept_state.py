@@ -28,7 +28,7 @@ class _Part(NamedTuple):
 
 
 _Origins = frozenset[_Part | None]
-"""The values that an expression can have. None stands for any that is not part of a parameter."""
+"""The values that an expression can have. None represents any that is not part of a parameter."""
 
 _OTHER: _Origins = frozenset({None})
 _Summaries = dict[tuple[FunctionRef, _Path], _Origins]
