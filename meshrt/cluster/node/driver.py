@@ -53,7 +53,7 @@ from meshrt.cluster.remote.rpc_server import (
 )
 from meshrt.cluster.remote.sending import Sender, unsendable_message
 from meshrt.cluster.remote.service_requests import DELIVERY, serve_delivery
-from meshrt.cluster.remote.sharding_interface import ON_NODE_START, SHARDING
+from meshrt.cluster.remote.sharding_interface import ON_NODE_START, SHARDING, stored_types
 from meshrt.cluster.state import effects as do
 from meshrt.cluster.state.cluster import Cluster
 from meshrt.cluster.state.session import Outcome
@@ -598,6 +598,8 @@ class Node:
             self._static_peers.on_connected(connection.peer.name)
             self._obstacles.remove(connection.peer.name)
             self.group_events.connection_opened(connection)
+            if (types := stored_types()) is not None:
+                connection.send(types)
             if SHARDING.value is not None:
                 SHARDING.value.connection_opened(session)
             if ENTITIES.runtime is not None:

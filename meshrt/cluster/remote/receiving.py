@@ -8,7 +8,7 @@ from typing import Any, Protocol
 
 from meshrt.cluster.remote.groups import receive_publication
 from meshrt.cluster.remote.instrument import INSTRUMENTS
-from meshrt.cluster.remote.sharding_interface import SHARDING
+from meshrt.cluster.remote.sharding_interface import ON_STORED_TYPES, SHARDING
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire.messages import (
     Call,
@@ -21,6 +21,7 @@ from meshrt.cluster.wire.messages import (
     SendMany,
     ShardMessage,
     ShardView,
+    StoredTypes,
     TracedRequest,
     TypedSend,
 )
@@ -119,6 +120,9 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
             host.cancel_call(connection, message.request)
         elif isinstance(message, GroupMessage):
             host.receive_group_message(connection, message)
+        elif message.__class__ is StoredTypes:
+            for check in ON_STORED_TYPES:
+                check(host, session.name, message)
         elif isinstance(message, ShardMessage):
             if isinstance(message, ShardView) and ENTITIES.runtime is not None:
                 ENTITIES.runtime.peer_hosts_sharded(session.name, _services(message, session.name))

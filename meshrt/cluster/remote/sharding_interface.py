@@ -6,10 +6,11 @@
 from collections.abc import Callable, Generator
 from typing import Any, Final, Protocol
 
+from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.core.run_state import RunLocal
 lazy from meshrt.cluster.state.session import Session
 lazy from meshrt.cluster.wire.connection import Connection
-lazy from meshrt.cluster.wire.messages import CallReply, Request, ShardMessage
+lazy from meshrt.cluster.wire.messages import CallReply, Request, ShardMessage, StoredTypes
 lazy from meshrt.process.core.pid import Pid
 lazy from meshrt.process.core.process import Process
 
@@ -71,3 +72,19 @@ SHARDING: Final[RunLocal[Sharding]] = RunLocal()
 
 ON_NODE_START: Final[list[Callable[[], object]]] = []
 """The functions that are called when the node has started, before it has any connection."""
+
+BEFORE_KEYS: Final[list[Callable[[], object]]] = []
+"""The functions that are called before this OS process can host its first key."""
+
+KEY_SCHEMAS: Final[dict[str, str]] = {}
+"""The JSON text of each sharded service's schema by stored name, or "" without optional fields."""
+
+ON_STORED_TYPES: Final[list[Callable[[Any, str, StoredTypes], object]]] = []
+"""The functions that are called with the node, the name of a peer, and that peer's report."""
+
+
+def stored_types() -> StoredTypes | None:
+    """Return this node's report for a new peer, or None if it would be empty."""
+    entities = () if ENTITIES.runtime is None else ENTITIES.runtime.hosted_types()
+    schemas = tuple(filter(None, KEY_SCHEMAS.values()))
+    return StoredTypes(entities, schemas) if entities or schemas else None

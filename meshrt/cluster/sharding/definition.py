@@ -20,7 +20,7 @@ from meshrt.cluster.clients.client.isolation import require_local_keys
 from meshrt.cluster.clients.client.pids import RoutedPid, ask, decode_reply
 from meshrt.cluster.node.api import program_node
 from meshrt.cluster.remote.service_requests import DELIVERY
-from meshrt.cluster.remote.sharding_interface import KEYS_OF, ON_NODE_START, SHARDING
+from meshrt.cluster.remote.sharding_interface import BEFORE_KEYS, KEYS_OF, ON_NODE_START, SHARDING
 from meshrt.cluster.sharding.driver import Driver
 from meshrt.cluster.sharding.images import DelayedCast
 from meshrt.cluster.sharding.key_monitors import KeyMonitor
@@ -65,6 +65,8 @@ def program_driver() -> Driver:
     driver = SHARDING.value
     if driver is None:
         require_local_keys()
+        for check in BEFORE_KEYS:
+            check()
         node = program_node()
         driver = SHARDING.value = Driver(node)
         driver.configure()

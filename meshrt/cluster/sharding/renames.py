@@ -35,11 +35,15 @@ def check_names(node: Node, peer: str, marker: ShardView) -> None:
     remedy = f'write `@stored("{printable(old_name)}")` on the service'
     if not old.endswith(f"({new.key_type})"):
         remedy = "keep the key type, or add a service with another name and copy the states"
-    text = (
+    refuse_build(
         f"this node cannot start, because it has the sharded service {new.identity} in place of "
         f"{printable(old)}, which {peer} hosts. To keep the states, {remedy}. To discard them, "
         "stop all nodes first"
     )
+
+
+def refuse_build(text: str) -> None:
+    """Log the error `text`, and stop the program with status 1. No launcher restarts it."""
     log.report("error", "mesh.node", text, prefix=PREFIX)
     RUN_MODE.forbid_restart()
     scheduler.hooks.stop(StartupFailure())

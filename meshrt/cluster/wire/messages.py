@@ -854,6 +854,19 @@ ShardMessage = (
 )
 
 
+@message(0x7F)
+class StoredTypes(Message):
+    """The definitions against which a new node checks its sharded services.
+
+    Attributes:
+        entities: The stored names of the entity types that the sender hosts.
+        key_schemas: The JSON text of the schema of each sharded service with optional fields.
+    """
+
+    entities: tuple[str, ...]
+    key_schemas: tuple[str, ...]
+
+
 # --------------------------------------------------------------------- admin tools
 
 

@@ -412,6 +412,9 @@ class _Runtime:
         if not RUN_MODE.hosts_on_demand:
             _start_later()
 
+    def hosted_types(self) -> tuple[str, ...]:
+        return tuple(TYPES) if _will_host() else ()
+
     def is_hosting(self) -> bool:
         return running_driver() is not None
 

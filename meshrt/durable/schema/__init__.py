@@ -13,6 +13,7 @@ moves        the heuristic that recognizes a field that was moved to another str
 declarations compares the structs and sum types
 sharded_services compares the types that the keys of a sharded service take along
 comparison   compares two schemas
+key_fields   the fields that the keys of a sharded service would lose in another build
 call_schema  the part of a schema on which a client's call depends
 record       a schema that a store has recorded
 versions     the versions of a workflow's body, and the history of its patches

@@ -36,7 +36,7 @@ test("a running node survives an outdated peer") do
   Sim.run(fn ->
     Sim.start("a", Sim.build(".both"))
     Sim.eventually("a starts", 30000, fn -> Sim.history("started").length() == 1 end)
-    Sim.start("b", Node.start_from_env)
+    Sim.start("b", %{"MESH_SCHEMA_CHECK" => "warn"}, Node.start_from_env)
     Timer.sleep(3000)
     assert_eq(peers("a"), Ok(1))
   end)

@@ -333,6 +333,8 @@ def test_data_that_a_build_leaves_behind_is_staged_and_logged(site: Site, tmp_pa
     assert len(site.log) == 1 and "has data of Main.Shop" in site.log[0]
     site.start(stays=True)
     assert compat(*NEW_DEFAULT)[0] == 0
+    status, text = compat("  note ::", "  frozen :: Bool = false\n  note ::")
+    assert status == 3 and "a running node lacks it, and may reset it" in text
 
 
 def test_second_of_two_conflicting_builds_that_start_at_once_is_refused(site: Site) -> None:
