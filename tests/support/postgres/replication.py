@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from urllib.parse import urlsplit
 
-from tests.support.postgres.databases import NoProcess, connect, run
+from tests.support.postgres.databases import Unavailable, connect, run
 from tests.support.postgres.gate import Gate
 from tests.support.postgres.server import Server, temporary_server
 
@@ -88,13 +88,13 @@ def replicated_pair(**settings: str) -> Iterator[ReplicatedPair]:
 
 
 def wait_for(url: str, sql: str) -> list[str]:
-    """Repeat a query until it has a row, and return that row. Raises `NoProcess` after 60 s."""
+    """Repeat a query until it has a row, and return that row. Raises `Unavailable` after 60 s."""
     connection = connect(url)
     until = time.monotonic() + _TIMEOUT
     try:
         while not (result := connection.exec_(sql.encode())).ntuples:
             if result.error_message or time.monotonic() > until:
-                raise NoProcess(f"no row for `{sql}` {result.error_message.decode()}")
+                raise Unavailable(f"no row for `{sql}` {result.error_message.decode()}")
             time.sleep(0.005)
         return [(result.get_value(0, column) or b"").decode() for column in range(result.nfields)]
     finally:
