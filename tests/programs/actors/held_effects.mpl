@@ -17,6 +17,11 @@ service Inbox do
     ([], items)
   end
 
+  # This handler is short enough to run on the stack of its caller.
+  call Forward(to :: Pid<Int>) :: () do |items|
+    (items, send(to, 3))
+  end
+
   call Me() :: Pid<Int> do |items|
     (items, self())
   end
@@ -36,6 +41,16 @@ end
 
   call Me() :: Pid do |count|
     (count, Process.self())
+  end
+
+  call Follow(inbox :: Pid<Int>) :: Int do |count|
+    send(inbox, 1)
+    let _ = Runner.monitor(2, "gone")
+    (count, 1 / count)
+  end
+
+  receive do |count|
+    "gone" -> count
   end
 
   terminate do
@@ -91,6 +106,10 @@ fn main() do
   let _ = Job.await(stopped)
   show("stopped")
 
+  let _ = Service.attempt(fn -> Runner.follow(1, inbox) end)
+  show("another key started")
+  let other = Inbox.start()
+  around("inline handler", fn -> Inbox.forward(other, inbox) end)
   around("thread", fn ->
     if in_thread(1) == 0 do
       panic("zero")
