@@ -196,7 +196,7 @@ class Inbox:
             self._fetch_limit = len(fetching) // 2 or FETCH_LIMIT
             if len(fetching) == 1:
                 # The next scan finds it again.
-                self._released.pop((fetch.type, *fetching), None)
+                self._released.pop((fetch.type, next(iter(fetching))), None)
                 return
         for key, is_cast in fetching.items():
             self.expect((fetch.type, key), is_cast, inf)
