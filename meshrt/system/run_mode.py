@@ -10,6 +10,7 @@ class RunMode:
 
     Attributes:
         is_standalone: Whether the OS process is a Mesh program, and not a Python host.
+        is_built: Whether the program comes from `meshc build`, as an executable or unpacked.
         is_debugged: Whether the program was started under a debugger.
         is_hosted: Whether a Python program has imported a Mesh package.
         is_python_worker: Whether the OS process is a Python worker of a node, or its fork server.
@@ -33,6 +34,7 @@ class RunMode:
 
     def __init__(self) -> None:
         self.is_standalone = False
+        self.is_built = False
         self.is_debugged = False
         self.is_hosted = False
         self.is_python_worker = False

@@ -180,6 +180,8 @@ def current_driver() -> Driver:
     if _sharded_conflict.value:
         raise Panic(_sharded_conflict.value)
     require_store()
+    if _refuses_default_store():
+        raise StartupFailure
     try:
         settings = Settings.from_environment()
         store = sandbox().store if TEST_MODE.is_active else configured_store()
@@ -206,6 +208,13 @@ def current_driver() -> Driver:
         spawn(_host_after_lets)
     _announce_start()
     return driver
+
+
+def _refuses_default_store() -> bool:
+    """Stop a built program that has no store and no place for one. Return whether it did."""
+    if text := opening.missing_location():
+        _on_refused(text)
+    return bool(text)
 
 
 def _on_refused(text: str) -> None:
@@ -297,6 +306,8 @@ def _host_after_lets(_me: Process) -> None:
 
 
 def _host() -> None:
+    if not running_driver() and _refuses_default_store():
+        return
     try:
         current_driver().synchronize()
         _announce_start()
@@ -409,6 +420,8 @@ class _Runtime:
     peer_hosts_sharded = staticmethod(_check_sharded_services)
 
     def program_started(self) -> None:
+        if _will_host() and not may_become_client() and _refuses_default_store():
+            return
         if not RUN_MODE.hosts_on_demand:
             _start_later()
 

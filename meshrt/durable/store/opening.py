@@ -28,6 +28,7 @@ from meshrt.system.settings import (
     DISTRIBUTED_SCHEME,
     PEERS,
     STORE,
+    STORE_DIR,
     Setting,
 )
 
@@ -96,6 +97,25 @@ def may_exist() -> bool:
     """Return false if the environment selects a SQLite file that does not exist."""
     setting = STORE.get()
     return postgres_url(setting) is not None or os.path.exists(_sqlite_path(setting))
+
+
+def missing_location() -> str:
+    """Return the error for a built program that would have to create the default store, or "".
+
+    Such a program is started from any directory, and an empty store would look like lost data.
+    """
+    if not RUN_MODE.is_built or STORE.is_set() or STORE_DIR.get():
+        return ""
+    path = os.path.abspath(STORE.default_path)
+    with suppress(OSError):
+        if os.path.getsize(path):
+            return ""
+    return (
+        f"this program needs a store, but {STORE} is not set and there is none at {path}\n"
+        "If it already has data, start it in the directory that has that data.\n"
+        f"Otherwise set {STORE} to sqlite:PATH or postgres://USER@HOST/DATABASE, or set "
+        f"{STORE_DIR} to a directory. The program then creates the store there."
+    )
 
 
 class MemoryStore(SqliteStore):

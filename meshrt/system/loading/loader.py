@@ -174,6 +174,7 @@ def install_built(main: str, paths: Mapping[str, str], packages: Sequence[str] =
     codes = {name: marshal.loads(read(f"{root}/{path}")[16:]) for name, path in paths.items()}
     finder = install(codes)
     finder.has_sources = False
+    RUN_MODE.is_built = True
     finder.package_directories = packages
 
 

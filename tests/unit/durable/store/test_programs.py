@@ -4,6 +4,7 @@ import json
 import os
 import sqlite3
 import subprocess
+import sys
 from contextlib import closing
 from pathlib import Path
 from typing import Any
@@ -87,7 +88,7 @@ def test_upgrade_rewrites_the_states_of_a_built_program(tmp_path: Path) -> None:
     (tmp_path / "old.mpl").write_text(OLD)
     (tmp_path / "new.mpl").write_text(NEW)
     assert meshc("build", "old.mpl").returncode == 0
-    subprocess.run(["./old"], cwd=tmp_path, env=ENVIRONMENT, check=True, timeout=120)
+    assert run_built(tmp_path, "./old", MESH_STORE_DIR=".mesh").returncode == 0
     pipes = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
     command = [*forking.MESHC, "run", "new.mpl"]
     with forking.Popen(command, cwd=tmp_path, env=ENVIRONMENT, text=True, **pipes) as program:
@@ -197,3 +198,72 @@ def test_refused_build_exits_with_one_message_and_changes_nothing(tmp_path: Path
     assert launched.returncode == 1 and "its build was refused" in launched.stderr
     assert meshc("entities", "delete", "Main.Account", "--all", "--yes").returncode == 0
     assert meshc("run", "new.mpl").stdout == "200\n"
+
+
+ACCOUNTS = """
+@entity service Account do
+  fn init(_name :: String) = 0
+
+  call Deposit(cents :: Int) :: Int do |balance|
+    (balance + cents, balance + cents)
+  end
+end
+"""
+
+NEED_A_STORE = {
+    "entity": ACCOUNTS + 'fn main() = println("${Account.deposit("ann", 100)}")',
+    "lease": 'fn main() = println("${Lease.hold("a", fn token -> token end)}")',
+    "workflow": """
+        @workflow fn ship(n :: Int) -> Int = n
+        fn main() = println("main has run")""",
+    "possible client": ACCOUNTS
+    + """
+        fn main() do
+          if Env.get("CLIENT", "") == "1" do
+            let _ = Node.start_client_from_env()
+          else
+            let _ = Node.start("bank@127.0.0.1:0", "a cookie for tests")
+          end
+        end""",
+}
+
+
+def run_built(folder: Path, *command: str, **settings: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(
+        command,
+        cwd=folder,
+        env=ENVIRONMENT | settings,
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=120,
+    )
+
+
+def build(folder: Path, source: str) -> None:
+    (folder / "app.mpl").write_text(source)
+    done = forking.meshc(["build", "app.mpl"], folder, ENVIRONMENT)
+    assert done.returncode == 0, done.stderr
+
+
+@pytest.mark.parametrize(
+    ("program", "form"),
+    [*((name, "executable") for name in NEED_A_STORE), ("entity", "unpacked"), ("entity", "nodes")],
+)
+def test_built_program_creates_no_default_store(tmp_path: Path, program: str, form: str) -> None:
+    build(tmp_path, NEED_A_STORE[program])
+    command = [sys.executable, "target/app"] if form == "unpacked" else ["./app"]
+    settings = {"MESH_NODES": "2"} if form == "nodes" else {}
+    done = run_built(tmp_path, *command, MESH_CLUSTER_PORT=str(consecutive_ports(2)[0]), **settings)
+    assert (done.returncode, done.stdout) == (1, ""), done.stderr
+    assert "MESH_STORE is not set" in done.stderr and "MESH_STORE_DIR" in done.stderr
+    assert "Traceback" not in done.stderr and not (tmp_path / ".mesh/store.db").exists()
+
+
+def test_built_program_creates_a_named_store_and_opens_the_default_one(tmp_path: Path) -> None:
+    build(tmp_path, NEED_A_STORE["entity"])
+    assert run_built(tmp_path, "./app", MESH_STORE="sqlite:named.db").stdout == "100\n"
+    assert run_built(tmp_path, "./app", MESH_STORE_DIR="data").stdout == "100\n"
+    assert run_built(tmp_path, "./app", MESH_STORE_DIR="").returncode == 1
+    assert forking.meshc(["run", "app.mpl"], tmp_path, ENVIRONMENT).stdout == "100\n"
+    assert run_built(tmp_path, "./app").stdout == "200\n"
